@@ -178,13 +178,21 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
         }
     }
 
+    /** Replaces the records of running jobs with other text of the same size, because a leader never shortens them. */
+    private static Map<String, String> hideRunningJobs(Map<String, String> checkpoints) {
+        Map<String, String> hidden = new TreeMap<>(checkpoints);
+        hidden.replaceAll((name, text) -> text.contains("\"result\":\"running\"") ? text.replace('{', '?') : text);
+        return hidden;
+    }
+
     /** Adds the records of jobs that the leader of a real cluster would shorten, so that the values fit. */
     private SortedMap<String, String> withRoom(String pool, Map<String, String> values) {
-        Map<String, String> stored = checkpoints(pool);
+        Map<String, String> stored = hideRunningJobs(checkpoints(pool));
+        Map<String, String> written = hideRunningJobs(values);
         SortedMap<String, String> changes = new TreeMap<>(values);
         try {
-            new Checkpoints(stored, false).with(values).values().forEach((name, value) -> {
-                if (!value.equals(stored.get(name))) {
+            new Checkpoints(stored, false).with(written).values().forEach((name, value) -> {
+                if (!value.equals(written.getOrDefault(name, stored.get(name)))) {
                     changes.put(name, value);
                 }
             });

@@ -157,7 +157,7 @@ final class JobHistoryTest {
     }
 
     @Test
-    void runEndsAlthoughAnOperatorHasJustTakenTheRoomOfItsList() {
+    void onlyThePrimaryTakesTheRoomOfARunningJobAndTheRunStillEnds() {
         addJobs(1);
         for (int hour = 0; hour < 10; hour++) {
             runAll(0);
@@ -166,7 +166,9 @@ final class JobHistoryTest {
         time.advance(Duration.ofHours(1));
         assertThat(advance(runner)).isPresent();
 
-        cluster.setCheckpoints(POOL, Map.of("cursor", "x".repeat(3_950)));
+        Map<String, String> large = Map.of("cursor", "x".repeat(3_950));
+        assertThatThrownBy(() -> cluster.setCheckpoints(POOL, large)).hasMessageContaining("at most 4096 bytes");
+        membership.writeCheckpoints(epoch, large);
         settle(runner, runner.finish(membership, epoch, 0));
 
         assertThat(record()).contains("\"result\":\"ok\"");

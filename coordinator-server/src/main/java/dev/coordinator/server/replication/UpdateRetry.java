@@ -13,7 +13,7 @@ import java.util.function.Function;
 
 /**
  * Second attempt of an operator's update of checkpoints, which was rejected only because the records of jobs list their
- * past runs. The leader repeats the update together with shorter records.
+ * past runs. The leader repeats the update together with shorter records of the jobs that aren't running.
  *
  * <p>The primary may write a record at any time, and an older record in its place would let a run start twice. The lease
  * rules have no conditional write. So the amended update must be the next command for its pool in the log, which only
@@ -35,7 +35,7 @@ record UpdateRetry(int position, PendingCommand rejected, Command.UpdateCheckpoi
                     && rejected.reason() == CommandResult.RejectionReason.LIMIT_REACHED
                     && commands.get(i).command() instanceof Command.UpdateCheckpoints update
                     && !update.clear()) {
-                Map<String, String> values = SpareRoom.reclaim(stored.apply(update.pool()), update.values());
+                Map<String, String> values = SpareRoom.reclaimForOperator(stored.apply(update.pool()), update.values());
                 if (!values.equals(update.values())) {
                     retries.add(new UpdateRetry(
                             i,

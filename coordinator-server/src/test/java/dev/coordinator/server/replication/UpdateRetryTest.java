@@ -65,6 +65,19 @@ final class UpdateRetryTest {
     }
 
     @Test
+    void recordOfARunningJobIsNeverShortened() {
+        String running = record(2).replace("{", "{\"due\":1,\"result\":\"running\",");
+        set("job/a", running);
+        node.log.commitAll(node.replica);
+
+        RecordingCommandCallback caller = set("cursor", LARGE.substring(100));
+        node.log.commitAll(node.replica);
+
+        assertThat(caller.calls).singleElement().isInstanceOf(CommandResult.Rejected.class);
+        assertThat(stored()).isEqualTo(Map.of("job/a", running));
+    }
+
+    @Test
     void recordThatWasWrittenLaterInTheSameBatchIsKept() {
         node.barrier();
         RecordingCommandCallback caller = set("cursor", LARGE);
