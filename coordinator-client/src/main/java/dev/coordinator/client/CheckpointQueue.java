@@ -18,7 +18,10 @@ import java.util.function.Consumer;
  * higher sequence number, so a late attempt never overwrites a later write.
  *
  * <p>A write that is too large only because the records of jobs list their past runs is sent again, together with shorter
- * records. That overwrites no newer record: all earlier writes have ended, and the rejection brings an operator's changes.
+ * records. These are current at the rejection: all earlier writes have ended, and it brings an operator's changes. An
+ * operator's change between the rejection and the amended write is overwritten. To keep that window short, only one
+ * check-in carries the amended write. The next one carries the original, which fits if the amended write was applied,
+ * and otherwise gets a fresh rejection.
  */
 final class CheckpointQueue {
 
@@ -34,6 +37,8 @@ final class CheckpointQueue {
     private boolean renewsFirst;
     /** The first write together with the shorter records that make room for it. */
     private Optional<PendingWrite> amended = Optional.empty();
+    /** The first write was repeated before it was amended, so one of those attempts may have been applied. */
+    private boolean wasRepeated;
 
     /** @param result completed by the receiver of {@link Effect.WriteEnded} */
     record PendingWrite(Epoch epoch, Map<String, String> values, CompletableFuture<Void> result) {}
@@ -64,7 +69,11 @@ final class CheckpointQueue {
         if (writes.isEmpty() || renewsFirst) {
             return Optional.empty();
         }
-        firstSeq = firstSeq == 0 ? seq : firstSeq;
+        if (firstSeq == 0) {
+            firstSeq = seq;
+        } else {
+            amended = Optional.empty();
+        }
         latestSeq = seq;
         return Optional.of(firstAsSent());
     }
@@ -100,6 +109,7 @@ final class CheckpointQueue {
             return false;
         }
         amended = Optional.of(new PendingWrite(write.epoch(), values, write.result()));
+        wasRepeated = isRepeated();
         firstSeq = 0;
         return true;
     }
@@ -119,7 +129,9 @@ final class CheckpointQueue {
     void leaseEnded(Epoch epoch) {
         while (!writes.isEmpty()) {
             endFirst(Optional.of(
-                    firstSeq == 0 ? CheckpointException.notPrimary(epoch) : CheckpointException.unknownOutcome(epoch)));
+                    firstSeq == 0 && !wasRepeated
+                            ? CheckpointException.notPrimary(epoch)
+                            : CheckpointException.unknownOutcome(epoch)));
         }
     }
 
@@ -154,7 +166,7 @@ final class CheckpointQueue {
     }
 
     private boolean isRepeated() {
-        return firstSeq != latestSeq;
+        return wasRepeated || firstSeq != latestSeq;
     }
 
     /** @param mayBeApplied whether an earlier attempt of the write may have been applied */
@@ -171,6 +183,7 @@ final class CheckpointQueue {
 
     private void endFirst(Optional<CheckpointException> failure) {
         firstSeq = 0;
+        wasRepeated = false;
         amended = Optional.empty();
         effects.accept(new Effect.WriteEnded(writes.remove(), failure));
     }
