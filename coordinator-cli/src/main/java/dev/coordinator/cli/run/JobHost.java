@@ -1,6 +1,7 @@
 package dev.coordinator.cli.run;
 
 import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.run.SupervisedJob.JobSpec;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Epoch;
@@ -9,6 +10,7 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.StandbyReason;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -92,6 +94,22 @@ public final class JobHost implements AutoCloseable {
     /** Returns the root of the state directory for a job. */
     Path rootFor(Member job, Consumer<String> reporter) {
         return StateRoots.of(context).usable(root, job.pool(), job.instanceId(), reporter);
+    }
+
+    /**
+     * Creates the root of a job again if a cleaner of temporary files has removed it.
+     *
+     * @throws RunRejectedException if that fails, or another user has taken its name
+     */
+    void restoreRoot(Path jobRoot) {
+        try {
+            StateRoots.of(context).restoreIfSubstitute(jobRoot);
+            if (jobRoot.toAbsolutePath().equals(directory.root())) {
+                directory.restoreDirectory();
+            }
+        } catch (IOException e) {
+            throw new RunRejectedException(ExitStatus.FAILED, "Can't use the state directory " + jobRoot + ": " + e);
+        }
     }
 
     Coordinator coordinator() {

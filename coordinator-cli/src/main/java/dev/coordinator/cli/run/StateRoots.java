@@ -12,8 +12,13 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -22,10 +27,19 @@ import java.util.stream.Stream;
  */
 final class StateRoots {
 
+    private static final Pattern SUBSTITUTE = Pattern.compile("coordctl-\\d+(-for-\\p{XDigit}{16})");
+    private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
+
     private final List<Path> temporaryDirectories;
+    private final Predicate<Path> allowsPrograms;
 
     StateRoots(List<Path> temporaryDirectories) {
+        this(temporaryDirectories, StateRoots::canExecuteIn);
+    }
+
+    StateRoots(List<Path> temporaryDirectories, Predicate<Path> allowsPrograms) {
         this.temporaryDirectories = temporaryDirectories;
+        this.allowsPrograms = allowsPrograms;
     }
 
     static StateRoots of(CommandContext context) {
@@ -45,7 +59,7 @@ final class StateRoots {
         List<String> failures = new ArrayList<>();
         for (Path shared : temporaryDirectories) {
             try {
-                return privateRootIn(shared);
+                return privateRootIn(shared, "");
             } catch (IOException e) {
                 failures.add(e.toString());
             }
@@ -63,11 +77,11 @@ final class StateRoots {
             return wanted;
         } catch (IOException problem) {
             // Each root has its own substitute, because two clusters may have pools of the same name.
-            String name =
-                    "for-" + Hashing.farmHashFingerprint64().hashString(wanted.toString(), StandardCharsets.UTF_8);
-            for (Path shared : temporaryDirectories) {
+            String suffix =
+                    "-for-" + Hashing.farmHashFingerprint64().hashString(wanted.toString(), StandardCharsets.UTF_8);
+            for (Path shared : executableFirst()) {
                 try {
-                    Path substitute = privateRootIn(shared).resolve(name);
+                    Path substitute = privateRootIn(shared, suffix);
                     StateDirectory.requireUsable(substitute, pool, instance);
                     reporter.accept("Can't use the state directory " + wanted + " (" + problem + "), so " + substitute
                             + " is used. The lease of an earlier process may have to expire first.");
@@ -80,16 +94,49 @@ final class StateRoots {
         }
     }
 
-    /** No other user may write there: a forged record could end the lease of a program that still works. */
-    private static Path privateRootIn(Path shared) throws IOException {
-        Set<PosixFilePermission> ownerOnly = PosixFilePermissions.fromString("rwx------");
+    /** Creates a substitute again if a cleaner has removed it, and checks that no other user has taken its name. */
+    void restoreIfSubstitute(Path root) throws IOException {
+        Matcher name = SUBSTITUTE.matcher(String.valueOf(root.getFileName()));
+        for (Path shared : temporaryDirectories) {
+            if (shared.equals(root.getParent()) && name.matches()) {
+                Path unused = privateRootIn(shared, name.group(1));
+            }
+        }
+    }
+
+    /** The command for checkpoints is a script in the state directory, and Docker mounts /dev/shm with noexec. */
+    private List<Path> executableFirst() {
+        Map<Boolean, List<Path>> split =
+                temporaryDirectories.stream().collect(Collectors.partitioningBy(allowsPrograms));
+        return Stream.of(true, false)
+                .flatMap(allowed -> split.getOrDefault(allowed, List.of()).stream())
+                .toList();
+    }
+
+    private static boolean canExecuteIn(Path shared) {
+        try {
+            Path probe =
+                    Files.createTempFile(shared, "coordctl", null, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+            boolean executable = Files.isExecutable(probe);
+            Files.delete(probe);
+            return executable;
+        } catch (IOException unusable) {
+            return false;
+        }
+    }
+
+    /**
+     * No other user may write there: a forged record could end the lease of a program that still works. The root is a
+     * direct child of the shared directory, because the owner of a directory between them could replace it.
+     */
+    private static Path privateRootIn(Path shared, String suffix) throws IOException {
         Path probe = Files.createTempFile(shared, "coordctl", null);
         Object user = Files.getAttribute(probe, "unix:uid");
         Files.delete(probe);
-        Path root = shared.resolve("coordctl-" + user);
-        Files.createDirectories(root, PosixFilePermissions.asFileAttribute(ownerOnly));
+        Path root = shared.resolve("coordctl-" + user + suffix);
+        Files.createDirectories(root, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
         if (!user.equals(Files.getAttribute(root, "unix:uid", LinkOption.NOFOLLOW_LINKS))
-                || !ownerOnly.equals(Files.getPosixFilePermissions(root, LinkOption.NOFOLLOW_LINKS))) {
+                || !OWNER_ONLY.equals(Files.getPosixFilePermissions(root, LinkOption.NOFOLLOW_LINKS))) {
             throw new IOException(root + " is not private to this user");
         }
         return root;

@@ -134,6 +134,7 @@ public final class SupervisedJob {
 
     private void runOnce() throws IOException, InterruptedException {
         Member first = currentMember();
+        host.restoreRoot(root);
         try (StateDirectory directory = StateDirectory.open(root, first.pool(), first.instanceId(), reporter)) {
             if (directory.isNew() && supervisor.awaitEndingSignal(firstDelay(first))) {
                 return;

@@ -65,9 +65,33 @@ class StateDirectoryTest {
 
         Path substitute = roots.usable(file, "p", "i", messages::add);
 
-        assertThat(substitute).isDirectory().startsWith(roots.withoutHome());
+        assertThat(substitute).isDirectory().hasParentRaw(root);
         assertThat(roots.usable(file, "p", "i", messages::add)).isEqualTo(substitute);
         assertThat(roots.usable(file.resolve("other"), "p", "i", messages::add)).isNotEqualTo(substitute);
+    }
+
+    @Test
+    void aSubstituteIsCheckedAgainAfterACleanerHasRemovedIt() throws Exception {
+        StateRoots roots = new StateRoots(List.of(root));
+        Path substitute = roots.usable(Files.createFile(root.resolve("file")), "p", "i", messages::add);
+        MoreFiles.deleteRecursively(substitute, RecursiveDeleteOption.ALLOW_INSECURE);
+
+        roots.restoreIfSubstitute(substitute);
+        assertThat(substitute).isDirectory();
+
+        Files.setPosixFilePermissions(substitute, PosixFilePermissions.fromString("rwxrwxrwx"));
+        assertThatThrownBy(() -> roots.restoreIfSubstitute(substitute)).hasMessageContaining("is not private");
+    }
+
+    @Test
+    void aSubstituteIsOnANoexecFileSystemOnlyIfThereIsNoOther() throws Exception {
+        Path noexec = Files.createDirectory(root.resolve("noexec"));
+        Path file = Files.createFile(root.resolve("file"));
+
+        assertThat(new StateRoots(List.of(noexec, root), root::equals).usable(file, "p", "i", messages::add))
+                .hasParentRaw(root);
+        assertThat(new StateRoots(List.of(noexec), root::equals).usable(file, "p", "i", messages::add))
+                .hasParentRaw(noexec);
     }
 
     /** A cleaner of /tmp removes files one by one, and directories once they are empty. */
