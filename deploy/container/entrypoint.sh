@@ -28,7 +28,19 @@ find_changes() {
   done </proc/self/environ
 }
 
+is_script_without_interpreter() { # FILE
+  local LC_ALL=C start
+  [[ -f $1 && -x $1 && -r $1 ]] || return 1
+  # A null byte in the first line marks a binary file.
+  if IFS= read -r -d '' -n 80 start <"$1" && [[ ${#start} -lt 80 && $start != *$'\n'* ]]; then return 1; fi
+  [[ $start != '#!'* ]]
+}
+
 run_command() { # COMMAND...
+  local file
+  file=$(type -P -- "$1") || true
+  # `env` would run such a script with sh.
+  if is_script_without_interpreter "$file"; then set -- "$BASH" -- "$file" "${@:2}"; fi
   find_changes
   # `env` takes a first word with a `=` for a variable, even after `--`.
   [[ $1 != *=* ]] || set -- "$(command -pv nice)" -n 0 "$@"

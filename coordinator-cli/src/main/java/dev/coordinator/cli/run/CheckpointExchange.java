@@ -93,6 +93,12 @@ final class CheckpointExchange implements Registration {
         return directory.resolve("checkpoint");
     }
 
+    /** The text of the command. It names the bash of this host, because some systems have no /bin/bash. */
+    static String script(Path bash) {
+        String text = Watchdog.resource("checkpoint.sh");
+        return "#!" + bash.toAbsolutePath() + " -p" + text.substring(text.indexOf('\n'));
+    }
+
     private void follow() {
         try {
             followEvents();
@@ -176,7 +182,7 @@ final class CheckpointExchange implements Registration {
             state.restoreDirectory();
             removeDirectory();
             Files.createDirectory(directory);
-            Files.writeString(command(directory), Watchdog.resource("checkpoint.sh"));
+            Files.writeString(command(directory), script(Path.of(SystemTool.BASH.path())));
             Files.setPosixFilePermissions(command(directory), PosixFilePermissions.fromString("r-x------"));
             installed = true;
         }

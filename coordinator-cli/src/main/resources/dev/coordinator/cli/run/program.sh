@@ -22,6 +22,16 @@ unblock_quit() { # IGNORED
   fi
 }
 
+# Lets bash run the command if it is a script without a `#!` line. `env` would choose sh.
+choose_interpreter() {
+  local callers_path=${PATH#/usr/bin:/bin} file start
+  file=$(PATH=${callers_path#:} type -P -- "${coordctl_command[0]}")
+  [[ -f $file && -x $file && -r $file ]] || return 0
+  # A null byte in the first line marks a binary file.
+  if IFS= read -r -d '' -n 80 start <"$file" && [[ ${#start} -lt 80 && $start != *$'\n'* ]]; then return 0; fi
+  [[ $start == '#!'* ]] || coordctl_command=("$BASH" -- "$file" "${coordctl_command[@]:1}")
+}
+
 prepare() { # LOCK WORD PARENT IGNORED LAST COMMAND...
   local lock=$1 word=$2 parent=$3 ignored=$4 last=$5 line stat
   shift 5
@@ -42,6 +52,7 @@ prepare() { # LOCK WORD PARENT IGNORED LAST COMMAND...
     done <"/proc/$parent/cmdline"
     coordctl_command=("${coordctl_command[@]: -last}")
   fi
+  choose_interpreter
   coordctl_set_command "${coordctl_command[@]}"
   unblock_quit "$ignored"
   # A signal that arrives before the program has started must not end this script. Handlers end with exec; ignored signals stay ignored.

@@ -19,9 +19,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The scripts of {@code coordctl run}, when its caller has exported settings for shells. */
 @FullTier("starts processes")
@@ -69,7 +71,8 @@ final class ShellSettingsTest {
     @ParameterizedTest
     @EnumSource
     void aProgramWritesAndReadsCheckpoints(ShellSetting setting) throws Exception {
-        Path command = Files.writeString(folder.resolve("checkpoint"), Watchdog.resource("checkpoint.sh"));
+        Path command = Files.writeString(
+                folder.resolve("checkpoint"), CheckpointExchange.script(Path.of(SystemTool.BASH.path())));
         assertThat(command.toFile().setExecutable(true)).isTrue();
         Files.writeString(folder.resolve("values"), ProcessHandle.current().pid() + " false\nA 1\na 2/3\n");
 
@@ -81,6 +84,37 @@ final class ShellSettingsTest {
         assertThat(Path.of(request)).hasContent("0\0a\0b=c\0");
         Files.writeString(Path.of(request.replace(".request", ".reply")), "\n");
         assertSucceeds(write, "");
+    }
+
+    @Test
+    void theCommandForCheckpointsNamesTheBashOfThisHost() {
+        assertThat(CheckpointExchange.script(Path.of("/nix/bin/bash"))).startsWith("#!/nix/bin/bash -p\n# Reads");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aScriptWithoutAnInterpreterRunsWithBash(boolean isFoundInThePath) throws Exception {
+        Path script = Files.writeString(folder.resolve("sleep"), "[[ $BASH != */sh ]] && echo \"$1\" >\"$0.out\"\n");
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+        List<String> command = List.of(isFoundInThePath ? "sleep" : script.toString(), "a b");
+        ProcessSpec spec =
+                new ProcessSpec(command, Map.of("PATH", folder + ":" + System.getenv("PATH")), Optional.empty(), false);
+        UptimeClock clock = new UptimeClock(Time.system());
+        long end = clock.hundredths() + 60_000;
+
+        WatchedProcess program = WatchedProcess.start(
+                spec,
+                Files.createFile(folder.resolve("lock")),
+                Duration.ofMillis(50),
+                new StopDeadlines(end, end),
+                clock,
+                Time.system());
+        started.add(program.process().toHandle());
+
+        assertThat(program.process().waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
+        program.finish();
+        assertThat(folder.resolve("sleep.out")).hasContent("a b");
     }
 
     private Optional<Path> request() throws IOException {

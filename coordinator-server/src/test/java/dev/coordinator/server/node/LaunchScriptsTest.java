@@ -295,6 +295,15 @@ final class LaunchScriptsTest {
         assertThat(variablesIn(bin.resolve("environment"))).isEqualTo(callers);
     }
 
+    @Test
+    void containerRunsAScriptWithoutAnInterpreterWithBash() throws Exception {
+        Path script = Files.writeString(folder.resolve("script"), "[[ $BASH != */sh ]] && echo \"$1\"\n");
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+
+        assertThat(run(Map.of(), "bash", "-p", "../deploy/container/entrypoint.sh", script.toString(), "a b"))
+                .isEqualTo(new Ended(0, "a b\n"));
+    }
+
     private static List<String> variablesIn(Path file) throws Exception {
         return Stream.of(Files.readString(file).split("\0", -1)).sorted().toList();
     }
