@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All cases of the liveness mode; {@code docs/reference/fault-runs.md} lists the options. */
+/** The long run of the liveness mode; {@code docs/reference/fault-runs.md} lists the options. */
 @Tag("liveness")
 final class LivenessCampaign {
 
-    private static final Pattern CHOSEN = Pattern.compile(System.getProperty("liveness.cases", ""));
+    private static final String CASES = System.getProperty("liveness.cases", "");
     private static final int PARALLEL = Integer.getInteger("liveness.parallel", 2);
 
     @BeforeAll
@@ -64,13 +64,16 @@ final class LivenessCampaign {
     }
 
     private static List<LivenessCase> chosenCases() {
+        Pattern chosen = Pattern.compile(CASES);
         List<LivenessCase> cases = new ArrayList<>(LivenessCase.all());
-        cases.removeIf(tested -> !CHOSEN.matcher(tested.toString()).find());
+        cases.removeIf(each -> CASES.isEmpty()
+                ? !each.isInDefaultRun()
+                : !chosen.matcher(each.toString()).find());
         if (System.getProperty("upgrade.from", "").isEmpty()
                 && cases.removeIf(tested -> tested.state().needsEarlierRelease())) {
             System.out.println("LIVENESS without mixed releases: they need -Dupgrade.from=CHECKOUT");
         }
-        assertThat(cases).as("cases that match -Dliveness.cases=%s", CHOSEN).isNotEmpty();
+        assertThat(cases).as("cases that match -Dliveness.cases=%s", CASES).isNotEmpty();
         return cases;
     }
 

@@ -63,6 +63,17 @@ record LivenessCase(int nodes, StandingState state, LastingFailure failure, Vict
                 .toList();
     }
 
+    /**
+     * Whether a run includes this case by default. Each failure hits the leader in each state. The other victims and the
+     * different logs meet one failure that is silent, and the logs also one in which the leader keeps its heartbeats.
+     */
+    boolean isInDefaultRun() {
+        boolean hasDifferentLogs = longestLog != LongestLog.ANY;
+        return (victims == Victims.LEADER && !hasDifferentLogs)
+                || failure == LastingFailure.FROZEN
+                || (failure == LastingFailure.HUNG_DISK && hasDifferentLogs);
+    }
+
     /** A failed subject is just a failed follower, unless the leader is busy with it. */
     private boolean hasVictimsOfItsOwn() {
         if (failure == LastingFailure.FIREWALLED) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The cases of the liveness mode that every build runs: one for each way in which a majority was found without a leader.
- * {@link LivenessCampaign} runs all.
+ * {@link LivenessCampaign} has the long run.
  */
 @Tag("alone")
 final class LivenessIT {
