@@ -115,7 +115,9 @@ record LivenessCase(int nodes, StandingState state, LastingFailure failure, Vict
 
     /** The longest time for which a healthy node may answer no check-in. */
     Duration bound() {
-        return state == StandingState.SLOW_DISKS ? BOUND_WITH_SLOW_DISKS : BOUND;
+        Duration bound = state == StandingState.SLOW_DISKS ? BOUND_WITH_SLOW_DISKS : BOUND;
+        // A node notices its firewall only when it leads, and the second victim may be elected next.
+        return failure == LastingFailure.FIREWALLED ? bound.multipliedBy(nodes / 2) : bound;
     }
 
     /** Cases with the same layout can run one after the other on the same nodes. */
