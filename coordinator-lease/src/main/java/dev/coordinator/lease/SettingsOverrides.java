@@ -1,93 +1,93 @@
 package dev.coordinator.lease;
 
-import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.Arrays;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Settings that were set explicitly for a pool. Empty ones use the default; that of the safety margin is 10 % of
- * the TTL.
- */
-public record SettingsOverrides(
-        OptionalLong checkInIntervalMillis,
-        OptionalLong leaseTtlMillis,
-        OptionalLong safetyMarginMillis,
-        OptionalLong retentionMillis,
-        OptionalLong flapWindowMillis,
-        OptionalInt minCandidates,
-        OptionalLong bootstrapWaitMillis,
-        OptionalLong drainTimeoutMillis,
-        Optional<Boolean> failback,
-        OptionalLong holdDownMillis) {
+/** Settings that were set explicitly for a pool. The others have their default. Immutable. */
+public final class SettingsOverrides {
 
-    public static final SettingsOverrides NONE = new SettingsOverrides(
-            OptionalLong.empty(),
-            OptionalLong.empty(),
-            OptionalLong.empty(),
-            OptionalLong.empty(),
-            OptionalLong.empty(),
-            OptionalInt.empty(),
-            OptionalLong.empty(),
-            OptionalLong.empty(),
-            Optional.empty(),
-            OptionalLong.empty());
+    public static final SettingsOverrides NONE = new SettingsOverrides(0, new long[PoolSetting.ALL.size()]);
 
-    static SettingsOverrides ofTiming(long checkInIntervalMillis, long leaseTtlMillis) {
-        return new SettingsOverrides(
-                OptionalLong.of(checkInIntervalMillis),
-                OptionalLong.of(leaseTtlMillis),
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                OptionalInt.empty(),
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                Optional.empty(),
-                OptionalLong.empty());
+    /** One bit for each setting that has a value. */
+    private final long present;
+
+    /** Zero for a setting without a value. */
+    private final long[] values;
+
+    private SettingsOverrides(long present, long[] values) {
+        this.present = present;
+        this.values = values;
+    }
+
+    public static SettingsOverrides ofTiming(long checkInIntervalMillis, long leaseTtlMillis) {
+        return NONE.with(PoolSetting.CHECK_IN_INTERVAL, checkInIntervalMillis)
+                .with(PoolSetting.LEASE_TTL, leaseTtlMillis);
+    }
+
+    /** Returns a copy with this value. It may be out of range: the lease rules reject it later. */
+    public SettingsOverrides with(PoolSetting setting, long value) {
+        long[] changed = values.clone();
+        changed[setting.index()] = value;
+        return new SettingsOverrides(present | bit(setting), changed);
+    }
+
+    /** Returns a copy with this value, or these overrides if there is none. */
+    public SettingsOverrides with(PoolSetting setting, OptionalLong value) {
+        return value.isPresent() ? with(setting, value.getAsLong()) : this;
+    }
+
+    public OptionalLong get(PoolSetting setting) {
+        return has(setting) ? OptionalLong.of(values[setting.index()]) : OptionalLong.empty();
     }
 
     /** Whether they contain the interval, the TTL or the safety margin. */
     boolean hasTiming() {
-        return checkInIntervalMillis.isPresent() || leaseTtlMillis.isPresent() || safetyMarginMillis.isPresent();
+        return has(PoolSetting.CHECK_IN_INTERVAL) || has(PoolSetting.LEASE_TTL) || has(PoolSetting.SAFETY_MARGIN);
     }
 
     /** Merges these overrides with {@code earlier} ones, which have lower precedence. */
     public SettingsOverrides over(SettingsOverrides earlier) {
-        return new SettingsOverrides(
-                first(checkInIntervalMillis, earlier.checkInIntervalMillis),
-                first(leaseTtlMillis, earlier.leaseTtlMillis),
-                first(safetyMarginMillis, earlier.safetyMarginMillis),
-                first(retentionMillis, earlier.retentionMillis),
-                first(flapWindowMillis, earlier.flapWindowMillis),
-                minCandidates.isPresent() ? minCandidates : earlier.minCandidates,
-                first(bootstrapWaitMillis, earlier.bootstrapWaitMillis),
-                first(drainTimeoutMillis, earlier.drainTimeoutMillis),
-                failback.isPresent() ? failback : earlier.failback,
-                first(holdDownMillis, earlier.holdDownMillis));
+        SettingsOverrides merged = earlier;
+        for (PoolSetting setting : PoolSetting.ALL) {
+            merged = merged.with(setting, get(setting));
+        }
+        return merged;
     }
 
     /** Returns the effective settings, including defaults. */
     public PoolSettings effective() {
-        PoolSettings byDefault = PoolSettings.DEFAULT;
-        long ttl = leaseTtlMillis.orElse(byDefault.leaseTtlMillis());
-        return new PoolSettings(
-                checkInIntervalMillis.orElse(byDefault.checkInIntervalMillis()),
-                ttl,
-                safetyMarginMillis.orElse(tenPercentRoundedUp(ttl)),
-                retentionMillis.orElse(byDefault.retentionMillis()),
-                flapWindowMillis.orElse(byDefault.flapWindowMillis()),
-                minCandidates.orElse(byDefault.minCandidates()),
-                bootstrapWaitMillis.orElse(byDefault.bootstrapWaitMillis()),
-                drainTimeoutMillis.orElse(byDefault.drainTimeoutMillis()),
-                failback.orElse(byDefault.failback()),
-                holdDownMillis.orElse(byDefault.holdDownMillis()));
+        return new PoolSettings(this);
     }
 
-    private static long tenPercentRoundedUp(long ttl) {
-        return ttl / 10 + (ttl % 10 == 0 ? 0 : 1);
+    long valueOrDefault(PoolSetting setting) {
+        return has(setting) ? values[setting.index()] : setting.defaultValue(this);
     }
 
-    private static OptionalLong first(OptionalLong mine, OptionalLong other) {
-        return mine.isPresent() ? mine : other;
+    private boolean has(PoolSetting setting) {
+        return (present & bit(setting)) != 0;
+    }
+
+    private static long bit(PoolSetting setting) {
+        return 1L << setting.index();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof SettingsOverrides that && present == that.present && Arrays.equals(values, that.values);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(present) + Arrays.hashCode(values);
+    }
+
+    @Override
+    public String toString() {
+        return PoolSetting.ALL.stream()
+                .filter(this::has)
+                .map(setting -> setting.fieldName() + "=" + values[setting.index()])
+                .collect(Collectors.joining(", ", "SettingsOverrides[", "]"));
     }
 }

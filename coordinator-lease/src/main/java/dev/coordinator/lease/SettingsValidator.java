@@ -1,34 +1,25 @@
 package dev.coordinator.lease;
 
 import dev.coordinator.lease.CommandResult.Violation;
-import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Validator of settings. Reports all violations and not only the first. */
 final class SettingsValidator {
 
-    private static final long HOUR = 3_600_000L;
-    private static final long DAY = 24 * HOUR;
-    private static final long YEAR = 365 * DAY;
-    private static final long MAX_RETENTION = 30 * DAY;
+    private static final long YEAR = 365 * 24 * 3_600_000L;
 
     private SettingsValidator() {}
 
     static List<Violation> violationsOf(PoolSettings settings) {
         List<Violation> found = new ArrayList<>();
-        long interval = settings.checkInIntervalMillis();
-        long ttl = settings.leaseTtlMillis();
-        checkRange(found, "check_in_interval_ms", interval, 100, HOUR);
-        checkRange(found, "lease_ttl_ms", ttl, 1, ClusterLimits.MAX_LEASE_MILLIS);
-        checkRange(found, "safety_margin_ms", settings.safetyMarginMillis(), 1, DAY);
-        checkRange(found, "retention_ms", settings.retentionMillis(), 1, MAX_RETENTION);
-        checkRange(found, "flap_window_ms", settings.flapWindowMillis(), 0, DAY);
-        checkRange(found, "min_candidates", settings.minCandidates(), 1, 100);
-        checkRange(found, "bootstrap_wait_ms", settings.bootstrapWaitMillis(), 0, DAY);
-        checkRange(found, "drain_timeout_ms", settings.drainTimeoutMillis(), 100, HOUR);
-        checkRange(found, "hold_down_ms", settings.holdDownMillis(), 0, DAY);
-        checkRelations(found, settings, clamp(interval), clamp(ttl));
+        for (PoolSetting setting : PoolSetting.ALL) {
+            long value = settings.get(setting);
+            if (value < setting.min() || value > setting.max()) {
+                found.add(violation(settings, setting, setting.min() + " to " + setting.max()));
+            }
+        }
+        checkRelations(found, settings, clamp(settings.checkInIntervalMillis()), clamp(settings.leaseTtlMillis()));
         return found;
     }
 
@@ -37,22 +28,18 @@ final class SettingsValidator {
      * reported.
      */
     private static void checkRelations(List<Violation> found, PoolSettings settings, long interval, long ttl) {
-        if (3 * interval <= ClusterLimits.MAX_LEASE_MILLIS && ttl < 3 * interval) {
-            found.add(new Violation(
-                    "lease_ttl_ms",
-                    "at least 3 check_in_interval_ms = " + 3 * interval,
-                    Long.toString(settings.leaseTtlMillis())));
+        if (3 * interval <= PoolSetting.LEASE_TTL.max() && ttl < 3 * interval) {
+            found.add(violation(settings, PoolSetting.LEASE_TTL, "at least 3 check_in_interval_ms = " + 3 * interval));
         }
         long maxMargin = ttl - minValidMillis(interval);
         if (maxMargin > 0 && settings.safetyMarginMillis() > maxMargin) {
-            found.add(new Violation(
-                    "safety_margin_ms",
-                    "at most lease_ttl_ms - 1.5 check_in_interval_ms = " + maxMargin,
-                    Long.toString(settings.safetyMarginMillis())));
+            found.add(violation(
+                    settings,
+                    PoolSetting.SAFETY_MARGIN,
+                    "at most lease_ttl_ms - 1.5 check_in_interval_ms = " + maxMargin));
         }
-        if (ttl < MAX_RETENTION && settings.retentionMillis() <= ttl) {
-            found.add(new Violation(
-                    "retention_ms", "above lease_ttl_ms = " + ttl, Long.toString(settings.retentionMillis())));
+        if (ttl < PoolSetting.RETENTION.max() && settings.retentionMillis() <= ttl) {
+            found.add(violation(settings, PoolSetting.RETENTION, "above lease_ttl_ms = " + ttl));
         }
     }
 
@@ -66,9 +53,7 @@ final class SettingsValidator {
         return Math.max(-YEAR, Math.min(YEAR, millis));
     }
 
-    private static void checkRange(List<Violation> found, String field, long value, long min, long max) {
-        if (value < min || value > max) {
-            found.add(new Violation(field, min + " to " + max, Long.toString(value)));
-        }
+    private static Violation violation(PoolSettings settings, PoolSetting setting, String limit) {
+        return new Violation(setting.fieldName(), limit, Long.toString(settings.get(setting)));
     }
 }

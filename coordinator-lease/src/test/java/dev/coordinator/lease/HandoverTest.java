@@ -6,8 +6,6 @@ import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.CommandResult.RejectionReason;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -234,17 +232,7 @@ final class HandoverTest {
 
     @Test
     void timeOfCancellationIsShownAlthoughTheLeaseWouldEndBefore() {
-        scenario.set(new SettingsOverrides(
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                OptionalInt.empty(),
-                OptionalLong.empty(),
-                OptionalLong.of(10 * PoolScenario.TTL),
-                Optional.empty(),
-                OptionalLong.empty()));
+        scenario.set(SettingsOverrides.NONE.with(PoolSetting.DRAIN_TIMEOUT, 10 * PoolScenario.TTL));
         scenario.switchesOverTo(b);
         a.holding(1).checksIn();
 

@@ -8,7 +8,6 @@ import dev.coordinator.lease.PoolView.InstanceView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
@@ -203,44 +202,18 @@ final class PoolScenario {
     }
 
     static SettingsOverrides timing(long interval, long ttl) {
-        return new SettingsOverrides(
-                OptionalLong.of(interval),
-                OptionalLong.of(ttl),
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                OptionalInt.empty(),
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                Optional.empty(),
-                OptionalLong.empty());
+        return SettingsOverrides.NONE
+                .with(PoolSetting.CHECK_IN_INTERVAL, interval)
+                .with(PoolSetting.LEASE_TTL, ttl);
     }
 
     static SettingsOverrides failback(long holdDown) {
-        return new SettingsOverrides(
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                OptionalInt.empty(),
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                Optional.of(true),
-                OptionalLong.of(holdDown));
+        return SettingsOverrides.NONE.with(PoolSetting.FAILBACK, 1).with(PoolSetting.HOLD_DOWN, holdDown);
     }
 
     static SettingsOverrides bootstrap(int candidates, long wait) {
-        return new SettingsOverrides(
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                OptionalInt.of(candidates),
-                OptionalLong.of(wait),
-                OptionalLong.empty(),
-                Optional.empty(),
-                OptionalLong.empty());
+        return SettingsOverrides.NONE
+                .with(PoolSetting.MIN_CANDIDATES, candidates)
+                .with(PoolSetting.BOOTSTRAP_WAIT, wait);
     }
 }

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -122,17 +121,29 @@ final class RandomWalk {
         long ttl = interval * random.nextLong(2, 7);
         return new Command.SetPoolSettings(
                 pool(),
-                new SettingsOverrides(
-                        maybe(interval),
-                        maybe(ttl),
-                        percent(20) ? OptionalLong.of(ttl / 5) : OptionalLong.empty(),
-                        maybe(ttl * random.nextLong(1, 5)),
-                        percent(20) ? OptionalLong.of(random.nextLong(0, 600_000)) : OptionalLong.empty(),
-                        percent(30) ? OptionalInt.of(random.nextInt(1, 4)) : OptionalInt.empty(),
-                        percent(30) ? OptionalLong.of(random.nextLong(0, 60_000)) : OptionalLong.empty(),
-                        percent(50) ? OptionalLong.of(random.nextLong(100, 60_000)) : OptionalLong.empty(),
-                        percent(50) ? Optional.of(percent(80)) : Optional.empty(),
-                        percent(70) ? OptionalLong.of(random.nextLong(0, 40_000)) : OptionalLong.empty()),
+                SettingsOverrides.NONE
+                        .with(PoolSetting.CHECK_IN_INTERVAL, maybe(interval))
+                        .with(PoolSetting.LEASE_TTL, maybe(ttl))
+                        .with(PoolSetting.SAFETY_MARGIN, percent(20) ? OptionalLong.of(ttl / 5) : OptionalLong.empty())
+                        .with(PoolSetting.RETENTION, maybe(ttl * random.nextLong(1, 5)))
+                        .with(
+                                PoolSetting.FLAP_WINDOW,
+                                percent(20) ? OptionalLong.of(random.nextLong(0, 600_000)) : OptionalLong.empty())
+                        .with(
+                                PoolSetting.MIN_CANDIDATES,
+                                percent(30) ? OptionalLong.of(random.nextInt(1, 4)) : OptionalLong.empty())
+                        .with(
+                                PoolSetting.BOOTSTRAP_WAIT,
+                                percent(30) ? OptionalLong.of(random.nextLong(0, 60_000)) : OptionalLong.empty())
+                        .with(
+                                PoolSetting.DRAIN_TIMEOUT,
+                                percent(50) ? OptionalLong.of(random.nextLong(100, 60_000)) : OptionalLong.empty())
+                        .with(
+                                PoolSetting.FAILBACK,
+                                percent(50) ? OptionalLong.of(percent(80) ? 1 : 0) : OptionalLong.empty())
+                        .with(
+                                PoolSetting.HOLD_DOWN,
+                                percent(70) ? OptionalLong.of(random.nextLong(0, 40_000)) : OptionalLong.empty()),
                 Requester.NONE);
     }
 

@@ -8,15 +8,11 @@ import dev.coordinator.lease.CommandResult.Violation;
 import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** Settings of a pool, its creation and removal, and the limits. */
 final class SettingsAndLimitsTest {
-
-    private static final OptionalLong UNSET = OptionalLong.empty();
 
     private final PoolScenario scenario = new PoolScenario();
     private final TestInstance a = scenario.a;
@@ -73,24 +69,34 @@ final class SettingsAndLimitsTest {
         CommandResult commandResult = scenario.set(PoolScenario.bootstrap(2, 0)).commandResult();
 
         assertThat(((CommandResult.SettingsApplied) commandResult).settings())
-                .isEqualTo(new PoolSettings(
-                        1_000, 9_000, 900, PoolScenario.RETENTION, 600_000, 2, 0, 60_000, false, 300_000));
+                .isEqualTo(SettingsOverrides.NONE
+                        .with(PoolSetting.CHECK_IN_INTERVAL, 1_000)
+                        .with(PoolSetting.LEASE_TTL, 9_000)
+                        .with(PoolSetting.SAFETY_MARGIN, 900)
+                        .with(PoolSetting.RETENTION, PoolScenario.RETENTION)
+                        .with(PoolSetting.FLAP_WINDOW, 600_000)
+                        .with(PoolSetting.MIN_CANDIDATES, 2)
+                        .with(PoolSetting.BOOTSTRAP_WAIT, 0)
+                        .with(PoolSetting.DRAIN_TIMEOUT, 60_000)
+                        .with(PoolSetting.FAILBACK, 0)
+                        .with(PoolSetting.HOLD_DOWN, 300_000)
+                        .effective());
     }
 
     @Test
     void invalidSettingsAreRejectedWithEveryViolatedRule() {
         a.checksIn();
-        SettingsOverrides bad = new SettingsOverrides(
-                OptionalLong.of(99),
-                OptionalLong.of(0),
-                OptionalLong.of(-1),
-                OptionalLong.of(Long.MAX_VALUE),
-                OptionalLong.of(Long.MIN_VALUE),
-                OptionalInt.of(0),
-                OptionalLong.of(-1),
-                OptionalLong.of(99),
-                Optional.of(true),
-                OptionalLong.of(-1));
+        SettingsOverrides bad = SettingsOverrides.NONE
+                .with(PoolSetting.CHECK_IN_INTERVAL, 99)
+                .with(PoolSetting.LEASE_TTL, 0)
+                .with(PoolSetting.SAFETY_MARGIN, -1)
+                .with(PoolSetting.RETENTION, Long.MAX_VALUE)
+                .with(PoolSetting.FLAP_WINDOW, Long.MIN_VALUE)
+                .with(PoolSetting.MIN_CANDIDATES, 0)
+                .with(PoolSetting.BOOTSTRAP_WAIT, -1)
+                .with(PoolSetting.DRAIN_TIMEOUT, 99)
+                .with(PoolSetting.FAILBACK, 1)
+                .with(PoolSetting.HOLD_DOWN, -1);
 
         ReceivedResponse receivedResponse = scenario.set(bad);
 
@@ -117,17 +123,7 @@ final class SettingsAndLimitsTest {
 
     @Test
     void retentionMustExceedTheTtl() {
-        SettingsOverrides atTtl = new SettingsOverrides(
-                UNSET,
-                UNSET,
-                UNSET,
-                OptionalLong.of(PoolScenario.TTL),
-                UNSET,
-                OptionalInt.empty(),
-                UNSET,
-                UNSET,
-                Optional.empty(),
-                UNSET);
+        SettingsOverrides atTtl = SettingsOverrides.NONE.with(PoolSetting.RETENTION, PoolScenario.TTL);
 
         scenario.set(atTtl).isRejected(RejectionReason.INVALID_SETTINGS, "retention_ms");
     }
@@ -277,17 +273,7 @@ final class SettingsAndLimitsTest {
     }
 
     private static SettingsOverrides retention(long millis) {
-        return new SettingsOverrides(
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                OptionalLong.of(millis),
-                OptionalLong.empty(),
-                OptionalInt.empty(),
-                OptionalLong.empty(),
-                OptionalLong.empty(),
-                Optional.empty(),
-                OptionalLong.empty());
+        return SettingsOverrides.NONE.with(PoolSetting.RETENTION, millis);
     }
 
     private static Command bare(int number) {
@@ -337,17 +323,11 @@ final class SettingsAndLimitsTest {
 
     @Test
     void rulesOnTwoFieldsAreReportedTogetherWithRulesOnOne() {
-        SettingsOverrides bad = new SettingsOverrides(
-                OptionalLong.of(50),
-                OptionalLong.of(140),
-                OptionalLong.of(91),
-                OptionalLong.of(140),
-                UNSET,
-                OptionalInt.empty(),
-                UNSET,
-                UNSET,
-                Optional.empty(),
-                UNSET);
+        SettingsOverrides bad = SettingsOverrides.NONE
+                .with(PoolSetting.CHECK_IN_INTERVAL, 50)
+                .with(PoolSetting.LEASE_TTL, 140)
+                .with(PoolSetting.SAFETY_MARGIN, 91)
+                .with(PoolSetting.RETENTION, 140);
 
         scenario.set(bad)
                 .isRejected(
@@ -362,8 +342,15 @@ final class SettingsAndLimitsTest {
     void extremeSettingsAreRejectedWithoutOverflow() {
         for (long extreme : List.of(Long.MIN_VALUE, Long.MAX_VALUE)) {
             OptionalLong value = OptionalLong.of(extreme);
-            SettingsOverrides bad = new SettingsOverrides(
-                    value, value, value, value, value, OptionalInt.empty(), value, value, Optional.empty(), value);
+            SettingsOverrides bad = SettingsOverrides.NONE
+                    .with(PoolSetting.CHECK_IN_INTERVAL, value)
+                    .with(PoolSetting.LEASE_TTL, value)
+                    .with(PoolSetting.SAFETY_MARGIN, value)
+                    .with(PoolSetting.RETENTION, value)
+                    .with(PoolSetting.FLAP_WINDOW, value)
+                    .with(PoolSetting.BOOTSTRAP_WAIT, value)
+                    .with(PoolSetting.DRAIN_TIMEOUT, value)
+                    .with(PoolSetting.HOLD_DOWN, value);
             assertThat(((CommandResult.Rejected) scenario.set(bad).commandResult()).violations())
                     .hasSizeGreaterThanOrEqualTo(6);
         }

@@ -84,17 +84,11 @@ final class SettingsValidatorTest {
     }
 
     private static PoolSettings settings(long... values) {
-        return new PoolSettings(
-                values[0],
-                values[1],
-                values[2],
-                values[3],
-                values[4],
-                (int) values[5],
-                values[6],
-                values[7],
-                false,
-                values[9]);
+        SettingsOverrides overrides = SettingsOverrides.NONE;
+        for (int i = 0; i < values.length; i++) {
+            overrides = overrides.with(PoolSetting.ALL.get(i), values[i]);
+        }
+        return overrides.effective();
     }
 
     private static List<String> violations(String field, long value) {

@@ -10,6 +10,7 @@ import dev.coordinator.lease.CommandResult.RejectionReason;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolSetting;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.SettingsOverrides;
 import dev.coordinator.time.Time;
@@ -20,8 +21,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -64,17 +63,7 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
     private static final Duration MAX_REAL_WAIT = Duration.ofSeconds(30);
 
     /** Creates a pool, and changes none of its settings. */
-    private static final SettingsOverrides KEEPS_POOL = new SettingsOverrides(
-            OptionalLong.empty(),
-            OptionalLong.empty(),
-            OptionalLong.empty(),
-            OptionalLong.empty(),
-            OptionalLong.empty(),
-            OptionalInt.of(1),
-            OptionalLong.empty(),
-            OptionalLong.empty(),
-            Optional.empty(),
-            OptionalLong.empty());
+    private static final SettingsOverrides KEEPS_POOL = SettingsOverrides.NONE.with(PoolSetting.MIN_CANDIDATES, 1);
 
     /** Limits the waits for the application's threads, which the simulation doesn't control. */
     private final Time realTime = Time.system();
@@ -297,21 +286,8 @@ public sealed class TestCluster implements AutoCloseable permits TestClusterExte
      */
     public void setLease(String pool, Duration checkInInterval, Duration leaseTtl) {
         requireNodes();
-        SettingsOverrides none = SettingsOverrides.NONE;
-        CommandResult result = node.decide(new Command.SetPoolSettings(
-                new PoolName(pool),
-                new SettingsOverrides(
-                        OptionalLong.of(checkInInterval.toMillis()),
-                        OptionalLong.of(leaseTtl.toMillis()),
-                        none.safetyMarginMillis(),
-                        none.retentionMillis(),
-                        none.flapWindowMillis(),
-                        OptionalInt.empty(),
-                        none.bootstrapWaitMillis(),
-                        none.drainTimeoutMillis(),
-                        none.failback(),
-                        none.holdDownMillis()),
-                Requester.NONE));
+        SettingsOverrides timing = SettingsOverrides.ofTiming(checkInInterval.toMillis(), leaseTtl.toMillis());
+        CommandResult result = node.decide(new Command.SetPoolSettings(new PoolName(pool), timing, Requester.NONE));
         if (result instanceof CommandResult.Rejected rejected) {
             throw new IllegalArgumentException("the cluster rejects these settings: " + describe(rejected));
         }

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.pool;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.KeyValueList;
 import dev.coordinator.cli.text.SanitizedText;
@@ -192,16 +193,9 @@ public final class PoolText {
     /** The settings' values by name, in a fixed order. */
     static Map<String, String> settingValues(PoolSettings settings) {
         Map<String, String> values = new LinkedHashMap<>();
-        values.put("check-in-interval", DurationText.exact(settings.getCheckInIntervalMs()));
-        values.put("lease-ttl", DurationText.exact(settings.getLeaseTtlMs()));
-        values.put("safety-margin", DurationText.exact(settings.getSafetyMarginMs()));
-        values.put("retention", DurationText.exact(settings.getRetentionMs()));
-        values.put("flap-window", DurationText.exact(settings.getFlapWindowMs()));
-        values.put("min-candidates", Integer.toString(settings.getMinCandidates()));
-        values.put("bootstrap-wait", bootstrapWait(settings));
-        values.put("drain-timeout", DurationText.exact(settings.getDrainTimeoutMs()));
-        values.put("failback", settings.getFailback() ? "yes" : "no");
-        values.put("hold-down", DurationText.exact(settings.getHoldDownMs()));
+        for (FieldDescriptor field : PoolSettings.getDescriptor().getFields()) {
+            values.put(settingName(field), settingValue(field, settings.getField(field)));
+        }
         return values;
     }
 
@@ -221,14 +215,24 @@ public final class PoolText {
 
     /** The settings that have a value, on one line: {@code lease-ttl 20s, failback yes}. */
     private static String givenSettings(PoolSettings settings) {
-        Map<String, String> values = settingValues(settings);
-        return settings.getAllFields().keySet().stream()
-                .map(field -> field.getName().replaceFirst("_ms$", "").replace('_', '-'))
-                .map(name -> name + " " + values.get(name))
+        return settings.getAllFields().entrySet().stream()
+                .map(given -> settingName(given.getKey()) + " " + settingValue(given.getKey(), given.getValue()))
                 .collect(Collectors.joining(", "));
     }
 
-    private static String bootstrapWait(PoolSettings settings) {
-        return settings.getBootstrapWaitMs() == 0 ? "0 (no limit)" : DurationText.exact(settings.getBootstrapWaitMs());
+    /** The name of its option in {@code pool set}: {@code lease-ttl} for the field {@code lease_ttl_ms}. */
+    private static String settingName(FieldDescriptor field) {
+        return field.getName().replaceFirst("_ms$", "").replace('_', '-');
+    }
+
+    private static String settingValue(FieldDescriptor field, Object value) {
+        if (value instanceof Boolean yes) {
+            return yes ? "yes" : "no";
+        }
+        if (value instanceof Long millis && field.getName().endsWith("_ms")) {
+            boolean isUnlimited = millis == 0 && field.getNumber() == PoolSettings.BOOTSTRAP_WAIT_MS_FIELD_NUMBER;
+            return isUnlimited ? "0 (no limit)" : DurationText.exact(millis);
+        }
+        return value.toString();
     }
 }

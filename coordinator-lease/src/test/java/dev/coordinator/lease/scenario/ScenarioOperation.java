@@ -4,13 +4,13 @@ import dev.coordinator.lease.Command;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolSetting;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.lease.SettingsOverrides;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /** Parser of operations; the last clause may give a reason. */
@@ -114,20 +114,14 @@ final class ScenarioOperation {
     /** One setting from a clause. */
     private static final class Setting {
 
-        private static final OptionalLong NONE = OptionalLong.empty();
-        private static final OptionalInt ZERO = OptionalInt.empty();
-        private static final Optional<Boolean> UNSET = Optional.empty();
-
         static SettingsOverrides of(TokenReader clause) {
             SettingsOverrides change;
             if (clause.accept("candidates")) {
-                OptionalInt candidates = OptionalInt.of((int) clause.number("how many"));
-                change = new SettingsOverrides(NONE, NONE, NONE, NONE, NONE, candidates, NONE, NONE, UNSET, NONE);
+                change = SettingsOverrides.NONE.with(PoolSetting.MIN_CANDIDATES, clause.number("how many"));
             } else if (clause.accept("failback", "on")) {
-                change = new SettingsOverrides(NONE, NONE, NONE, NONE, NONE, ZERO, NONE, NONE, Optional.of(true), NONE);
+                change = SettingsOverrides.NONE.with(PoolSetting.FAILBACK, 1);
             } else if (clause.accept("failback", "off")) {
-                change =
-                        new SettingsOverrides(NONE, NONE, NONE, NONE, NONE, ZERO, NONE, NONE, Optional.of(false), NONE);
+                change = SettingsOverrides.NONE.with(PoolSetting.FAILBACK, 0);
             } else {
                 change = time(clause);
             }
@@ -137,34 +131,34 @@ final class ScenarioOperation {
 
         private static SettingsOverrides time(TokenReader clause) {
             if (clause.accept("interval")) {
-                return new SettingsOverrides(span(clause), NONE, NONE, NONE, NONE, ZERO, NONE, NONE, UNSET, NONE);
+                return SettingsOverrides.NONE.with(PoolSetting.CHECK_IN_INTERVAL, span(clause));
             }
             if (clause.accept("ttl")) {
-                return new SettingsOverrides(NONE, span(clause), NONE, NONE, NONE, ZERO, NONE, NONE, UNSET, NONE);
+                return SettingsOverrides.NONE.with(PoolSetting.LEASE_TTL, span(clause));
             }
             if (clause.accept("margin")) {
-                return new SettingsOverrides(NONE, NONE, span(clause), NONE, NONE, ZERO, NONE, NONE, UNSET, NONE);
+                return SettingsOverrides.NONE.with(PoolSetting.SAFETY_MARGIN, span(clause));
             }
             if (clause.accept("retention")) {
-                return new SettingsOverrides(NONE, NONE, NONE, span(clause), NONE, ZERO, NONE, NONE, UNSET, NONE);
+                return SettingsOverrides.NONE.with(PoolSetting.RETENTION, span(clause));
             }
             if (clause.accept("flap", "window")) {
-                return new SettingsOverrides(NONE, NONE, NONE, NONE, span(clause), ZERO, NONE, NONE, UNSET, NONE);
+                return SettingsOverrides.NONE.with(PoolSetting.FLAP_WINDOW, span(clause));
             }
             if (clause.accept("wait")) {
-                return new SettingsOverrides(NONE, NONE, NONE, NONE, NONE, ZERO, span(clause), NONE, UNSET, NONE);
+                return SettingsOverrides.NONE.with(PoolSetting.BOOTSTRAP_WAIT, span(clause));
             }
             if (clause.accept("drain", "timeout")) {
-                return new SettingsOverrides(NONE, NONE, NONE, NONE, NONE, ZERO, NONE, span(clause), UNSET, NONE);
+                return SettingsOverrides.NONE.with(PoolSetting.DRAIN_TIMEOUT, span(clause));
             }
             if (clause.accept("hold", "down")) {
-                return new SettingsOverrides(NONE, NONE, NONE, NONE, NONE, ZERO, NONE, NONE, UNSET, span(clause));
+                return SettingsOverrides.NONE.with(PoolSetting.HOLD_DOWN, span(clause));
             }
             throw clause.unknown();
         }
 
-        private static OptionalLong span(TokenReader clause) {
-            return OptionalLong.of(clause.span("a setting"));
+        private static long span(TokenReader clause) {
+            return clause.span("a setting");
         }
     }
 }

@@ -8,8 +8,8 @@ import dev.coordinator.lease.IncarnationId;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolName;
-import dev.coordinator.lease.SettingsOverrides;
 import dev.coordinator.server.api.FieldViolations.Validated;
+import dev.coordinator.server.replication.codec.SettingsFields;
 import dev.coordinator.v1.CallOffHandoverRequest;
 import dev.coordinator.v1.CancelSwitchOverRequest;
 import dev.coordinator.v1.CordonRequest;
@@ -24,7 +24,6 @@ import dev.coordinator.v1.SwitchOverRequest;
 import dev.coordinator.v1.UncordonRequest;
 import dev.coordinator.v1.UpdatePoolSettingsRequest;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
@@ -128,21 +127,7 @@ final class OperationRequestParser {
                 "at most " + Integer.MAX_VALUE,
                 Integer.toUnsignedLong(set.getMinCandidates()));
         return violations.validated(() -> new Command.SetPoolSettings(
-                new PoolName(request.getPool()), change(set), parser.requester.toRequester()));
-    }
-
-    private static SettingsOverrides change(PoolSettings set) {
-        return new SettingsOverrides(
-                optional(set.hasCheckInIntervalMs(), set.getCheckInIntervalMs()),
-                optional(set.hasLeaseTtlMs(), set.getLeaseTtlMs()),
-                optional(set.hasSafetyMarginMs(), set.getSafetyMarginMs()),
-                optional(set.hasRetentionMs(), set.getRetentionMs()),
-                optional(set.hasFlapWindowMs(), set.getFlapWindowMs()),
-                set.hasMinCandidates() ? OptionalInt.of(set.getMinCandidates()) : OptionalInt.empty(),
-                optional(set.hasBootstrapWaitMs(), set.getBootstrapWaitMs()),
-                optional(set.hasDrainTimeoutMs(), set.getDrainTimeoutMs()),
-                set.hasFailback() ? Optional.of(set.getFailback()) : Optional.empty(),
-                optional(set.hasHoldDownMs(), set.getHoldDownMs()));
+                new PoolName(request.getPool()), SettingsFields.read(set), parser.requester.toRequester()));
     }
 
     private void validateTarget(String to) {

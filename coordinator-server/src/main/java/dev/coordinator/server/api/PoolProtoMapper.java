@@ -24,6 +24,7 @@ import dev.coordinator.server.api.text.ExplanationText;
 import dev.coordinator.server.api.text.JobStatus;
 import dev.coordinator.server.api.text.PoolFindings;
 import dev.coordinator.server.config.RequiredPools;
+import dev.coordinator.server.replication.codec.SettingsFields;
 import dev.coordinator.v1.ExplainResponse;
 import dev.coordinator.v1.ForetoldChange;
 import dev.coordinator.v1.Instance;
@@ -158,33 +159,13 @@ final class PoolProtoMapper {
     }
 
     static dev.coordinator.v1.PoolSettings settings(PoolSettings settings) {
-        return dev.coordinator.v1.PoolSettings.newBuilder()
-                .setCheckInIntervalMs(settings.checkInIntervalMillis())
-                .setLeaseTtlMs(settings.leaseTtlMillis())
-                .setSafetyMarginMs(settings.safetyMarginMillis())
-                .setRetentionMs(settings.retentionMillis())
-                .setFlapWindowMs(settings.flapWindowMillis())
-                .setMinCandidates(settings.minCandidates())
-                .setBootstrapWaitMs(settings.bootstrapWaitMillis())
-                .setDrainTimeoutMs(settings.drainTimeoutMillis())
-                .setFailback(settings.failback())
-                .setHoldDownMs(settings.holdDownMillis())
+        return SettingsFields.write(settings, dev.coordinator.v1.PoolSettings.newBuilder())
                 .build();
     }
 
     private static dev.coordinator.v1.PoolSettings ownSettings(SettingsOverrides set) {
-        dev.coordinator.v1.PoolSettings.Builder own = dev.coordinator.v1.PoolSettings.newBuilder();
-        set.checkInIntervalMillis().ifPresent(own::setCheckInIntervalMs);
-        set.leaseTtlMillis().ifPresent(own::setLeaseTtlMs);
-        set.safetyMarginMillis().ifPresent(own::setSafetyMarginMs);
-        set.retentionMillis().ifPresent(own::setRetentionMs);
-        set.flapWindowMillis().ifPresent(own::setFlapWindowMs);
-        set.minCandidates().ifPresent(own::setMinCandidates);
-        set.bootstrapWaitMillis().ifPresent(own::setBootstrapWaitMs);
-        set.drainTimeoutMillis().ifPresent(own::setDrainTimeoutMs);
-        set.failback().ifPresent(own::setFailback);
-        set.holdDownMillis().ifPresent(own::setHoldDownMs);
-        return own.build();
+        return SettingsFields.write(set, dev.coordinator.v1.PoolSettings.newBuilder())
+                .build();
     }
 
     static Instance instance(InstanceView view) {

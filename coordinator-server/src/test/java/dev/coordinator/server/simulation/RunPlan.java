@@ -1,12 +1,11 @@
 package dev.coordinator.server.simulation;
 
 import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
+import dev.coordinator.lease.PoolSetting;
 import dev.coordinator.lease.PoolSettings;
 import dev.coordinator.lease.SettingsOverrides;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
@@ -95,17 +94,23 @@ record RunPlan(
             long ownInterval =
                     i == 0 ? interval : Math.max(100, seededRandom.oneOf(interval, interval * 2, interval / 2));
             long ttl = ownInterval * seededRandom.between(3, 5) + seededRandom.below(3);
-            choices.add(new SettingsOverrides(
-                    OptionalLong.of(ownInterval),
-                    OptionalLong.of(ttl),
-                    bySetting ? OptionalLong.of(ttl * marginPercent / 100 + 1) : OptionalLong.empty(),
-                    OptionalLong.of(ttl * seededRandom.between(2, 8)),
-                    OptionalLong.of(ttl * seededRandom.between(0, 8)),
-                    seededRandom.percent(15) ? OptionalInt.of(2) : OptionalInt.empty(),
-                    seededRandom.percent(50) ? OptionalLong.of(ttl * 2) : OptionalLong.empty(),
-                    OptionalLong.of(seededRandom.between(1_000, 1_000 + 2 * ttl)),
-                    Optional.of(seededRandom.percent(30)),
-                    OptionalLong.of(seededRandom.between(0, 2 * ttl))));
+            choices.add(SettingsOverrides.NONE
+                    .with(PoolSetting.CHECK_IN_INTERVAL, ownInterval)
+                    .with(PoolSetting.LEASE_TTL, ttl)
+                    .with(
+                            PoolSetting.SAFETY_MARGIN,
+                            bySetting ? OptionalLong.of(ttl * marginPercent / 100 + 1) : OptionalLong.empty())
+                    .with(PoolSetting.RETENTION, ttl * seededRandom.between(2, 8))
+                    .with(PoolSetting.FLAP_WINDOW, ttl * seededRandom.between(0, 8))
+                    .with(
+                            PoolSetting.MIN_CANDIDATES,
+                            seededRandom.percent(15) ? OptionalLong.of(2) : OptionalLong.empty())
+                    .with(
+                            PoolSetting.BOOTSTRAP_WAIT,
+                            seededRandom.percent(50) ? OptionalLong.of(ttl * 2) : OptionalLong.empty())
+                    .with(PoolSetting.DRAIN_TIMEOUT, seededRandom.between(1_000, 1_000 + 2 * ttl))
+                    .with(PoolSetting.FAILBACK, seededRandom.percent(30) ? 1 : 0)
+                    .with(PoolSetting.HOLD_DOWN, seededRandom.between(0, 2 * ttl)));
         }
         return choices;
     }
@@ -130,17 +135,9 @@ record RunPlan(
         long ttl = ClusterLimits.MAX_LEASE_MILLIS;
         SettingsOverrides first = choices.get(0);
         PoolSettings before = first.effective();
-        return new SettingsOverrides(
-                first.checkInIntervalMillis(),
-                OptionalLong.of(ttl),
-                OptionalLong.of(ttl * before.safetyMarginMillis() / before.leaseTtlMillis()),
-                OptionalLong.of(2 * ttl),
-                first.flapWindowMillis(),
-                first.minCandidates(),
-                first.bootstrapWaitMillis(),
-                first.drainTimeoutMillis(),
-                first.failback(),
-                first.holdDownMillis());
+        return first.with(PoolSetting.LEASE_TTL, ttl)
+                .with(PoolSetting.SAFETY_MARGIN, ttl * before.safetyMarginMillis() / before.leaseTtlMillis())
+                .with(PoolSetting.RETENTION, 2 * ttl);
     }
 
     /** The longest time until a dead primary's lease has ended and another instance checks in, for any choice. */

@@ -12,6 +12,7 @@ import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolSetting;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.SettingsOverrides;
 import dev.coordinator.testing.ForwardingTime;
@@ -30,8 +31,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -84,18 +83,9 @@ final class SimulatedCycleCluster implements CycleCluster {
     SimulatedCycleCluster(long ttl, long interval) {
         this.ttl = ttl;
         apply(rules.initialCommand().orElseThrow());
-        OptionalLong unset = OptionalLong.empty();
-        SettingsOverrides settings = new SettingsOverrides(
-                OptionalLong.of(interval),
-                OptionalLong.of(ttl),
-                unset,
-                unset,
-                unset,
-                OptionalInt.empty(),
-                unset,
-                unset,
-                Optional.empty(),
-                unset);
+        SettingsOverrides settings = SettingsOverrides.NONE
+                .with(PoolSetting.CHECK_IN_INTERVAL, interval)
+                .with(PoolSetting.LEASE_TTL, ttl);
         if (apply(new Command.SetPoolSettings(POOL, settings, Requester.NONE)) instanceof CommandResult.Rejected no) {
             throw new AssertionError(no);
         }

@@ -5,8 +5,6 @@ import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.PoolSettings;
 import dev.coordinator.lease.SettingsOverrides;
 import dev.coordinator.lease.StatedLease;
-import java.util.Optional;
-import java.util.OptionalInt;
 
 /** Settings of a pool ↔ protobuf messages: either the explicitly set ones, or all in force. */
 final class SettingsCodec {
@@ -14,32 +12,11 @@ final class SettingsCodec {
     private SettingsCodec() {}
 
     static Settings encode(SettingsOverrides change) {
-        Settings.Builder out = Settings.newBuilder();
-        change.checkInIntervalMillis().ifPresent(out::setCheckInIntervalMs);
-        change.leaseTtlMillis().ifPresent(out::setLeaseTtlMs);
-        change.safetyMarginMillis().ifPresent(out::setSafetyMarginMs);
-        change.retentionMillis().ifPresent(out::setRetentionMs);
-        change.flapWindowMillis().ifPresent(out::setFlapWindowMs);
-        change.minCandidates().ifPresent(out::setMinCandidates);
-        change.bootstrapWaitMillis().ifPresent(out::setBootstrapWaitMs);
-        change.drainTimeoutMillis().ifPresent(out::setDrainTimeoutMs);
-        change.failback().ifPresent(out::setFailback);
-        change.holdDownMillis().ifPresent(out::setHoldDownMs);
-        return out.build();
+        return SettingsFields.write(change, Settings.newBuilder()).build();
     }
 
     static SettingsOverrides decode(Settings in) {
-        return new SettingsOverrides(
-                CodecSupport.optional(in.hasCheckInIntervalMs(), in.getCheckInIntervalMs()),
-                CodecSupport.optional(in.hasLeaseTtlMs(), in.getLeaseTtlMs()),
-                CodecSupport.optional(in.hasSafetyMarginMs(), in.getSafetyMarginMs()),
-                CodecSupport.optional(in.hasRetentionMs(), in.getRetentionMs()),
-                CodecSupport.optional(in.hasFlapWindowMs(), in.getFlapWindowMs()),
-                in.hasMinCandidates() ? OptionalInt.of(in.getMinCandidates()) : OptionalInt.empty(),
-                CodecSupport.optional(in.hasBootstrapWaitMs(), in.getBootstrapWaitMs()),
-                CodecSupport.optional(in.hasDrainTimeoutMs(), in.getDrainTimeoutMs()),
-                in.hasFailback() ? Optional.of(in.getFailback()) : Optional.empty(),
-                CodecSupport.optional(in.hasHoldDownMs(), in.getHoldDownMs()));
+        return SettingsFields.read(in);
     }
 
     static dev.coordinator.journal.v1.StatedLease encode(StatedLease lease) {
@@ -55,18 +32,7 @@ final class SettingsCodec {
     }
 
     static Settings encodeAll(PoolSettings settings) {
-        return Settings.newBuilder()
-                .setCheckInIntervalMs(settings.checkInIntervalMillis())
-                .setLeaseTtlMs(settings.leaseTtlMillis())
-                .setSafetyMarginMs(settings.safetyMarginMillis())
-                .setRetentionMs(settings.retentionMillis())
-                .setFlapWindowMs(settings.flapWindowMillis())
-                .setMinCandidates(settings.minCandidates())
-                .setBootstrapWaitMs(settings.bootstrapWaitMillis())
-                .setDrainTimeoutMs(settings.drainTimeoutMillis())
-                .setFailback(settings.failback())
-                .setHoldDownMs(settings.holdDownMillis())
-                .build();
+        return SettingsFields.write(settings, Settings.newBuilder()).build();
     }
 
     /**

@@ -32,6 +32,7 @@ import dev.coordinator.lease.Liveness;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolSetting;
 import dev.coordinator.lease.PoolSettings;
 import dev.coordinator.lease.PoolView.PrimaryView;
 import dev.coordinator.lease.Recovery.PossiblyGrantedEpochs;
@@ -63,7 +64,6 @@ import dev.coordinator.server.replication.codec.SnapshotCodec.ReplicaSnapshot;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -175,17 +175,17 @@ final class FixedValues {
     }
 
     private static SettingsOverrides everySetting() {
-        return new SettingsOverrides(
-                OptionalLong.of(10_000),
-                OptionalLong.of(60_000),
-                OptionalLong.of(6_000),
-                OptionalLong.of(3_600_000),
-                OptionalLong.of(500_000),
-                OptionalInt.of(2),
-                OptionalLong.of(5_000),
-                OptionalLong.of(20_000),
-                Optional.of(true),
-                OptionalLong.of(90_000));
+        return SettingsOverrides.NONE
+                .with(PoolSetting.CHECK_IN_INTERVAL, 10_000)
+                .with(PoolSetting.LEASE_TTL, 60_000)
+                .with(PoolSetting.SAFETY_MARGIN, 6_000)
+                .with(PoolSetting.RETENTION, 3_600_000)
+                .with(PoolSetting.FLAP_WINDOW, 500_000)
+                .with(PoolSetting.MIN_CANDIDATES, 2)
+                .with(PoolSetting.BOOTSTRAP_WAIT, 5_000)
+                .with(PoolSetting.DRAIN_TIMEOUT, 20_000)
+                .with(PoolSetting.FAILBACK, 1)
+                .with(PoolSetting.HOLD_DOWN, 90_000);
     }
 
     /** A pool in each lease state, the first with every field set, and two nodes. */

@@ -8,10 +8,12 @@ import dev.coordinator.lease.CommandResult.LeaseValidity;
 import dev.coordinator.lease.CommandResult.NextCheckIn;
 import dev.coordinator.lease.CommandResult.RejectionReason;
 import dev.coordinator.lease.CommandResult.Violation;
+import dev.coordinator.lease.PoolSetting;
 import dev.coordinator.lease.PoolSettings;
 import dev.coordinator.lease.PoolView.PrimaryView;
 import dev.coordinator.lease.Role;
 import dev.coordinator.lease.RoleReason;
+import dev.coordinator.lease.SettingsOverrides;
 import dev.coordinator.server.replication.codec.PeerMessage.ForwardResponse;
 import java.util.List;
 
@@ -73,17 +75,19 @@ final class RandomCommandResults {
     }
 
     private PoolSettings settings() {
-        return new PoolSettings(
-                any.number(),
-                any.number(),
-                any.number(),
-                any.number(),
-                any.number(),
-                (int) any.number(),
-                any.number(),
-                any.number(),
-                any.bool(),
-                any.number());
+        int candidates = (int) any.number();
+        return SettingsOverrides.NONE
+                .with(PoolSetting.CHECK_IN_INTERVAL, any.number())
+                .with(PoolSetting.LEASE_TTL, any.number())
+                .with(PoolSetting.SAFETY_MARGIN, any.number())
+                .with(PoolSetting.RETENTION, any.number())
+                .with(PoolSetting.FLAP_WINDOW, any.number())
+                .with(PoolSetting.MIN_CANDIDATES, candidates)
+                .with(PoolSetting.BOOTSTRAP_WAIT, any.number())
+                .with(PoolSetting.DRAIN_TIMEOUT, any.number())
+                .with(PoolSetting.FAILBACK, any.bool() ? 1 : 0)
+                .with(PoolSetting.HOLD_DOWN, any.number())
+                .effective();
     }
 
     private Violation violation() {

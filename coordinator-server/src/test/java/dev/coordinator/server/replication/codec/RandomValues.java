@@ -27,6 +27,7 @@ import dev.coordinator.lease.Liveness;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolSetting;
 import dev.coordinator.lease.Recovery.PossiblyGrantedEpochs;
 import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.lease.ReplacedIncarnation;
@@ -57,7 +58,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.SortedMap;
@@ -325,17 +325,23 @@ public final class RandomValues {
     }
 
     public SettingsOverrides settings() {
-        return new SettingsOverrides(
-                maybeLong(),
-                maybeLong(),
-                maybeLong(),
-                maybeLong(),
-                maybeLong(),
-                random.nextBoolean() ? OptionalInt.of(random.nextInt()) : OptionalInt.empty(),
-                maybeLong(),
-                maybeLong(),
-                maybe(random::nextBoolean),
-                maybeLong());
+        return SettingsOverrides.NONE
+                .with(PoolSetting.CHECK_IN_INTERVAL, maybeLong())
+                .with(PoolSetting.LEASE_TTL, maybeLong())
+                .with(PoolSetting.SAFETY_MARGIN, maybeLong())
+                .with(PoolSetting.RETENTION, maybeLong())
+                .with(PoolSetting.FLAP_WINDOW, maybeLong())
+                .with(
+                        PoolSetting.MIN_CANDIDATES,
+                        random.nextBoolean() ? OptionalLong.of(random.nextInt()) : OptionalLong.empty())
+                .with(PoolSetting.BOOTSTRAP_WAIT, maybeLong())
+                .with(PoolSetting.DRAIN_TIMEOUT, maybeLong())
+                .with(
+                        PoolSetting.FAILBACK,
+                        maybe(random::nextBoolean)
+                                .map(yes -> OptionalLong.of(yes ? 1 : 0))
+                                .orElse(OptionalLong.empty()))
+                .with(PoolSetting.HOLD_DOWN, maybeLong());
     }
 
     OptionalLong maybeLong() {
