@@ -24,7 +24,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +74,7 @@ final class InstallCommand implements Callable<Integer> {
             names = "--config",
             paramLabel = "FILE",
             description = "Write this configuration instead of ${DEFAULT-VALUE}, and leave systemd alone.")
-    private Path config = ConfigureCommand.DEFAULT_CONFIG_FILE;
+    private Path config = NodeConfigurator.DEFAULT_CONFIG_FILE;
 
     @CommandLine.Option(
             names = "--data",
@@ -92,10 +91,10 @@ final class InstallCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         NodeFile file = read();
         config = config.toAbsolutePath();
-        Optional<SystemService> service = config.equals(ConfigureCommand.DEFAULT_CONFIG_FILE)
+        Optional<SystemService> service = config.equals(NodeConfigurator.DEFAULT_CONFIG_FILE)
                 ? Optional.of(SystemService.ofThisMachine(ServerCommand.environmentOf(spec), out))
                 : Optional.empty();
-        boolean isConfigured = Files.exists(config) && !ConfigureCommand.isAsInstalled(config);
+        boolean isConfigured = Files.exists(config) && !NodeConfigurator.isAsInstalled(config);
         if (isConfigured) {
             requireSameNode(file);
         } else {
@@ -127,12 +126,8 @@ final class InstallCommand implements Callable<Integer> {
             out.println("Start the node: coordinator-server --config " + config);
         }
         if (needsData && (join || file.joins())) {
-            out.println(
-                    join
-                            ? "Then, as an operator: "
-                                    + JoinCommand.addCommand(loaded)
-                                            .replace("cluster add", "cluster replace " + file.node())
-                            : "Then, as an operator: " + JoinCommand.addCommand(loaded));
+            out.println("Then, as an operator: "
+                    + (join ? JoinCommand.replaceCommand(loaded) : JoinCommand.addCommand(loaded)));
         }
         out.println(source + " contains the node's private key, and is no longer needed here. Delete it.");
         return ServerExitStatus.OK;
@@ -233,29 +228,18 @@ final class InstallCommand implements Callable<Integer> {
         DurableFiles.writeAtomically(file, text.getBytes(StandardCharsets.UTF_8), "rw-------");
     }
 
-    /** Runs {@code configure}, with all its checks. A node that has lost its data keeps its cluster's id. */
+    /** Makes the same checks as {@code configure}. A node that has lost its data keeps its cluster's id. */
     private void configure(NodeFile file, Path unpacked, boolean isConfigured)
             throws IOException, InterruptedException {
-        List<String> options = new ArrayList<>(List.of(
-                "--node=" + file.node(),
-                "--cluster=" + file.cluster(),
-                "--tls=" + unpacked,
-                "--http-port=" + file.httpPort(),
-                "--config=" + config));
-        options.add(isConfigured ? "--overwrite" : "--cluster-id=" + file.clusterId());
-        if (!isConfigured || replacesAccessRules(file)) {
-            options.add("--access=" + unpacked.resolve(ACCESS));
-        }
-        if (overwrite && !isConfigured) {
-            options.add("--overwrite");
-        }
-        if (join || file.joins()) {
-            options.add("--join");
-        }
-        if (data != null) {
-            options.add("--data=" + data);
-        }
-        ConfigureCommand.runFor(spec, options);
+        new NodeConfigurator(file.node(), List.of(file.cluster().split(",")), config, spec)
+                .tls(unpacked)
+                .access(!isConfigured || replacesAccessRules(file) ? unpacked.resolve(ACCESS) : null)
+                .httpPort(file.httpPort())
+                .clusterId(isConfigured ? null : file.clusterId())
+                .join(join || file.joins())
+                .data(data)
+                .overwrite(isConfigured || overwrite)
+                .configure();
     }
 
     /** Replaces certificates and access rules. The configuration stays exactly as it is. */
@@ -267,7 +251,7 @@ final class InstallCommand implements Callable<Integer> {
         ConfigurationFolder files = new ConfigurationFolder(config, true);
         files.addCertificates(unpacked, List.of("ca.crt", file.node() + ".crt", file.node() + ".key"));
         ConfigurationText draft = ConfigurationText.of(config);
-        ConfigureCommand.setTls(draft, unpacked, file.node());
+        NodeConfigurator.setTls(draft, unpacked, file.node());
         if (replacesAccessRules(file)) {
             files.addAccessFile(unpacked.resolve(ACCESS), ServerCommand.timeOf(spec));
         }

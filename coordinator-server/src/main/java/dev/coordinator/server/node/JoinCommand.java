@@ -61,7 +61,16 @@ final class JoinCommand implements Callable<Integer> {
 
     /** The command that adds this node to its cluster. */
     static String addCommand(NodeConfiguration loaded) {
-        return "coordctl cluster add %s --api %s --raft %s"
+        return "coordctl cluster add " + idAndAddresses(loaded);
+    }
+
+    /** The command that replaces the voter whose data this node has lost. */
+    static String replaceCommand(NodeConfiguration loaded) {
+        return "coordctl cluster replace " + loaded.node().id() + " " + idAndAddresses(loaded);
+    }
+
+    private static String idAndAddresses(NodeConfiguration loaded) {
+        return "%s --api %s --raft %s"
                 .formatted(
                         loaded.node().id(), loaded.self().api(), loaded.self().raft());
     }

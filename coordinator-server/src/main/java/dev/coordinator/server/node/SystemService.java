@@ -147,7 +147,7 @@ final class SystemService {
     void start() throws IOException, InterruptedException {
         if (!Files.isDirectory(root.resolve("run/systemd/system"))) {
             out.println("systemd isn't running here. Start the node: runuser -u " + USER
-                    + " -- coordinator-server --config " + ConfigureCommand.DEFAULT_CONFIG_FILE);
+                    + " -- coordinator-server --config " + NodeConfigurator.DEFAULT_CONFIG_FILE);
             return;
         }
         require("systemctl", "daemon-reload");
