@@ -2,6 +2,7 @@ package dev.coordinator.system.cli;
 
 import static dev.coordinator.system.cli.CommandTerminal.COLUMNS;
 import static dev.coordinator.system.cli.CommandTerminal.with;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.Coordinator;
@@ -66,7 +67,7 @@ class PoolCommandsIT {
     }
 
     @Test
-    @RunsCommands({"pool set", "pools", "pool", "instances", "history", "explain", "doctor"})
+    @RunsCommands({"pool set", "pools", "pool", "instances", "history", "explain"})
     void aPoolIsShown() {
         long epoch = startPool("orders");
 
@@ -76,9 +77,28 @@ class PoolCommandsIT {
         terminal.expect(0, "app-b .* zone=orders", "instances", "orders", "-o", "wide");
         terminal.expect(0, "app-a ", "history", "orders");
         terminal.expect(0, "app-a .*app-b", "explain", "orders");
-        // On a busy machine the disk may be a problem.
+    }
+
+    /** The test causes a problem, because status 0 is never certain: on a busy machine, the disk may be a problem. */
+    @Test
+    @RunsCommands("doctor")
+    void doctorReportsThePoolThatHasNoPrimary() {
+        startPool("sound");
+        Membership primary = join("stuck", "app-a");
+        await("a primary of stuck").until(primary::fencingToken, OptionalLong::isPresent);
+        await("a standby of stuck").until(join("stuck", "app-b")::isRegistered);
+        terminal.expect(0, "stuck", "pause", "stuck");
+        primary.close();
+        await("the end of the lease").until(() -> cli.run("pool", "stuck").out().contains("no primary"));
+
         TerminalResult doctor = cli.runOnTerminal(COLUMNS, "doctor");
-        terminal.check(doctor, doctor.text().contains(" problem ") ? 1 : 0, "", "doctor");
+
+        terminal.check(
+                doctor,
+                1,
+                "problem pool stuck: no primary.* coordctl resume stuck .*all nodes respond: 1 node",
+                "doctor");
+        assertThat(doctor.text()).doesNotContain("problem pool sound");
     }
 
     @Test
