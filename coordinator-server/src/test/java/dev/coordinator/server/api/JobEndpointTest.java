@@ -233,6 +233,20 @@ final class JobEndpointTest {
                 .isEqualTo(findings);
     }
 
+    @Test
+    void onlyTheFindingOfThePoolAdvisesToShowTheJob() {
+        store("orders", "backup", """
+                {"next":%d,"due":20,"result":"failed","failed":1,"failedAt":%d}""".formatted(now + 600, now - 1));
+
+        assertThat(job("backup").getFindingsList())
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.getRemedy())
+                        .contains("log of its instance")
+                        .doesNotContain("jobs show"));
+        assertThat(pool("orders").getFindingsList())
+                .anyMatch(finding -> finding.getRemedy().endsWith("coordctl jobs show orders backup"));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"\"runs\":7", "\"runs\":[[1]]", "\"runs\":[[1,1,null,0,\"ok\"]]", "\"failedAt\":[]"})
     void damagedHistoryLeavesTheRecordReadable(String field) {

@@ -76,7 +76,7 @@ public final class PoolFindings {
         findings.checkInstances();
         findings.checkOperations();
         findings.checkSettings();
-        findings.checkJobs(JobStatus.allOf(pool, wallMillis));
+        findings.checkJobs(JobStatus.allOf(pool, wallMillis), false);
         JobStatus.hostDifference(pool)
                 .ifPresent(
                         text -> findings.warn(PoolCheck.JOB_DIFFERS, "hosts of one crontab: " + text, DIFFERS_REMEDY));
@@ -87,7 +87,7 @@ public final class PoolFindings {
     /** Returns those of one job, the most urgent first. */
     public static List<Finding> ofJob(PoolView pool, JobStatus job, long wallMillis) {
         PoolFindings findings = new PoolFindings(pool, false, wallMillis);
-        findings.checkJobs(List.of(job));
+        findings.checkJobs(List.of(job), true);
         findings.found.sort(Comparator.comparingInt(Finding::getRank));
         return findings.found;
     }
@@ -307,8 +307,12 @@ public final class PoolFindings {
                 + ", " + ChangeText.attribution(scheduled.requester());
     }
 
-    /** One finding of each kind, which names the first few jobs. */
-    private void checkJobs(List<JobStatus> jobs) {
+    /**
+     * One finding of each kind, which names the first few jobs.
+     *
+     * @param areRunsShown whether the reader sees the last runs beside the findings, and needs no command for them
+     */
+    private void checkJobs(List<JobStatus> jobs, boolean areRunsShown) {
         for (JobTrouble trouble : JobTrouble.values()) {
             List<JobStatus> affected = jobs.stream()
                     .filter(job -> job.troubles().containsKey(trouble))
@@ -324,8 +328,10 @@ public final class PoolFindings {
             String clear = "coordctl checkpoint clear " + name + " " + JobNames.RECORD
                     + affected.get(0).job().getName();
             String seeLogs = "check whether the work must be repeated; the logs of the instances name the runs";
-            String seeRuns = "check whether the work must be repeated: coordctl jobs show " + name + " "
-                    + affected.get(0).job().getName();
+            String seeRuns = areRunsShown
+                    ? "check whether the work must be repeated; the output of a run is in the log of its instance"
+                    : "check whether the work must be repeated: coordctl jobs show " + name + " "
+                            + affected.get(0).job().getName();
             switch (trouble) {
                 case OVERDUE ->
                     problem(
