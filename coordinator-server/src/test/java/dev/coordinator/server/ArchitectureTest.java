@@ -109,6 +109,11 @@ final class ArchitectureTest {
     }
 
     @Test
+    void runningNodeDoesNotDependOnItsSetup() {
+        requireOrder(SERVER + ".node", List.of("setup", "runtime", "command"));
+    }
+
+    @Test
     void transportDoesNotDependOnTheRaftNode() {
         check(noClasses()
                 .that()

@@ -8,7 +8,9 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
-import dev.coordinator.server.node.ServerCommand.ServerVersion;
+import dev.coordinator.server.node.command.ServerInvocation;
+import dev.coordinator.server.node.command.ServerVersion;
+import dev.coordinator.server.node.runtime.NodeRunner;
 import dev.coordinator.server.raft.DataDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -86,7 +88,7 @@ public final class DevCommand implements Callable<Integer> {
         DefaultLease defaultLease = defaultLease();
         requireOwn(folder, configuration.node().id());
         LoggingSetup.apply(configuration.log());
-        return new NodeRunner(configuration, defaultLease, ServerCommand.timeOf(spec))
+        return new NodeRunner(configuration, defaultLease, ServerInvocation.timeOf(spec))
                 .runUntilStopped(
                         () -> bootstrapIfNew(folder, configuration), () -> printUsageHints(configuration), afterwards);
     }

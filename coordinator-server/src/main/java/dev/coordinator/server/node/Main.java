@@ -2,6 +2,8 @@ package dev.coordinator.server.node;
 
 import dev.coordinator.server.api.backup.BackupFile.BackupException;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
+import dev.coordinator.server.node.command.CommandException;
+import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException;
 import dev.coordinator.server.raft.RaftNode.RaftStartException;
 import dev.coordinator.time.Time;

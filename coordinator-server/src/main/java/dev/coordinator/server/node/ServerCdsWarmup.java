@@ -1,6 +1,7 @@
 package dev.coordinator.server.node;
 
 import dev.coordinator.server.api.WarmupCall;
+import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.net.HttpURLConnection;

@@ -2,16 +2,28 @@ package dev.coordinator.server.node;
 
 import dev.coordinator.server.api.DefaultLease;
 import dev.coordinator.server.api.backup.BackupFile;
-import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
-import dev.coordinator.server.node.Restore.RestoreOptions;
+import dev.coordinator.server.node.command.ConfigurationOptions;
+import dev.coordinator.server.node.command.ServerExitStatus;
+import dev.coordinator.server.node.command.ServerInvocation;
+import dev.coordinator.server.node.command.ServerVersion;
+import dev.coordinator.server.node.runtime.NodeRunner;
+import dev.coordinator.server.node.runtime.StartupChecks;
+import dev.coordinator.server.node.runtime.SystemdNotifier;
+import dev.coordinator.server.node.setup.BootstrapCommand;
+import dev.coordinator.server.node.setup.ConfigureCommand;
+import dev.coordinator.server.node.setup.InstallCommand;
+import dev.coordinator.server.node.setup.JoinCommand;
+import dev.coordinator.server.node.setup.ReaddressCommand;
+import dev.coordinator.server.node.setup.RecoverCommand;
+import dev.coordinator.server.node.setup.Restore;
+import dev.coordinator.server.node.setup.Restore.RestoreOptions;
+import dev.coordinator.server.node.setup.RestoreCommand;
 import dev.coordinator.time.Time;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +33,7 @@ import picocli.CommandLine;
 @CommandLine.Command(
         name = "coordinator-server",
         mixinStandardHelpOptions = true,
-        versionProvider = ServerCommand.ServerVersion.class,
+        versionProvider = ServerVersion.class,
         sortOptions = false,
         description = "Run one node of a coordinator cluster until SIGTERM or Ctrl-C.",
         subcommands = {
@@ -60,7 +72,7 @@ import picocli.CommandLine;
             "  70        stopped itself after a failure",
             "  137       killed, or out of memory"
         })
-public final class ServerCommand implements Callable<Integer> {
+public final class ServerCommand implements Callable<Integer>, ServerInvocation {
 
     @CommandLine.Mixin
     private ConfigurationOptions configuration = new ConfigurationOptions();
@@ -81,14 +93,14 @@ public final class ServerCommand implements Callable<Integer> {
         this.environment = environment;
     }
 
-    /** Returns the time for a subcommand, which has no constructor parameters because picocli creates it. */
-    static Time timeOf(CommandLine.Model.CommandSpec subcommand) {
-        return ((ServerCommand) subcommand.root().userObject()).time;
+    @Override
+    public Time time() {
+        return time;
     }
 
-    /** Returns the variables of the environment for a subcommand. */
-    static Map<String, String> environmentOf(CommandLine.Model.CommandSpec subcommand) {
-        return ((ServerCommand) subcommand.root().userObject()).environment;
+    @Override
+    public Map<String, String> environment() {
+        return environment;
     }
 
     @Override
@@ -98,46 +110,6 @@ public final class ServerCommand implements Callable<Integer> {
         LoggingSetup.apply(loaded.log());
         return new NodeRunner(loaded, DefaultLease.NONE, time)
                 .runUntilStopped(() -> {}, () -> SystemdNotifier.reportReady(environment, time), () -> {});
-    }
-
-    /** Version of this release, from the jar's manifest. */
-    static final class ServerVersion implements CommandLine.IVersionProvider {
-
-        /** The release; {@code unreleased} in a development build. */
-        static String current() {
-            String written = ServerVersion.class.getPackage().getImplementationVersion();
-            return written == null ? "unreleased" : written;
-        }
-
-        @Override
-        public String[] getVersion() {
-            return new String[] {"coordinator-server " + current()};
-        }
-    }
-
-    /** Options that name a node's configuration. */
-    static final class ConfigurationOptions {
-
-        @CommandLine.Option(
-                names = "--config",
-                paramLabel = "FILE",
-                description = "The node's configuration. See deploy/coordinator.example.yaml.")
-        private @Nullable Path file;
-
-        @CommandLine.Option(
-                names = "--set",
-                paramLabel = "KEY=VALUE",
-                description = "Set one key, instead of the file and the COORDINATOR_* variable. Can be repeated.")
-        private List<String> sets = new ArrayList<>();
-
-        NodeConfiguration load(CommandLine.Model.CommandSpec spec) throws ConfigurationException {
-            if (file == null) {
-                throw new CommandLine.ParameterException(
-                        spec.commandLine(),
-                        "Missing option: --config FILE. For a trial, `coordinator-server dev` needs no configuration.");
-            }
-            return ConfigurationLoader.load(file, environmentOf(spec), sets);
-        }
     }
 
     /** Validation of a configuration and the files that it names, without starting a node. */
@@ -165,7 +137,7 @@ public final class ServerCommand implements Callable<Integer> {
             LoggingSetup.applyToCommand();
             NodeConfiguration loaded = configuration.load(spec);
             // Only a warning: clients may use another name, and a running cluster has its own list of addresses.
-            StartupChecks.requireFiles(loaded, timeOf(spec))
+            StartupChecks.requireFiles(loaded, ServerInvocation.timeOf(spec))
                     .missingNames(loaded.self())
                     .forEach(each -> spec.commandLine().getErr().println("Warning: " + each));
             spec.commandLine()
@@ -219,8 +191,10 @@ public final class ServerCommand implements Callable<Integer> {
 
         /** Reports at once what every node would refuse. */
         private String restored(Path file) throws Exception {
-            Restore restore =
-                    Restore.begin(BackupFile.read(file), options, timeOf(spec).millis());
+            Restore restore = Restore.begin(
+                    BackupFile.read(file),
+                    options,
+                    ServerInvocation.timeOf(spec).millis());
             restore.state();
             return restore.id().text();
         }

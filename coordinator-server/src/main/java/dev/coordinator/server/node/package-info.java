@@ -1,7 +1,9 @@
 /**
- * The node process: {@code main}, commands, and the wiring of all parts.
+ * The entry points of {@code coordinator-server}: {@code Main}, and its tree of commands. Scripts and released units
+ * name these classes, so they stay here.
  *
- * <p>The only package that uses all others, and that no other uses. It contains no rules.
+ * <p>Package {@code setup} prepares a machine, and {@code runtime} is the running node. They contain no rules, and no
+ * other package of the server uses them.
  *
  * <p><b>May import</b> everything of ours.
  */

@@ -1,5 +1,6 @@
 package dev.coordinator.server.node;
 
+import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -22,7 +23,7 @@ public record CommandRun(int status, String out, String err) {
         return of(Time.system(), arguments);
     }
 
-    static CommandRun of(Time time, String... arguments) {
+    public static CommandRun of(Time time, String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int status = Main.commandLine(time, Map.of())
@@ -42,7 +43,7 @@ public record CommandRun(int status, String out, String err) {
         return logged(log, Time.system(), arguments);
     }
 
-    static int logged(Path log, Time time, String... arguments) throws IOException {
+    public static int logged(Path log, Time time, String... arguments) throws IOException {
         CommandRun run = of(time, arguments);
         Files.writeString(log, run.output(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         return run.status();
@@ -53,7 +54,7 @@ public record CommandRun(int status, String out, String err) {
         return newClusterId(backup, Time.system());
     }
 
-    static String newClusterId(Path backup, Time time) {
+    public static String newClusterId(Path backup, Time time) {
         CommandRun run = of(time, "new-cluster-id", "--restore", backup.toString());
         if (run.status() != ServerExitStatus.OK) {
             throw new AssertionError(run.output());

@@ -3,6 +3,7 @@ package dev.coordinator.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.raft.DataDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;

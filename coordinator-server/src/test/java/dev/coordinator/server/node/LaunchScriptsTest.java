@@ -3,6 +3,7 @@ package dev.coordinator.server.node;
 import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.InstalledTools;
 import dev.coordinator.testing.ShellSetting;

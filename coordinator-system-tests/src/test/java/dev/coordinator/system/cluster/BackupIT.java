@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.coordinator.server.api.backup.BackupFile;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.node.CommandRun;
-import dev.coordinator.server.node.ServerExitStatus;
+import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.system.harness.Backups;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.NodeCluster;

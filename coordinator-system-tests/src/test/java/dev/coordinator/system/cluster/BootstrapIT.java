@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.server.node.CommandRun;
 import dev.coordinator.server.node.DevCommand.TemporaryFolder;
-import dev.coordinator.server.node.ServerExitStatus;
+import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.raft.DataDirectory;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.NodeCluster;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.node.CommandRun;
 import dev.coordinator.server.node.ServerCommand;
-import dev.coordinator.server.node.ServerExitStatus;
+import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.raft.DataDirectory;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.system.harness.ServerProcess;

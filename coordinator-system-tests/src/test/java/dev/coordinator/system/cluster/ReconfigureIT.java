@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.hash.Hashing;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.server.node.CommandRun;
-import dev.coordinator.server.node.ServerExitStatus;
+import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.tls.CertificateRoles;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.system.harness.RetryingCalls;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.config.ConfigurationLoader;
-import dev.coordinator.server.node.ConfigurationMapper;
+import dev.coordinator.server.node.runtime.ConfigurationMapper;
 import dev.coordinator.server.raft.OfflineLogReader;
 import dev.coordinator.server.replication.LogReplayer;
 import dev.coordinator.v1.BackupServiceGrpc;

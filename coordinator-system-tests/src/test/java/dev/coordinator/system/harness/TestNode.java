@@ -1,7 +1,7 @@
 package dev.coordinator.system.harness;
 
 import dev.coordinator.server.node.CommandRun;
-import dev.coordinator.server.node.ServerExitStatus;
+import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.PoolServiceGrpc;

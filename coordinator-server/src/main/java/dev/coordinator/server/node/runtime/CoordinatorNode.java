@@ -1,0 +1,329 @@
+package dev.coordinator.server.node.runtime;
+
+import dev.coordinator.server.api.ApiServer;
+import dev.coordinator.server.api.ApiServer.ApiSecurity;
+import dev.coordinator.server.api.ApiServer.ApiServerConfig;
+import dev.coordinator.server.api.ChangePublisher;
+import dev.coordinator.server.api.ClusterContext;
+import dev.coordinator.server.api.DefaultLease;
+import dev.coordinator.server.api.StateAccess;
+import dev.coordinator.server.api.StateAccess.SigningContext;
+import dev.coordinator.server.auth.AccessControl;
+import dev.coordinator.server.cluster.HostPort;
+import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.RosterHolder;
+import dev.coordinator.server.config.NodeConfiguration;
+import dev.coordinator.server.dns.DnsServer;
+import dev.coordinator.server.membership.ClusterMembershipService;
+import dev.coordinator.server.membership.DrainLeadershipTransfer;
+import dev.coordinator.server.membership.MembershipReconciler;
+import dev.coordinator.server.membership.PeerStatusTracker;
+import dev.coordinator.server.membership.VoterConfiguration;
+import dev.coordinator.server.metrics.MetricsRegistry;
+import dev.coordinator.server.node.command.ServerVersion;
+import dev.coordinator.server.outbox.Outbox;
+import dev.coordinator.server.raft.ClusterProbe;
+import dev.coordinator.server.raft.RaftNode;
+import dev.coordinator.server.replication.CommandPipeline;
+import dev.coordinator.server.replication.FailStop;
+import dev.coordinator.server.replication.Replica;
+import dev.coordinator.server.replication.ReplicaReader;
+import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
+import dev.coordinator.server.replication.Ticker;
+import dev.coordinator.server.signing.KeyRing;
+import dev.coordinator.server.signing.PublicKeyHolder;
+import dev.coordinator.server.signing.SigningKeyStore;
+import dev.coordinator.server.signing.TokenSigner;
+import dev.coordinator.server.webhook.Webhooks;
+import dev.coordinator.time.Time;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+
+/** A running node with all its parts. */
+public final class CoordinatorNode implements AutoCloseable {
+
+    private final NodeExecutors threads;
+    private final RaftNode log;
+    private final ApiServer api;
+    private final Duration grace;
+
+    private CoordinatorNode(NodeExecutors threads, RaftNode log, ApiServer api, Duration grace) {
+        this.threads = threads;
+        this.log = log;
+        this.api = api;
+        this.grace = grace;
+    }
+
+    /**
+     * Starts every part: first the log, which brings the state up to its last snapshot, then the API.
+     *
+     * @throws IOException if the data directory is refused, the log can't be read or a port is in use; nothing is left running
+     */
+    public static CoordinatorNode start(NodeConfiguration configuration, FailStop failStop) throws IOException {
+        return start(configuration, failStop, DefaultLease.NONE, Time.system());
+    }
+
+    /** As above, for a development node. */
+    static CoordinatorNode start(
+            NodeConfiguration configuration, FailStop failStop, DefaultLease defaultLease, Time time)
+            throws IOException {
+        NodeExecutors threads = new NodeExecutors(time);
+        try {
+            return new NodeBuilder(configuration, threads, failStop, time).start(defaultLease);
+        } catch (IOException | RuntimeException failed) {
+            threads.close();
+            throw failed;
+        }
+    }
+
+    /** Port of the gRPC API. */
+    int apiPort() {
+        return api.port();
+    }
+
+    /** Port of HTTP; empty if it is off. */
+    public OptionalInt httpPort() {
+        return api.httpPort();
+    }
+
+    /** Sends clients to other nodes, hands leadership over, then stops. */
+    @Override
+    public void close() {
+        api.close(grace);
+        log.close();
+        threads.close();
+    }
+
+    /** Creates the parts in order and connects them. */
+    private static final class NodeBuilder {
+
+        private final NodeConfiguration configuration;
+        private final NodeExecutors threads;
+        private final FailStop failStop;
+        private final Time time;
+
+        NodeBuilder(NodeConfiguration configuration, NodeExecutors threads, FailStop failStop, Time time) {
+            this.time = time;
+            this.configuration = configuration;
+            this.threads = threads;
+            this.failStop = failStop;
+        }
+
+        CoordinatorNode start(DefaultLease defaultLease) throws IOException {
+            NodeTlsContexts tls = NodeTlsContexts.open(configuration, time);
+            ApiServerConfig apiServerConfig =
+                    ConfigurationMapper.apiServerConfig(configuration, tls.api(), defaultLease);
+            MetricsRegistry metricsRegistry = new MetricsRegistry(ServerVersion.current());
+            ApiSecurity apiSecurity = AccessFactory.open(configuration, metricsRegistry, threads.auditWriter(), time);
+            NodeMetrics nodeMetrics = new NodeMetrics(
+                    metricsRegistry,
+                    configuration.metrics().maxPools(),
+                    configuration.pools().required(),
+                    time);
+            CommandPipeline commandPipeline = new CommandPipeline(
+                    ConfigurationMapper.admission(configuration),
+                    threads.completions(),
+                    threads.timer(),
+                    nodeMetrics,
+                    time);
+            Ticker ticker = new Ticker(commandPipeline, threads.timer());
+            ChangePublisher changePublisher = ChangePublisher.open(apiServerConfig, time);
+            RosterHolder rosterHolder = new RosterHolder(ConfigurationMapper.roster(configuration));
+            ChangeLogger changes = new ChangeLogger(changePublisher, threads.logWriter());
+            Outbox outbox = new Outbox(time);
+            PublicKeyHolder keys = new PublicKeyHolder();
+            Replica replica = new Replica(commandPipeline, changes, ticker, rosterHolder, outbox, keys);
+            Webhooks webhooks = WebhookFactory.open(
+                    configuration, outbox, commandPipeline, metricsRegistry.webhooks(), threads, time);
+            StartupChecks.requireFreeAddresses(configuration);
+            RaftNode log = RaftNode.start(
+                    ConfigurationMapper.raft(configuration, tls.raft()),
+                    rosterHolder,
+                    replica,
+                    nodeMetrics,
+                    failStop,
+                    time);
+            LocalNodeStatus.warnIfMoved(rosterHolder, apiServerConfig.self());
+            try {
+                commandPipeline.connect(
+                        log,
+                        ClusterProbe.answerProbes(log.peers(), node -> hasRun(node, log.status(), keys, rosterHolder)),
+                        changes);
+                log.monitorProgress(
+                        List.of(threads.timer(), threads.completions()),
+                        PeerStatusTracker.LONGEST_PAUSE,
+                        commandPipeline::setStalled);
+                metricsRegistry.registerStalls(() -> log.status().stalled(), LogQueue.STANDARD_OUTPUT::dropped);
+                VoterConfiguration voterConfiguration = log.voterConfiguration();
+                ClusterMembershipService clusterMembershipService = new ClusterMembershipService(
+                        rosterHolder,
+                        commandPipeline::proposeRoster,
+                        voterConfiguration,
+                        log::status,
+                        threads.membership());
+                MembershipReconciler membershipReconciler =
+                        membershipReconciler(apiServerConfig.self(), rosterHolder, commandPipeline, log);
+                ReplicaReader reads = new ReplicaReader(commandPipeline, replica, threads.readers(), time);
+                LocalNodeStatus self = localNodeStatus(
+                        apiServerConfig.self(),
+                        log,
+                        clusterMembershipService,
+                        callback -> nodeMetrics.text(reads, callback),
+                        nodeMetrics::takeCommitMicros,
+                        tls);
+                SigningContext signingContext = signing(keys, commandPipeline, metricsRegistry);
+                PeerStatusTracker peerStatusTracker = peerStatusTracker(apiServerConfig.self(), rosterHolder, log);
+                ClusterContext nodes = new ClusterContext(
+                        configuration.cluster().name().orElse(""),
+                        rosterHolder,
+                        clusterMembershipService,
+                        membershipReconciler::progress,
+                        self,
+                        peerStatusTracker,
+                        webhooks::statuses);
+                startDns(apiSecurity, reads, rosterHolder, metricsRegistry);
+                ApiServer api = ApiServer.start(
+                        apiServerConfig,
+                        apiSecurity,
+                        new StateAccess(nodeMetrics.measure(commandPipeline), reads, log::status, signingContext),
+                        nodes,
+                        changePublisher,
+                        List.of(nodeMetrics.page(reads)),
+                        log.pace(),
+                        time);
+                metricsRegistry.registerGauges(
+                        () -> NodeMetrics.position(log.status()),
+                        new NodeStatusCollector(apiServerConfig.self(), self, rosterHolder, api::load));
+                threads.atPace(
+                        log.pace(),
+                        List.of(
+                                commandPipeline::tick,
+                                membershipReconciler::tick,
+                                self::tick,
+                                reads::tick,
+                                webhooks::tick,
+                                peerStatusTracker::tick,
+                                () -> {
+                                    if (commandPipeline.hasLateBatch() || !membershipReconciler.isSettled()) {
+                                        log.pace().alert();
+                                    }
+                                }));
+                threads.everySecond(tls::reloadIfChanged);
+                threads.everySecond(api::report);
+                apiSecurity.access().ifPresent(access -> threads.everySecond(() -> runPeriodicChecks(access, api)));
+                return new CoordinatorNode(
+                        threads, log, api, configuration.shutdown().grace());
+            } catch (IOException | RuntimeException failed) {
+                changePublisher.close();
+                log.close();
+                throw failed;
+            }
+        }
+
+        private void startDns(
+                ApiSecurity apiSecurity, ReplicaReader reads, RosterHolder rosterHolder, MetricsRegistry metrics)
+                throws IOException {
+            Optional<HostPort> listen = configuration.dns().listen();
+            if (listen.isPresent()) {
+                DnsServer dns = DnsServer.start(
+                        listen.get(),
+                        configuration.dns().zone(),
+                        apiSecurity.access(),
+                        reads,
+                        () -> rosterHolder.current().members().values().stream()
+                                .map(node -> HostPort.withoutLastDot(node.api().host()))
+                                .toList(),
+                        metrics::recordDnsQuery,
+                        apiSecurity.limits(),
+                        time);
+                threads.onClose(dns::close);
+            }
+        }
+
+        /**
+         * Whether a node ever ran: each publishes a signing key at its first start. Unknown after keys were revoked or
+         * nodes changed, and while this node hasn't applied its whole log.
+         */
+        private static Optional<Boolean> hasRun(
+                NodeId node, LogStatus log, PublicKeyHolder keys, RosterHolder rosterHolder) {
+            if (log.leader().isEmpty() || log.appliedIndex() == 0 || log.appliedIndex() < log.lastLogIndex()) {
+                return Optional.empty();
+            }
+            KeyRing ring = keys.ring();
+            return Optional.of(ring.generation() > 0
+                    || rosterHolder.replicated().version() > rosterHolder.seed().version()
+                    || ring.keys().stream()
+                            .anyMatch(key -> key.proposed().node().equals(node)));
+        }
+
+        private static void runPeriodicChecks(AccessControl access, ApiServer api) {
+            access.tick();
+            api.reauthorizeStreams();
+        }
+
+        private MembershipReconciler membershipReconciler(
+                NodeId self, RosterHolder rosterHolder, CommandPipeline commandPipeline, RaftNode log) {
+            return new MembershipReconciler(
+                    self,
+                    rosterHolder,
+                    commandPipeline::proposeRoster,
+                    log.voterConfiguration(),
+                    log::status,
+                    threads.membership(),
+                    time);
+        }
+
+        /**
+         * What signs fencing tokens. The private keys are in the data directory: its owner can act as this node anyway.
+         */
+        private SigningContext signing(
+                PublicKeyHolder publicKeys, CommandPipeline commandPipeline, MetricsRegistry metrics) {
+            SigningKeyStore keys = new SigningKeyStore(
+                    new NodeId(configuration.node().id()),
+                    configuration.node().dataDir().resolve("signing-keys"),
+                    publicKeys,
+                    commandPipeline::estimatedTime,
+                    commandPipeline::publishKey);
+            TokenSigner signer = new TokenSigner(configuration.cluster().id(), keys, metrics::recordTokenRequest);
+            threads.onClose(signer::close);
+            threads.everySecond(keys::tick);
+            return new SigningContext(
+                    signer, publicKeys, commandPipeline::estimatedTime, commandPipeline::proposeKeyUpdate);
+        }
+
+        private PeerStatusTracker peerStatusTracker(NodeId self, RosterHolder rosterHolder, RaftNode log) {
+            return new PeerStatusTracker(
+                    self,
+                    rosterHolder,
+                    log.voterConfiguration(),
+                    () -> log.status().committedIndex(),
+                    log.checksum(),
+                    log::stopDiverged,
+                    time);
+        }
+
+        private LocalNodeStatus localNodeStatus(
+                NodeId self,
+                RaftNode log,
+                ClusterMembershipService clusterMembershipService,
+                Consumer<Consumer<String>> metrics,
+                IntSupplier commitMicros,
+                NodeTlsContexts tls) {
+            DrainLeadershipTransfer drainLeadershipTransfer =
+                    new DrainLeadershipTransfer(self, clusterMembershipService, log::isDraining, log::status, time);
+            return new LocalNodeStatus(
+                    log,
+                    drainLeadershipTransfer,
+                    metrics,
+                    commitMicros,
+                    configuration.node().dataDir(),
+                    tls,
+                    threads.membership());
+        }
+    }
+}

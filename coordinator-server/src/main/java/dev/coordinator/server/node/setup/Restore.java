@@ -1,0 +1,163 @@
+package dev.coordinator.server.node.setup;
+
+import dev.coordinator.lease.CommandResult.Violation;
+import dev.coordinator.lease.Recovery;
+import dev.coordinator.lease.Requester;
+import dev.coordinator.lease.StateSnapshot;
+import dev.coordinator.server.api.backup.Backup;
+import dev.coordinator.server.api.backup.Backup.BackupMetadata;
+import dev.coordinator.server.api.backup.BackupFile.LoadedBackup;
+import dev.coordinator.server.node.command.CommandException;
+import dev.coordinator.server.node.command.ServerExitStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+
+/**
+ * Restore of a backup. It is the same on every node of the new cluster, because the cluster id names its time and file.
+ */
+public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClusterId id) {
+
+    /** Later, the id may have been used already, and its epochs granted. */
+    private static final Duration MAX_AGE = Duration.ofHours(24);
+
+    private static final Duration MAX_CLOCK_DIFFERENCE = Duration.ofMinutes(5);
+
+    /** Starts a restore of {@code stored} with a new id. */
+    public static Restore begin(LoadedBackup stored, RestoreOptions options, long wallMillis) {
+        return new Restore(stored, options, new RestoredClusterId(wallMillis, digest(stored, options, wallMillis)));
+    }
+
+    /**
+     * Continues the restore that {@code clusterId} was created for.
+     *
+     * @throws CommandException if it was created for another restore, or too long ago
+     */
+    static Restore resume(String clusterId, LoadedBackup stored, RestoreOptions options, long wallMillis)
+            throws CommandException {
+        RestoredClusterId id = RestoredClusterId.parse(clusterId)
+                .orElseThrow(() -> refusal("cluster.id: \"" + clusterId
+                        + "\" was not created for a restore. Create one for the whole cluster:"
+                        + " coordinator-server new-cluster-id --restore BACKUP"));
+        if (!id.digest().equals(digest(stored, options, id.createdMillis()))) {
+            throw refusal("cluster.id: " + clusterId + " was created for another file, or with other options than this"
+                    + " restore's ("
+                    + (options.text().isEmpty() ? "none" : options.text().strip())
+                    + "). Restore every node from the same file with the same options");
+        }
+        Duration age = Duration.between(Instant.ofEpochMilli(id.createdMillis()), Instant.ofEpochMilli(wallMillis));
+        if (age.compareTo(MAX_AGE) > 0) {
+            throw refusal("cluster.id: " + clusterId + " was created " + age.toHours()
+                    + " h ago and may have been used already. Create a new one for a new restore. To add a node to a"
+                    + " running cluster, use join instead");
+        }
+        if (age.compareTo(MAX_CLOCK_DIFFERENCE.negated()) < 0) {
+            throw refusal(
+                    "cluster.id: " + clusterId + " was created " + age.negated().toSeconds()
+                            + " s in the future of this machine's clock. Correct the wrong clock. If it is the other"
+                            + " machine's, create a new id");
+        }
+        return new Restore(stored, options, id);
+    }
+
+    private static String digest(LoadedBackup stored, RestoreOptions options, long createdMillis) {
+        return stored.confirmationCode(createdMillis + " " + options.epochFloor() + " " + options.unsafeNow());
+    }
+
+    /**
+     * State with which the new cluster starts.
+     *
+     * @throws CommandException if the clock is behind the backup, or epochs would exceed their limit
+     */
+    public StateSnapshot state() throws IOException {
+        Recovery recovery =
+                new Recovery(id.createdMillis(), options.epochFloor(), options.unsafeNow(), requester(stored.backup()));
+        Recovery.RecoveryResult outcome = recovery.recover(stored.backup().snapshot());
+        if (outcome instanceof Recovery.RecoveryResult.Unrecoverable refused) {
+            throw refusal(refused.violations().stream().map(Restore::sentence).collect(Collectors.joining("\n")));
+        }
+        return RestoredJobs.mark(((Recovery.RecoveryResult.Recovered) outcome).snapshot());
+    }
+
+    private static String sentence(Violation violation) {
+        return switch (violation.field()) {
+            case "wall_clock_ms" ->
+                "the clock of the machine that created the id was behind the backup: " + violation.value() + " ms, not "
+                        + violation.limit() + "; correct it and create a new id";
+            case "epoch_floor" -> "--epoch-floor: " + violation.limit() + ", not " + violation.value();
+            default -> violation.field() + ": " + violation.limit() + ", not " + violation.value();
+        };
+    }
+
+    private static Requester requester(Backup backup) {
+        BackupMetadata backupMetadata = backup.metadata();
+        return new Requester(
+                "restore", "entry " + backupMetadata.logIndex() + " of cluster " + backupMetadata.clusterId());
+    }
+
+    private static CommandException refusal(String why) {
+        return new CommandException(ServerExitStatus.USAGE, why);
+    }
+
+    /**
+     * Id of a restored cluster. It is in every node's configuration, and so makes sure that all nodes restore the same.
+     *
+     * <p>As text {@code restored-1795451340123-9f86d081884c7d65}.
+     *
+     * @param createdMillis wall-clock time of its creation; the state is recovered as of then
+     * @param digest digest of the backup file and the options; 16 hexadecimal digits
+     */
+    public record RestoredClusterId(long createdMillis, String digest) {
+
+        private static final Pattern SHAPE = Pattern.compile("restored-(\\d{1,16})-([0-9a-f]{16})");
+
+        /** Reads the format of {@link #text}; empty for any other id. */
+        static Optional<RestoredClusterId> parse(String clusterId) {
+            Matcher parts = SHAPE.matcher(clusterId);
+            return parts.matches()
+                    ? Optional.of(new RestoredClusterId(Long.parseLong(parts.group(1)), parts.group(2)))
+                    : Optional.empty();
+        }
+
+        public String text() {
+            return "restored-" + createdMillis + "-" + digest;
+        }
+    }
+
+    /** Options of a restore. They must be the same for all commands of one restore. */
+    public static final class RestoreOptions {
+
+        @CommandLine.Option(
+                names = "--epoch-floor",
+                paramLabel = "N",
+                description =
+                        "Continue epochs above N, if you know of a higher one than the backup has. Use the same value for"
+                                + " new-cluster-id and each restore.")
+        private long epochFloor;
+
+        @CommandLine.Option(
+                names = "--unsafe-now",
+                description =
+                        "Grant leases at once instead of after 3 h. Only if every instance of every pool has stopped:"
+                                + " otherwise two instances can act as primary. Use it for new-cluster-id and each restore.")
+        private boolean unsafeNow;
+
+        long epochFloor() {
+            return epochFloor;
+        }
+
+        boolean unsafeNow() {
+            return unsafeNow;
+        }
+
+        /** As on a command line, each after a space. */
+        public String text() {
+            return (epochFloor == 0 ? "" : " --epoch-floor " + epochFloor) + (unsafeNow ? " --unsafe-now" : "");
+        }
+    }
+}

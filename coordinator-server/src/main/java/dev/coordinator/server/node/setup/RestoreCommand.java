@@ -1,0 +1,135 @@
+package dev.coordinator.server.node.setup;
+
+import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
+import dev.coordinator.lease.StateSnapshot;
+import dev.coordinator.server.api.backup.Backup;
+import dev.coordinator.server.api.backup.BackupFile;
+import dev.coordinator.server.config.LoggingSetup;
+import dev.coordinator.server.config.NodeConfiguration;
+import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
+import dev.coordinator.server.node.command.ConfigurationOptions;
+import dev.coordinator.server.node.command.ServerExitStatus;
+import dev.coordinator.server.node.command.ServerInvocation;
+import dev.coordinator.server.node.command.ServerVersion;
+import dev.coordinator.server.node.runtime.ConfigurationMapper;
+import dev.coordinator.server.node.setup.BootstrapCommand.NewClusterCheck;
+import dev.coordinator.server.node.setup.RecoverCommand.ClusterIdConfirmation;
+import dev.coordinator.server.node.setup.RecoveredRoster.BackupSummaryText;
+import dev.coordinator.server.node.setup.Restore.RestoreOptions;
+import dev.coordinator.server.raft.InitialSnapshot;
+import dev.coordinator.server.replication.codec.SnapshotCodec;
+import dev.coordinator.time.Time;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+
+/** Creates the data directory of a node of a restored cluster. */
+@CommandLine.Command(
+        name = "restore",
+        mixinStandardHelpOptions = true,
+        versionProvider = ServerVersion.class,
+        sortOptions = false,
+        description = {
+            "Create the data directory of one node of a NEW cluster from a backup.",
+            "",
+            "Run it on every node before any of them starts, with the cluster.id that",
+            "`coordinator-server new-cluster-id --restore BACKUP` printed. Refuses if there is",
+            "data, or if the id was created for another file. Epochs continue above all old",
+            "ones. Nothing is granted for 3 h, because instances may still hold leases that",
+            "the backup doesn't contain."
+        },
+        footer = {
+            "",
+            "  coordinator-server new-cluster-id --restore monday.backup",
+            "  coordinator-server restore --config n1.yaml monday.backup"
+        })
+public final class RestoreCommand implements Callable<Integer> {
+
+    @CommandLine.Mixin
+    private ConfigurationOptions configuration = new ConfigurationOptions();
+
+    @CommandLine.Parameters(paramLabel = "BACKUP", description = "The file, the same for every node.")
+    private Path file = Path.of("");
+
+    @CommandLine.Mixin
+    private RestoreOptions options = new RestoreOptions();
+
+    @CommandLine.Mixin
+    private NewClusterCheck check = new NewClusterCheck();
+
+    @CommandLine.Mixin
+    private ClusterIdConfirmation clusterIdConfirmation = new ClusterIdConfirmation();
+
+    @CommandLine.Spec
+    private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
+
+    @Override
+    public Integer call() throws Exception {
+        NodeConfiguration loaded = configuration.load(spec);
+        LoggingSetup.apply(loaded.log());
+        createData(
+                loaded,
+                file,
+                options,
+                check,
+                clusterIdConfirmation,
+                spec.commandLine().getOut(),
+                ServerInvocation.timeOf(spec));
+        return ServerExitStatus.OK;
+    }
+
+    static void createData(
+            NodeConfiguration loaded,
+            Path file,
+            RestoreOptions options,
+            NewClusterCheck check,
+            ClusterIdConfirmation clusterIdConfirmation,
+            PrintWriter out,
+            Time time)
+            throws IOException, InterruptedException {
+        String clusterId = loaded.cluster().id();
+        Restore restore = Restore.resume(clusterId, BackupFile.read(file), options, time.millis());
+        StateSnapshot state = restore.state();
+        if (options.unsafeNow()) {
+            out.println("With --unsafe-now, leases are granted as soon as the new cluster runs. If an");
+            out.println("instance of the old cluster still holds a lease, two instances act as primary.");
+            clusterIdConfirmation.require(clusterId, out);
+        }
+        long index = restore.stored().backup().metadata().logIndex();
+        check.requireNew(loaded, index, time);
+        NodeUser user = NodeUser.ofDataDirectory(loaded.node().dataDir());
+        new InitialSnapshot(index, to -> SnapshotCodec.write(state, to)).bootstrap(ConfigurationMapper.raft(loaded));
+        printResult(out, loaded, restore, state);
+        user.ownNewDataDirectory(loaded.node().dataDir(), out);
+    }
+
+    private static void printResult(PrintWriter out, NodeConfiguration loaded, Restore restore, StateSnapshot state) {
+        Backup backup = restore.stored().backup();
+        String self = loaded.node().id();
+        out.printf(
+                "Created the data directory of node %s of cluster %s: %s%n",
+                self, loaded.cluster().id(), loaded.node().dataDir());
+        out.printf(
+                "It starts with entry %d of cluster %s: %s.%n",
+                backup.metadata().logIndex(), backup.metadata().clusterId(), BackupSummaryText.contents(backup));
+        out.printf("The next epoch is %d.%n", state.lastEpoch() + 1);
+        out.println(
+                restore.options().unsafeNow()
+                        ? "Leases are granted at once."
+                        : "Nothing is granted for "
+                                + Duration.ofMillis(ClusterLimits.MAX_LEASE_MILLIS)
+                                        .toHours()
+                                + " h after the cluster has its first leader.");
+        String others = loaded.cluster().nodes().stream()
+                .map(ClusterNode::id)
+                .filter(id -> !id.equals(self))
+                .collect(Collectors.joining(", "));
+        if (!others.isEmpty()) {
+            out.printf("Restore the other nodes from the same file before you start any: %s.%n", others);
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package dev.coordinator.server.node.setup;
+
+import dev.coordinator.server.node.command.CommandException;
+import dev.coordinator.server.node.command.ServerExitStatus;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The node as a service of systemd. A package has created its user and its unit; for the archive, this class does. Each
+ * step leaves alone what exists.
+ */
+final class SystemService {
+
+    private static final String USER = "coordinator";
+    private static final String UNIT = "coordinator-server.service";
+    private static final String STATE = "/var/lib/coordinator";
+
+    /** The unit hides these from the node. */
+    private static final List<String> HIDDEN_FOLDERS = List.of("home", "root", "run", "tmp", "var/tmp");
+
+    private final Path root;
+    private final Path archive;
+    private final Map<String, String> environment;
+    private final SystemPrograms programs;
+    private final PrintWriter out;
+
+    /** Runner of the system's programs. */
+    interface SystemPrograms {
+
+        /** Runs one to its end. */
+        ProgramResult run(List<String> command) throws IOException, InterruptedException;
+    }
+
+    record ProgramResult(boolean succeeded, String output) {}
+
+    /**
+     * @param root of the file system
+     * @param archive the folder into which the archive was unpacked
+     */
+    SystemService(Path root, Path archive, Map<String, String> environment, SystemPrograms programs, PrintWriter out) {
+        this.root = root;
+        this.archive = archive;
+        this.environment = environment;
+        this.programs = programs;
+        this.out = out;
+    }
+
+    /** @throws CommandException if the caller is not root */
+    static SystemService ofThisMachine(Map<String, String> environment, PrintWriter out)
+            throws CommandException, URISyntaxException {
+        if (!NodeUser.runsAsRoot()) {
+            throw new CommandException(
+                    ServerExitStatus.USAGE,
+                    "only root can install the service. Use sudo, or choose your own places with --config and --data.");
+        }
+        Path jar = Path.of(SystemService.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        return new SystemService(
+                Path.of("/"), jar.resolve("../../..").normalize(), environment, SystemService::runProcess, out);
+    }
+
+    private static ProgramResult runProcess(List<String> command) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        process.getOutputStream().close();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new ProgramResult(process.waitFor() == 0, output.strip());
+    }
+
+    /** Creates what a package would have created. */
+    void prepare() throws IOException, InterruptedException {
+        boolean hasUnit = Stream.of("etc", "usr/lib", "lib")
+                .anyMatch(folder -> Files.exists(
+                        root.resolve(folder).resolve("systemd/system").resolve(UNIT)));
+        if (!hasUnit) {
+            requireUsableArchive();
+        }
+        if (!programs.run(List.of("id", USER)).succeeded()) {
+            require("useradd", "--system", "--user-group", "--home-dir", STATE, "--shell", "/usr/sbin/nologin", USER);
+            out.println("Created the user " + USER + ".");
+        }
+        Path state = root.resolve(STATE.substring(1));
+        // A disk that is mounted there belongs to root at first.
+        if (!Files.exists(state) || Files.getOwner(state).getName().equals("root")) {
+            require("install", "-d", "-m", "0700", "-o", USER, "-g", USER, state.toString());
+        }
+        if (!hasUnit) {
+            installUnit();
+        }
+    }
+
+    private void requireUsableArchive() throws IOException {
+        if (!Files.exists(unitOfArchive())) {
+            throw new CommandException(
+                    ServerExitStatus.USAGE,
+                    "this program is not part of a package or an unpacked archive, so it can't install a service."
+                            + " Use --config and --data.");
+        }
+        if (HIDDEN_FOLDERS.stream().anyMatch(folder -> archive.startsWith(root.resolve(folder)))) {
+            throw new CommandException(
+                    ServerExitStatus.USAGE,
+                    "the service could not read " + archive + ". Unpack the archive in /opt, and run it from there.");
+        }
+    }
+
+    private Path unitOfArchive() {
+        return archive.resolve("deploy/systemd").resolve(UNIT);
+    }
+
+    /** The unit names /opt/coordinator, so that an upgrade only has to change that link. */
+    private void installUnit() throws IOException {
+        Path home = root.resolve("opt/coordinator");
+        link(home, archive);
+        for (String program : List.of("coordinator-server", "coordctl")) {
+            link(
+                    root.resolve("usr/local/bin").resolve(program),
+                    home.resolve("bin").resolve(program));
+        }
+        Path variables = root.resolve("etc/coordinator/environment");
+        String javaHome = environment.getOrDefault("JAVA_HOME", "");
+        if (!javaHome.isEmpty() && !Files.exists(variables)) {
+            ConfigurationFolder.createFolder(root.resolve("etc/coordinator"));
+            Files.writeString(variables, "JAVA_HOME=\"" + javaHome + "\"\n");
+        }
+        Path unit = root.resolve("etc/systemd/system").resolve(UNIT);
+        ConfigurationFolder.createFolder(root.resolve("etc/systemd/system"));
+        Files.copy(unitOfArchive(), unit);
+        out.println("Created " + unit + ".");
+    }
+
+    private static void link(Path link, Path target) throws IOException {
+        if (!Files.exists(link, LinkOption.NOFOLLOW_LINKS)) {
+            ConfigurationFolder.createFolder(link.resolveSibling(".").normalize());
+            Files.createSymbolicLink(link, target);
+        }
+    }
+
+    /** Starts the node now and at each boot. A package's single node is stopped first. */
+    void start() throws IOException, InterruptedException {
+        if (!Files.isDirectory(root.resolve("run/systemd/system"))) {
+            out.println("systemd isn't running here. Start the node: runuser -u " + USER
+                    + " -- coordinator-server --config " + NodeConfigurator.DEFAULT_CONFIG_FILE);
+            return;
+        }
+        require("systemctl", "daemon-reload");
+        require("systemctl", "enable", UNIT);
+        if (!programs.run(List.of("systemctl", "restart", UNIT)).succeeded()) {
+            throw new CommandException(
+                    ServerExitStatus.CANNOT_START,
+                    "the node is installed, but did not start. To see why: journalctl --unit coordinator-server");
+        }
+        out.println("Started the node.");
+    }
+
+    private void require(String... command) throws IOException, InterruptedException {
+        ProgramResult result = programs.run(List.of(command));
+        if (!result.succeeded()) {
+            throw new CommandException(
+                    ServerExitStatus.CANNOT_START,
+                    "`" + String.join(" ", command) + "` has failed: " + result.output());
+        }
+    }
+}

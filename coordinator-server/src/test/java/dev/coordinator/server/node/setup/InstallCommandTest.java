@@ -1,0 +1,210 @@
+package dev.coordinator.server.node.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.common.io.DurableFiles;
+import dev.coordinator.common.text.NodeFile;
+import dev.coordinator.server.config.ConfigurationLoader;
+import dev.coordinator.server.config.NodeConfiguration;
+import dev.coordinator.server.node.CommandRun;
+import dev.coordinator.server.tls.TestAuthority;
+import dev.coordinator.testing.FreePorts;
+import dev.coordinator.testing.ManualTime;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code coordinator-server install}, into a folder of the test. */
+final class InstallCommandTest {
+
+    @TempDir
+    private Path machine;
+
+    @TempDir
+    private Path scratch;
+
+    private final int port = FreePorts.drawConsecutive(3);
+    private final TestAuthority authority = new TestAuthority("prod");
+
+    /** A file with a new certificate, whose access rules name the caller {@code app-REVISION}. */
+    private NodeFile file(TestAuthority issuer, String node, String host, int revision) throws IOException {
+        issuer.node(node).writeTo(scratch, node);
+        String access = """
+                principals:
+                  - {name: app-%d, tokens: [{hash: "sha256:%s"}]}
+                grants:
+                  - {to: [app-%d], may: [read], pools: ["*"]}
+                """.formatted(revision, "0f".repeat(32), revision);
+        return new NodeFile(
+                node,
+                "prod",
+                revision,
+                node + "=" + host + ":" + port,
+                false,
+                false,
+                port + 2,
+                Files.readString(issuer.writeTo(scratch, "ca.crt")),
+                Files.readString(scratch.resolve(node + ".crt")),
+                Files.readString(scratch.resolve(node + ".key")),
+                access);
+    }
+
+    private NodeFile revision(int revision) throws IOException {
+        return file(authority, "n1", "127.0.0.1", revision);
+    }
+
+    private CommandRun install(String text, String... options) throws IOException {
+        Path file = Files.writeString(scratch.resolve("given.node"), text);
+        Stream<String> usual = Stream.of(
+                "install",
+                file.toString(),
+                "--config",
+                etc("coordinator.yaml").toString(),
+                "--data",
+                machine.resolve("data").toString());
+        return CommandRun.of(
+                new ManualTime(), Stream.concat(usual, Stream.of(options)).toArray(String[]::new));
+    }
+
+    private CommandRun installed(NodeFile file, String... options) throws IOException {
+        CommandRun run = install(file.text(), options);
+        assertThat(run.status()).as(run.output()).isZero();
+        return run;
+    }
+
+    private void assertRefused(String text, int status, String message) throws IOException {
+        Map<Path, String> before = allFiles();
+
+        CommandRun run = install(text);
+
+        assertThat(run.err()).contains(message).doesNotContain("PRIVATE KEY-----");
+        assertThat(run.status()).isEqualTo(status);
+        assertThat(allFiles()).isEqualTo(before);
+    }
+
+    private Path etc(String name) {
+        return machine.resolve("etc").resolve(name);
+    }
+
+    private Map<Path, String> allFiles() throws IOException {
+        Map<Path, String> all = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(machine)) {
+            for (Path each : files.filter(Files::isRegularFile).toList()) {
+                all.put(each, HexFormat.of().formatHex(Files.readAllBytes(each)));
+            }
+        }
+        return all;
+    }
+
+    @Test
+    void oneFileConfiguresASecureNodeAlsoAfterWindowsHasSavedIt() throws IOException {
+        CommandRun run = install("\uFEFF" + revision(1).text().replace("\n", "\r\n"));
+
+        assertThat(run.status()).as(run.output()).isZero();
+        NodeConfiguration written = ConfigurationLoader.load(etc("coordinator.yaml"), Map.of(), List.of());
+        assertThat(written.cluster().id()).isEqualTo("prod");
+        assertThat(etc("coordinator.yaml"))
+                .content()
+                .contains(etc("tls/n1.key").toString(), etc("access.yaml").toString(), ":" + (port + 2));
+        assertThat(Files.getPosixFilePermissions(etc("tls/n1.key")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(machine.resolve("data/identity")).exists();
+    }
+
+    @Test
+    void theSameFileAgainChangesNothing() throws IOException {
+        NodeFile file = revision(1);
+        installed(file);
+        Map<Path, String> before = allFiles();
+
+        installed(file);
+
+        assertThat(allFiles()).isEqualTo(before);
+    }
+
+    @Test
+    void aNewerFileReplacesCertificateAndRulesAndKeepsTheConfiguration() throws IOException {
+        installed(revision(1));
+        Files.writeString(etc("coordinator.yaml"), "# ours\nlog: {level: warn}\n", StandardOpenOption.APPEND);
+        String configuration = Files.readString(etc("coordinator.yaml"));
+        NodeFile newer = revision(2);
+
+        installed(newer);
+
+        assertThat(etc("tls/n1.crt")).hasContent(newer.certificate());
+        assertThat(etc("access.yaml")).content().contains("app-2");
+        assertThat(etc("coordinator.yaml")).hasContent(configuration);
+    }
+
+    @Test
+    void editedRulesAreOnlyReplacedOnRequest() throws IOException {
+        installed(revision(1));
+        Files.writeString(etc("access.yaml"), "open: [health]\n", StandardOpenOption.APPEND);
+        NodeFile newer = revision(2);
+
+        assertThat(installed(newer).err()).contains("was edited on this machine");
+        assertThat(etc("access.yaml")).content().contains("app-1", "open:");
+        assertThat(etc("tls/n1.crt")).hasContent(newer.certificate());
+        installed(newer, "--overwrite");
+
+        assertThat(etc("access.yaml")).content().contains("app-2");
+        assertThat(etc("access.yaml.old")).content().contains("open:");
+    }
+
+    @Test
+    void aWrongFileIsRefused() throws IOException {
+        // A multicast address, which no machine has. The check only looks at this machine's interfaces.
+        assertRefused(file(authority, "n2", "233.252.0.1", 2).text(), 3, "not an address of this machine");
+        installed(revision(2));
+
+        assertRefused(file(authority, "n2", "127.0.0.1", 2).text(), 3, "this machine is node n1");
+        assertRefused(file(new TestAuthority("staging"), "n1", "127.0.0.1", 3).text(), 3, "another cluster");
+        assertRefused(revision(1).text(), 3, "is older");
+    }
+
+    @Test
+    void aDamagedFileIsRefused() throws IOException {
+        installed(revision(1));
+        NodeFile newer = revision(2);
+        String text = newer.text();
+
+        assertRefused(text.substring(0, text.indexOf("  grants:")), 2, "is incomplete");
+        assertRefused(text.replace("  -----BEGIN PRIVATE", "-----BEGIN PRIVATE"), 2, "is damaged at line");
+        assertRefused(text.replace(newer.key().indent(2), revision(2).key().indent(2)), 2, "n1.key");
+        assertRefused(text.replace("may: [read]", "may: [fly]"), 2, "fly");
+        assertRefused(text.replace("node: \"n1\"", "node: \"../n1\""), 2, "must be a name");
+        assertRefused(text.replace("node_file_format: 1", "node_file_format: 2"), 2, "newer release");
+        assertRefused("endpoints = n1:7400\ntoken = secret\n", 2, "is not a node file");
+    }
+
+    @Test
+    void aFirstNodeDoesNotCreateAClusterAgainWhoseOtherNodesItDoesNotKnow() throws IOException {
+        String text = revision(2).text().replace("has_other_nodes: false", "has_other_nodes: true");
+
+        assertRefused(text, 3, "use --join");
+
+        assertThat(install(text, "--new-cluster").status()).isZero();
+        assertThat(install(text).status()).isZero();
+    }
+
+    @Test
+    void lostDataIsNotCreatedAgainExceptAsANewVoter() throws IOException {
+        NodeFile file = revision(1);
+        installed(file);
+        DurableFiles.deleteRecursively(machine.resolve("data"));
+
+        assertRefused(file.text(), 3, "use --join");
+
+        assertThat(installed(file, "--join").out()).contains("coordctl cluster replace n1 n1 --api 127.0.0.1:" + port);
+        installed(file);
+    }
+}
