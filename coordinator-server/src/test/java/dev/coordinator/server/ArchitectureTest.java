@@ -9,15 +9,19 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.Map.entry;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -66,6 +70,22 @@ final class ArchitectureTest {
             entry("tls", Set.of("config", "cluster")),
             entry("node", allPackages()));
 
+    /** Packages below {@code api}. Each may import only those after it. */
+    private static final List<String> API_ORDER = List.of(
+            "listener",
+            "event",
+            "job",
+            "query",
+            "operation",
+            "cluster",
+            "backup",
+            "checkin",
+            "access",
+            "call",
+            "message",
+            "drain",
+            "text");
+
     /** Libraries and generated code that only one package of the server may use. */
     private static final Map<String, String> USED_ONLY_BY = Map.ofEntries(
             entry("com.alipay..", "raft"),
@@ -111,6 +131,11 @@ final class ArchitectureTest {
     @Test
     void runningNodeDoesNotDependOnItsSetup() {
         requireOrder(SERVER + ".node", List.of("setup", "runtime", "command"));
+    }
+
+    @Test
+    void importsPointDownWithinTheApi() {
+        requireOrder(SERVER + ".api", API_ORDER);
     }
 
     @Test
@@ -229,6 +254,23 @@ final class ArchitectureTest {
                 .resideInAPackage(CLIENT + "..")
                 .should()
                 .dependOnClassesThat(resideInAPackage("dev.coordinator.journal..")));
+    }
+
+    /** The parent has exactly these packages, and each imports neither the parent nor a package before it. */
+    private static void requireOrder(String parent, List<String> order) {
+        assertThat(PRODUCT.getPackage(parent).getSubpackages())
+                .extracting(JavaPackage::getRelativeName)
+                .containsExactlyInAnyOrderElementsOf(order);
+        List<String> above = new ArrayList<>(List.of(parent));
+        for (String name : order) {
+            String importer = parent + "." + name + "..";
+            check(noClasses()
+                    .that()
+                    .resideInAPackage(importer)
+                    .should()
+                    .dependOnClassesThat(resideInAnyPackage(above.toArray(String[]::new))));
+            above.add(importer);
+        }
     }
 
     private static Set<String> allPackages() {

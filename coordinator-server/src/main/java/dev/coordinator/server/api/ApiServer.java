@@ -7,24 +7,49 @@ import dev.coordinator.common.net.ListenerLimits.LimitMeter;
 import dev.coordinator.common.net.MemoryQuota;
 import dev.coordinator.common.net.RateLimiter;
 import dev.coordinator.common.net.RemoteAddress;
-import dev.coordinator.common.net.TcpListenAddress;
 import dev.coordinator.common.net.TlsHandshakes;
-import dev.coordinator.common.net.UnixListenAddress;
-import dev.coordinator.gateway.http.GatewaySettings;
 import dev.coordinator.gateway.http.LocalRoute;
-import dev.coordinator.lease.CheckpointResult;
-import dev.coordinator.server.api.CheckInProtoMapper.CheckInJitter;
-import dev.coordinator.server.api.CommandDispatcher.RequestRateLimiter;
-import dev.coordinator.server.api.LeaseEndpoint.CheckInServices;
-import dev.coordinator.server.auth.AccessControl;
+import dev.coordinator.server.api.access.ApiSecurity;
+import dev.coordinator.server.api.access.Audit;
+import dev.coordinator.server.api.access.AuthInterceptor;
+import dev.coordinator.server.api.backup.BackupEndpoint;
+import dev.coordinator.server.api.call.ApiServerConfig;
+import dev.coordinator.server.api.call.CallExecutors;
+import dev.coordinator.server.api.call.CommandDispatcher;
+import dev.coordinator.server.api.call.CommandDispatcher.RequestRateLimiter;
+import dev.coordinator.server.api.call.CommandScreen;
+import dev.coordinator.server.api.call.QueryExecutor;
+import dev.coordinator.server.api.call.ReplicationErrors;
+import dev.coordinator.server.api.call.StateAccess;
+import dev.coordinator.server.api.checkin.CheckInProtoMapper;
+import dev.coordinator.server.api.checkin.CheckInProtoMapper.CheckInJitter;
+import dev.coordinator.server.api.checkin.CheckInRequestParser;
+import dev.coordinator.server.api.checkin.FencingTokenIssuer;
+import dev.coordinator.server.api.checkin.LeaseEndpoint;
+import dev.coordinator.server.api.checkin.LeaseEndpoint.CheckInServices;
+import dev.coordinator.server.api.cluster.ClusterContext;
+import dev.coordinator.server.api.cluster.ClusterEndpoint;
+import dev.coordinator.server.api.cluster.ClusterOperationEndpoint;
+import dev.coordinator.server.api.cluster.ClusterUpgradeEndpoint;
+import dev.coordinator.server.api.cluster.HealthRoutes;
+import dev.coordinator.server.api.cluster.NodeDrain;
+import dev.coordinator.server.api.cluster.NodeHealth;
+import dev.coordinator.server.api.cluster.NodeReporter;
+import dev.coordinator.server.api.event.EventEndpoint;
+import dev.coordinator.server.api.job.JobEndpoint;
+import dev.coordinator.server.api.listener.GrpcServer;
+import dev.coordinator.server.api.listener.HttpServer;
+import dev.coordinator.server.api.listener.MessageParsing;
+import dev.coordinator.server.api.operation.CheckpointEndpoint;
+import dev.coordinator.server.api.operation.PoolOperationEndpoint;
+import dev.coordinator.server.api.query.ChangePublisher;
+import dev.coordinator.server.api.query.OverviewEndpoint;
+import dev.coordinator.server.api.query.PoolEndpoint;
+import dev.coordinator.server.api.query.WatchManager;
 import dev.coordinator.server.auth.AccessControl.PublicResource;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.RequiredPermission;
-import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Pace;
-import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
-import dev.coordinator.server.config.RequiredPools;
-import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.time.Time;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
@@ -36,7 +61,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** API server of a node: gRPC and, if configured, HTTP. Safe for use by any thread. */
@@ -366,46 +390,4 @@ public final class ApiServer {
             }
         }
     }
-
-    /**
-     * Access control, audit log and metrics of the API server.
-     *
-     * @param access empty: access control is off, and every caller may do everything
-     * @param limits counts requests that exceed a limit
-     * @param handshakeFailures run after each failed TLS handshake
-     * @param checkpointWrites counts the writes of checkpoints that primaries send
-     */
-    public record ApiSecurity(
-            Optional<AccessControl> access,
-            Audit audit,
-            LimitMeter limits,
-            Runnable handshakeFailures,
-            Consumer<CheckpointResult.WriteOutcome> checkpointWrites) {}
-
-    /**
-     * Configuration of one node's API server.
-     *
-     * @param tcp listen address for gRPC
-     * @param unix Unix domain socket for gRPC; empty: none
-     * @param tls for the ports of gRPC and HTTP; empty: plain text
-     * @param http empty: HTTP is off
-     * @param createPools whether the first check-in to an unknown pool creates it
-     * @param clusterId id of the cluster
-     * @param self id of this node
-     * @param version of the software
-     * @param jitterSeed for the random spread of check-ins
-     */
-    public record ApiServerConfig(
-            TcpListenAddress tcp,
-            Optional<UnixListenAddress> unix,
-            Optional<ListenerTls> tls,
-            ApiLimits limits,
-            Optional<GatewaySettings> http,
-            boolean createPools,
-            RequiredPools requiredPools,
-            String clusterId,
-            NodeId self,
-            String version,
-            long jitterSeed,
-            DefaultLease defaultLease) {}
 }

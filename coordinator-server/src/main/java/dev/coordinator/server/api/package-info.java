@@ -5,7 +5,10 @@
  * says whether a retry is safe.
  *
  * <p>A gRPC call passes {@code GrpcLimits}, {@code MessageParsing} and {@code AuthInterceptor} before its service. Each
- * can end it, see {@code EndableCall}. Calls over HTTP pass the limits of the gateway instead of the first.
+ * can end it, see {@code EndableCall}.
+ *
+ * <p>This package only assembles those below it, in {@code ApiServer}. Each of them answers one question, and none
+ * imports this one.
  *
  * <p><b>May import</b> all packages except {@code raft}, {@code metrics} and {@code node}, and the gateway. Only this
  * package uses the gRPC library.

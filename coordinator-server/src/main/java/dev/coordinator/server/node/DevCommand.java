@@ -3,7 +3,7 @@ package dev.coordinator.server.node;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.lease.StatedLease;
-import dev.coordinator.server.api.DefaultLease;
+import dev.coordinator.server.api.call.DefaultLease;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;

@@ -1,6 +1,6 @@
 package dev.coordinator.server.node;
 
-import dev.coordinator.server.api.WarmupCall;
+import dev.coordinator.server.api.checkin.WarmupCall;
 import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.time.Time;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.coordinator.server.node;
 
-import dev.coordinator.server.api.DefaultLease;
 import dev.coordinator.server.api.backup.BackupFile;
+import dev.coordinator.server.api.call.DefaultLease;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;

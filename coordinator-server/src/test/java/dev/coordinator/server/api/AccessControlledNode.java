@@ -1,7 +1,8 @@
 package dev.coordinator.server.api;
 
 import dev.coordinator.common.net.ListenerLimits.LimitKind;
-import dev.coordinator.server.api.ApiServer.ApiSecurity;
+import dev.coordinator.server.api.access.ApiSecurity;
+import dev.coordinator.server.api.access.Audit;
 import dev.coordinator.server.auth.AccessControl;
 import dev.coordinator.server.auth.AccessControl.AccessMeter;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
@@ -24,31 +25,30 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Test node with access control. Each token equals the name of its principal unless a test sets others. */
-final class AccessControlledNode implements AutoCloseable {
+public final class AccessControlledNode implements AutoCloseable {
 
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    static final String[] GRANTS = {
-        "grants:",
-        "  - {to: [a, b], may: [check_in], pools: [orders, bills], instances: [\"${name}\"]}",
-        "  - {to: [reader], may: [read], pools: [orders, \"o*\"]}",
-        "  - {to: [ops], may: [operate], pools: [orders]}",
-        "  - {to: [admin], may: [administer], pools: [\"*\"]}"
-    };
+    public static final List<String> GRANTS = List.of(
+            "grants:",
+            "  - {to: [a, b], may: [check_in], pools: [orders, bills], instances: [\"${name}\"]}",
+            "  - {to: [reader], may: [read], pools: [orders, \"o*\"]}",
+            "  - {to: [ops], may: [operate], pools: [orders]}",
+            "  - {to: [admin], may: [administer], pools: [\"*\"]}");
 
-    final List<Audit.AuditEntry> audited = new CopyOnWriteArrayList<>();
-    final List<LimitKind> reached = new CopyOnWriteArrayList<>();
-    final ManualTime accessTime = new ManualTime();
-    final TestNode node;
+    public final List<Audit.AuditEntry> audited = new CopyOnWriteArrayList<>();
+    public final List<LimitKind> reached = new CopyOnWriteArrayList<>();
+    public final ManualTime accessTime = new ManualTime();
+    public final TestNode node;
     private final AccessControl access;
     private final Path file;
 
-    AccessControlledNode(Path folder, String... rules) throws IOException {
+    public AccessControlledNode(Path folder, String... rules) throws IOException {
         this(folder, Optional.empty(), rules);
     }
 
-    AccessControlledNode(Path folder, Optional<ListenerTls> tls, String... rules) throws IOException {
+    public AccessControlledNode(Path folder, Optional<ListenerTls> tls, String... rules) throws IOException {
         file = folder.resolve("access.yaml");
         Files.write(file, List.of(rules));
         access = AccessControl.open(file, new Silence(), accessTime);
@@ -58,7 +58,7 @@ final class AccessControlledNode implements AutoCloseable {
     }
 
     /** Replaces the access rules, and checks open streams against them as the node does every second. */
-    void rules(String... rules) throws IOException {
+    public void rules(String... rules) throws IOException {
         Files.write(file, List.of(rules));
         access.tick();
         access.tick();
@@ -66,7 +66,7 @@ final class AccessControlledNode implements AutoCloseable {
     }
 
     /** Line of the access file for a principal with these tokens. */
-    static String principal(String name, String... tokens) {
+    public static String principal(String name, String... tokens) {
         List<String> hashes = new ArrayList<>();
         for (String token : tokens) {
             hashes.add("{hash: \"" + hash(token) + "\"}");
@@ -86,23 +86,23 @@ final class AccessControlledNode implements AutoCloseable {
     }
 
     /** Channel whose calls send the token. */
-    io.grpc.Channel showing(String token) {
+    public io.grpc.Channel showing(String token) {
         Metadata headers = new Metadata();
         headers.put(AUTHORIZATION, "Bearer " + token);
         return ClientInterceptors.intercept(node.channel(), MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     /** Rules with these principals, each with its own name as token. */
-    static String[] with(String... principals) {
+    public static String[] with(String... principals) {
         List<String> lines = new ArrayList<>(List.of("principals:"));
         for (String each : principals) {
             lines.add(principal(each, each));
         }
-        lines.addAll(List.of(GRANTS));
+        lines.addAll(GRANTS);
         return lines.toArray(String[]::new);
     }
 
-    static String[] concat(String[] one, String[] other) {
+    public static String[] concat(String[] one, String[] other) {
         List<String> all = new ArrayList<>(List.of(one));
         all.addAll(List.of(other));
         return all.toArray(String[]::new);
@@ -113,7 +113,7 @@ final class AccessControlledNode implements AutoCloseable {
         node.close();
     }
 
-    static final class Silence implements AccessMeter {
+    public static final class Silence implements AccessMeter {
         @Override
         public void authenticationFailed(AuthenticationFailure.CredentialProblem reason) {}
 

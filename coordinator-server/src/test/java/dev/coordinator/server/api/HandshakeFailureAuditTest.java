@@ -5,7 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.common.net.ListenerLimits.LimitMeter;
-import dev.coordinator.server.api.ApiServer.ApiSecurity;
+import dev.coordinator.server.api.access.ApiSecurity;
+import dev.coordinator.server.api.access.Audit;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.server.tls.TestAuthority;

@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** HTTP client of a test node, with the JDK's client or byte by byte. */
-final class HttpNode {
+public final class HttpNode {
 
     private static final int MAX_BYTES = 1 << 20;
 
@@ -24,38 +24,38 @@ final class HttpNode {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final int port;
 
-    HttpNode(TestNode node) {
+    public HttpNode(TestNode node) {
         port = node.server.httpPort().orElseThrow();
     }
 
-    HttpRequest.Builder to(String path) {
+    public HttpRequest.Builder to(String path) {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
     }
 
-    HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
+    public HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
         return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
-    HttpResponse<String> get(String path) throws IOException, InterruptedException {
+    public HttpResponse<String> get(String path) throws IOException, InterruptedException {
         return send(to(path));
     }
 
     /** Sends a request without a body. */
-    HttpResponse<String> post(String path) throws IOException, InterruptedException {
+    public HttpResponse<String> post(String path) throws IOException, InterruptedException {
         return send(to(path).POST(HttpRequest.BodyPublishers.noBody()));
     }
 
-    HttpResponse<String> post(String path, String json) throws IOException, InterruptedException {
+    public HttpResponse<String> post(String path, String json) throws IOException, InterruptedException {
         return send(
                 to(path).header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString(json)));
     }
 
-    static JsonObject json(HttpResponse<String> response) {
+    public static JsonObject json(HttpResponse<String> response) {
         return JsonParser.parseString(response.body()).getAsJsonObject();
     }
 
     /** Machine-readable reason of an error. */
-    static String reason(HttpResponse<String> response) {
+    public static String reason(HttpResponse<String> response) {
         return json(response)
                 .getAsJsonArray("details")
                 .get(0)
@@ -64,31 +64,31 @@ final class HttpNode {
                 .getAsString();
     }
 
-    static String message(HttpResponse<String> response) {
+    public static String message(HttpResponse<String> response) {
         return json(response).get("message").getAsString();
     }
 
-    Socket connect() throws IOException {
+    public Socket connect() throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout((int) PATIENCE.toMillis());
         return socket;
     }
 
     /** Sends lines as they are, each ended by CRLF, and reads until the node closes the connection. */
-    String raw(String... lines) throws IOException {
+    public String raw(String... lines) throws IOException {
         try (Socket socket = connect()) {
             write(socket, String.join("\r\n", List.of(lines)));
             return new String(socket.getInputStream().readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
         }
     }
 
-    static void write(Socket socket, String text) throws IOException {
+    public static void write(Socket socket, String text) throws IOException {
         socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
         socket.getOutputStream().flush();
     }
 
     /** Reads the next response on a persistent connection: head and body. */
-    static String response(Socket socket) throws IOException {
+    public static String response(Socket socket) throws IOException {
         InputStream in = socket.getInputStream();
         StringBuilder head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {

@@ -23,13 +23,13 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Log of a single node that commits and applies at once, on the submitting thread. Tests make it fail or wait. */
-final class ImmediateLog implements CommandSubmitter, StateReader {
+public final class ImmediateLog implements CommandSubmitter, StateReader {
 
     /** Of the last command. */
-    volatile Urgency lastUrgency = Urgency.NOW;
+    public volatile Urgency lastUrgency = Urgency.NOW;
 
     /** Of the node. Cluster time is apart from it: see {@link #pass}. */
-    final ManualTime time = new ManualTime();
+    public final ManualTime time = new ManualTime();
 
     private record PendingCommand(Command command, CommandCallback commandCallback) {}
 
@@ -52,29 +52,29 @@ final class ImmediateLog implements CommandSubmitter, StateReader {
         listeners.add(listener);
     }
 
-    synchronized void fail(CommandFailure how) {
+    public synchronized void fail(CommandFailure how) {
         commandFailure = Optional.of(how);
     }
 
-    synchronized void work() {
+    public synchronized void work() {
         commandFailure = Optional.empty();
     }
 
-    synchronized void become(LogStatus.RaftRole newRole, Optional<NodeId> newLeader) {
+    public synchronized void become(LogStatus.RaftRole newRole, Optional<NodeId> newLeader) {
         role = newRole;
         leader = newLeader;
     }
 
     /** From now on commands wait, to be applied as one entry. */
-    synchronized void holdBack() {
+    public synchronized void holdBack() {
         isHeldBack = true;
     }
 
-    synchronized int heldBack() {
+    public synchronized int heldBack() {
         return waiting.size();
     }
 
-    synchronized void letGo() {
+    public synchronized void letGo() {
         isHeldBack = false;
         List<PendingCommand> group = List.copyOf(waiting);
         waiting.clear();
@@ -82,36 +82,36 @@ final class ImmediateLog implements CommandSubmitter, StateReader {
     }
 
     /** From now on this node doesn't learn of new decisions, so its stale reads return old state. */
-    synchronized void fallBehind() {
+    public synchronized void fallBehind() {
         isBehind = true;
     }
 
     /** Advances cluster time and runs what is due. */
-    synchronized void pass(long millis) {
+    public synchronized void pass(long millis) {
         nowMillis += millis;
         apply(List.of());
     }
 
     /** Result that the last query read from the state while the log waited. */
-    synchronized Object lastRead() {
+    public synchronized Object lastRead() {
         return lastRead.orElseThrow();
     }
 
     /** Activates the newest rules, as the end of an upgrade does. */
-    synchronized void finalizeUpgrade() {
+    public synchronized void finalizeUpgrade() {
         raiseRules(RulesVersion.of(RulesVersion.latestNumber()));
     }
 
-    synchronized void raiseRules(RulesVersion to) {
+    public synchronized void raiseRules(RulesVersion to) {
         apply(List.of(new PendingCommand(new Command.RaiseRules(to), CommandCallback.IGNORED)));
     }
 
     /** Every command that has reached the log. */
-    synchronized List<Command> commands() {
+    public synchronized List<Command> commands() {
         return List.copyOf(logged);
     }
 
-    synchronized LogStatus status() {
+    public synchronized LogStatus status() {
         return new LogStatus(role, 7, leader, index, index, index);
     }
 

@@ -13,7 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** Recorder of one response stream: its messages and how it ended. */
-final class RecordingStreamObserver<Q, M> implements ClientResponseObserver<Q, M> {
+public final class RecordingStreamObserver<Q, M> implements ClientResponseObserver<Q, M> {
 
     private final BlockingQueue<M> messages = new LinkedBlockingQueue<>();
     private final CompletableFuture<Optional<Throwable>> end = new CompletableFuture<>();
@@ -25,12 +25,12 @@ final class RecordingStreamObserver<Q, M> implements ClientResponseObserver<Q, M
         this.reads = reads;
     }
 
-    static <Q, M> RecordingStreamObserver<Q, M> thatIsRead() {
+    public static <Q, M> RecordingStreamObserver<Q, M> thatIsRead() {
         return new RecordingStreamObserver<>(true);
     }
 
     /** Observer that requests no message before {@link #read}. */
-    static <Q, M> RecordingStreamObserver<Q, M> thatIsNotRead() {
+    public static <Q, M> RecordingStreamObserver<Q, M> thatIsNotRead() {
         return new RecordingStreamObserver<>(false);
     }
 
@@ -42,11 +42,11 @@ final class RecordingStreamObserver<Q, M> implements ClientResponseObserver<Q, M
         call.complete(started);
     }
 
-    ClientCallStreamObserver<Q> call() {
+    public ClientCallStreamObserver<Q> call() {
         return call.join();
     }
 
-    void read() {
+    public void read() {
         call().request(Integer.MAX_VALUE);
     }
 
@@ -68,7 +68,7 @@ final class RecordingStreamObserver<Q, M> implements ClientResponseObserver<Q, M
     }
 
     /** The next message; waits for it. */
-    M next() {
+    public M next() {
         try {
             return Optional.ofNullable(messages.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS))
                     .orElseThrow(() -> new AssertionError("no message came; the end: " + end.getNow(Optional.empty())));
@@ -78,20 +78,20 @@ final class RecordingStreamObserver<Q, M> implements ClientResponseObserver<Q, M
     }
 
     /** Whether a message came before the end; waits for either. */
-    boolean isServed() {
+    public boolean isServed() {
         return served.orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS).join();
     }
 
     /** Messages that were received and not read yet. */
-    List<M> rest() {
+    public List<M> rest() {
         return List.copyOf(messages);
     }
 
-    Status error() {
+    public Status error() {
         return TestNode.statusOf(ended().orElseThrow(() -> new AssertionError("the stream ended without an error")));
     }
 
-    Optional<Throwable> ended() {
+    public Optional<Throwable> ended() {
         return end.orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS).join();
     }
 }

@@ -12,8 +12,12 @@ import dev.coordinator.common.net.UnixListenAddress;
 import dev.coordinator.gateway.http.GatewaySettings;
 import dev.coordinator.gateway.http.GatewaySettings.ConsoleMode;
 import dev.coordinator.gateway.http.LocalRoute;
-import dev.coordinator.server.api.ApiServer.ApiSecurity;
-import dev.coordinator.server.api.ApiServer.ApiServerConfig;
+import dev.coordinator.server.api.access.ApiSecurity;
+import dev.coordinator.server.api.access.Audit;
+import dev.coordinator.server.api.call.ApiServerConfig;
+import dev.coordinator.server.api.call.DefaultLease;
+import dev.coordinator.server.api.call.StateAccess;
+import dev.coordinator.server.api.query.ChangePublisher;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Pace;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
@@ -41,13 +45,13 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** API of one node on a free port of this machine, with a log that decides at once. */
-final class TestNode implements AutoCloseable {
+public final class TestNode implements AutoCloseable {
 
     /** No access control. */
     static final ApiSecurity UNRESTRICTED =
             new ApiSecurity(Optional.empty(), Audit.NONE, LimitMeter.NONE, () -> {}, outcome -> {});
 
-    static final ApiLimits LIMITS = new ApiLimits(65_536, 100, 100, 3, 3, 2, 16, 0);
+    public static final ApiLimits LIMITS = new ApiLimits(65_536, 100, 100, 3, 3, 2, 16, 0);
 
     private static final Optional<GatewaySettings> HTTP = http(ConsoleMode.ON);
 
@@ -61,15 +65,15 @@ final class TestNode implements AutoCloseable {
                 Set.of("console.example")));
     }
 
-    final ManualTime time;
-    final ImmediateLog log;
-    final ChangePublisher changes;
-    final ApiServer server;
-    final TestNodes nodes = new TestNodes();
-    final TestSigning signing;
+    public final ManualTime time;
+    public final ImmediateLog log;
+    public final ChangePublisher changes;
+    public final ApiServer server;
+    public final TestNodes nodes = new TestNodes();
+    public final TestSigning signing;
 
     /** Every limit that was reached, in order; only of a node without a server of its own. */
-    final List<LimitKind> reached;
+    public final List<LimitKind> reached;
 
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final ManagedChannel channel;
@@ -126,16 +130,17 @@ final class TestNode implements AutoCloseable {
         this.channel = connect();
     }
 
-    static TestNode start() throws IOException {
+    public static TestNode start() throws IOException {
         return with(new ImmediateLog(), LIMITS, true);
     }
 
     /** Also listens on Unix domain sockets. */
-    static TestNode with(UnixListenAddress grpc, UnixListenAddress http) throws IOException {
+    public static TestNode with(UnixListenAddress grpc, UnixListenAddress http) throws IOException {
         return with(grpc, http, UNRESTRICTED);
     }
 
-    static TestNode with(UnixListenAddress grpc, UnixListenAddress http, ApiSecurity apiSecurity) throws IOException {
+    public static TestNode with(UnixListenAddress grpc, UnixListenAddress http, ApiSecurity apiSecurity)
+            throws IOException {
         return new TestNode(
                 new ImmediateLog(),
                 new ApiServerConfig(
@@ -156,7 +161,7 @@ final class TestNode implements AutoCloseable {
     }
 
     /** Serves the web console in this mode. */
-    static TestNode showing(ConsoleMode console) throws IOException {
+    public static TestNode showing(ConsoleMode console) throws IOException {
         return new TestNode(
                 new ImmediateLog(),
                 new ApiServerConfig(
@@ -181,7 +186,7 @@ final class TestNode implements AutoCloseable {
         return new TestNode(new ImmediateLog(), settings(0, LIMITS, true), apiSecurity, signing, List.of());
     }
 
-    static TestNode withTls(ListenerTls tls) throws IOException {
+    public static TestNode withTls(ListenerTls tls) throws IOException {
         return withTls(tls, UNRESTRICTED);
     }
 
@@ -204,12 +209,12 @@ final class TestNode implements AutoCloseable {
                 apiSecurity);
     }
 
-    static TestNode with(ImmediateLog log, ApiLimits limits, boolean createPools) throws IOException {
+    public static TestNode with(ImmediateLog log, ApiLimits limits, boolean createPools) throws IOException {
         return new TestNode(log, settings(0, limits, createPools));
     }
 
     /** Node on which these pools should have a primary. */
-    static TestNode requiring(String pools) throws IOException {
+    public static TestNode requiring(String pools) throws IOException {
         return new TestNode(
                 new ImmediateLog(),
                 settings(0, LIMITS, true, RequiredPools.parse(pools).orElseThrow()));
@@ -235,7 +240,7 @@ final class TestNode implements AutoCloseable {
                 DefaultLease.NONE);
     }
 
-    ManagedChannel connect() {
+    public ManagedChannel connect() {
         ManagedChannel opened = NettyChannelBuilder.forAddress("127.0.0.1", port)
                 .usePlaintext()
                 .flowControlWindow(65_535)
@@ -244,27 +249,27 @@ final class TestNode implements AutoCloseable {
         return opened;
     }
 
-    Channel channel() {
+    public Channel channel() {
         return channel;
     }
 
-    LeaseServiceGrpc.LeaseServiceBlockingStub leases() {
+    public LeaseServiceGrpc.LeaseServiceBlockingStub leases() {
         return LeaseServiceGrpc.newBlockingStub(channel);
     }
 
-    PoolServiceGrpc.PoolServiceBlockingStub pools() {
+    public PoolServiceGrpc.PoolServiceBlockingStub pools() {
         return PoolServiceGrpc.newBlockingStub(channel);
     }
 
-    PoolOperationsServiceGrpc.PoolOperationsServiceBlockingStub operations() {
+    public PoolOperationsServiceGrpc.PoolOperationsServiceBlockingStub operations() {
         return PoolOperationsServiceGrpc.newBlockingStub(channel);
     }
 
-    ClusterServiceGrpc.ClusterServiceBlockingStub cluster() {
+    public ClusterServiceGrpc.ClusterServiceBlockingStub cluster() {
         return ClusterServiceGrpc.newBlockingStub(channel);
     }
 
-    static CheckInRequest.Builder checkIn(String pool, String instance, long incarnation, long seq) {
+    public static CheckInRequest.Builder checkIn(String pool, String instance, long incarnation, long seq) {
         return CheckInRequest.newBuilder()
                 .setPool(pool)
                 .setInstanceId(instance)
@@ -273,7 +278,7 @@ final class TestNode implements AutoCloseable {
     }
 
     /** Status that a call fails with. */
-    static Status statusOf(Callable<?> call) {
+    public static Status statusOf(Callable<?> call) {
         try {
             Object response = call.call();
             throw new AssertionError("the call succeeded: " + response);
@@ -284,19 +289,19 @@ final class TestNode implements AutoCloseable {
         }
     }
 
-    static Status statusOf(Throwable error) {
+    public static Status statusOf(Throwable error) {
         return Optional.ofNullable(StatusProto.fromThrowable(error)).orElseThrow();
     }
 
-    static ErrorInfo info(Status status) {
+    public static ErrorInfo info(Status status) {
         return detail(status, ErrorInfo.class).orElseThrow();
     }
 
-    static List<BadRequest.FieldViolation> violations(Status status) {
+    public static List<BadRequest.FieldViolation> violations(Status status) {
         return detail(status, BadRequest.class).orElseThrow().getFieldViolationsList();
     }
 
-    static long retryMillis(Status status) {
+    public static long retryMillis(Status status) {
         var delay = detail(status, RetryInfo.class).orElseThrow().getRetryDelay();
         return delay.getSeconds() * 1000 + delay.getNanos() / 1_000_000;
     }

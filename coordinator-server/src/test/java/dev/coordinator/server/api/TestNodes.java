@@ -1,7 +1,8 @@
 package dev.coordinator.server.api;
 
-import dev.coordinator.server.api.ClusterContext.LocalNode;
-import dev.coordinator.server.api.ClusterContext.LocalNode.DiskSpace;
+import dev.coordinator.server.api.cluster.ClusterContext;
+import dev.coordinator.server.api.cluster.ClusterContext.LocalNode;
+import dev.coordinator.server.api.cluster.ClusterContext.LocalNode.DiskSpace;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.HostPort;
@@ -33,26 +34,26 @@ import java.util.function.Consumer;
  * Cluster context of two nodes, n1 (this one) and n2, whose voters the test sets and whose log commits every roster at
  * once.
  */
-final class TestNodes implements VoterConfiguration, LocalNode {
+public final class TestNodes implements VoterConfiguration, LocalNode {
 
     /** Wall-clock time of every entry. */
-    static final long WALL = 1_700_000_000_000L;
+    public static final long WALL = 1_700_000_000_000L;
 
-    final RosterHolder rosterHolder = new RosterHolder(new Roster(1, List.of(member("n2", 2), member("n1", 1))));
+    public final RosterHolder rosterHolder = new RosterHolder(new Roster(1, List.of(member("n2", 2), member("n1", 1))));
     final Map<NodeId, StorageId> voters = new HashMap<>();
-    final Set<NodeId> reachable = new HashSet<>();
-    final Map<HostPort, NodeInfo> nodeInfos = new HashMap<>();
-    Optional<NodeInfo> listening = Optional.empty();
-    Optional<ChangeProgress> changeProgress = Optional.empty();
-    Optional<String> obstacle = Optional.empty();
-    List<CertificateStatus> certificates = List.of();
+    public final Set<NodeId> reachable = new HashSet<>();
+    public final Map<HostPort, NodeInfo> nodeInfos = new HashMap<>();
+    public Optional<NodeInfo> listening = Optional.empty();
+    public Optional<ChangeProgress> changeProgress = Optional.empty();
+    public Optional<String> obstacle = Optional.empty();
+    public List<CertificateStatus> certificates = List.of();
     final LogChecksumHistory checksum = new LogChecksumHistory();
     long committed;
-    boolean draining;
-    String metrics = "";
+    public boolean draining;
+    public String metrics = "";
     String report = "";
 
-    TestNodes() {
+    public TestNodes() {
         for (String name : List.of("n1", "n2")) {
             voters.put(new NodeId(name), StorageId.FIRST);
             reachable.add(new NodeId(name));
@@ -81,7 +82,7 @@ final class TestNodes implements VoterConfiguration, LocalNode {
         callback.applied(true);
     }
 
-    static ClusterMember member(String name, int number) {
+    public static ClusterMember member(String name, int number) {
         return new ClusterMember(
                 new NodeId(name),
                 StorageId.FIRST,

@@ -1,7 +1,7 @@
 package dev.coordinator.server.api;
 
 import dev.coordinator.lease.ClusterTime;
-import dev.coordinator.server.api.StateAccess.SigningContext;
+import dev.coordinator.server.api.call.StateAccess.SigningContext;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.signing.KeyRing.KeyUpdate;
@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** Signing of fencing tokens on a node without a log: key updates apply at once. Has no key before {@link #publish}. */
-final class TestSigning implements AutoCloseable {
+public final class TestSigning implements AutoCloseable {
 
     private final PublicKeyHolder rosterHolder = new PublicKeyHolder();
     private volatile ClusterTime now = ClusterTime.ZERO;
@@ -20,7 +20,7 @@ final class TestSigning implements AutoCloseable {
     private final TokenSigner signer;
 
     /** @param folder written to only by {@link #publish} */
-    TestSigning(Path folder) {
+    public TestSigning(Path folder) {
         keys = new SigningKeyStore(
                 new NodeId("n1"),
                 folder.resolve("signing-keys"),
@@ -30,7 +30,7 @@ final class TestSigning implements AutoCloseable {
         signer = new TokenSigner("cluster-a", keys, outcome -> {});
     }
 
-    SigningContext signing() {
+    public SigningContext signing() {
         return new SigningContext(signer, rosterHolder, () -> now, (update, callback) -> {
             apply(update);
             callback.applied(true);
@@ -38,7 +38,7 @@ final class TestSigning implements AutoCloseable {
     }
 
     /** Creates and publishes its key. */
-    void publish() {
+    public void publish() {
         keys.tick();
     }
 

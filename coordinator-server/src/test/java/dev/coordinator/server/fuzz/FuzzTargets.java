@@ -2,10 +2,10 @@ package dev.coordinator.server.fuzz;
 
 import dev.coordinator.gateway.http.HttpTarget;
 import dev.coordinator.gateway.http.JsonTarget;
-import dev.coordinator.server.api.CursorsTarget;
 import dev.coordinator.server.api.GrpcTarget;
-import dev.coordinator.server.api.RequestsTarget;
 import dev.coordinator.server.api.backup.BackupTarget;
+import dev.coordinator.server.api.operation.RequestsTarget;
+import dev.coordinator.server.api.query.CursorsTarget;
 import dev.coordinator.server.auth.AccessFileTarget;
 import dev.coordinator.server.auth.KeysTarget;
 import dev.coordinator.server.auth.TokensTarget;

@@ -34,7 +34,7 @@ enum PlantedDefect {
     STALE_READ(
             Property.LINEARIZABLE_READS,
             "coordinator-server",
-            "server/api/QueryExecutor",
+            "server/api/call/QueryExecutor",
             "stateReader.readLinearizable(",
             "stateReader.readStale("),
     /** A leader that makes no progress stays the leader. */

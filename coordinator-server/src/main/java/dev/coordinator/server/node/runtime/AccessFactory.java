@@ -1,6 +1,6 @@
 package dev.coordinator.server.node.runtime;
 
-import dev.coordinator.server.api.ApiServer.ApiSecurity;
+import dev.coordinator.server.api.access.ApiSecurity;
 import dev.coordinator.server.auth.AccessControl;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;

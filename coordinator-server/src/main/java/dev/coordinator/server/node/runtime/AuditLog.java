@@ -1,7 +1,7 @@
 package dev.coordinator.server.node.runtime;
 
 import ch.qos.logback.core.FileAppender;
-import dev.coordinator.server.api.Audit;
+import dev.coordinator.server.api.access.Audit;
 import dev.coordinator.server.node.command.CommandException;
 import dev.coordinator.server.node.command.ServerExitStatus;
 import java.io.IOException;

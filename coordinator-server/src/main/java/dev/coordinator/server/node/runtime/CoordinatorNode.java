@@ -1,13 +1,13 @@
 package dev.coordinator.server.node.runtime;
 
 import dev.coordinator.server.api.ApiServer;
-import dev.coordinator.server.api.ApiServer.ApiSecurity;
-import dev.coordinator.server.api.ApiServer.ApiServerConfig;
-import dev.coordinator.server.api.ChangePublisher;
-import dev.coordinator.server.api.ClusterContext;
-import dev.coordinator.server.api.DefaultLease;
-import dev.coordinator.server.api.StateAccess;
-import dev.coordinator.server.api.StateAccess.SigningContext;
+import dev.coordinator.server.api.access.ApiSecurity;
+import dev.coordinator.server.api.call.ApiServerConfig;
+import dev.coordinator.server.api.call.DefaultLease;
+import dev.coordinator.server.api.call.StateAccess;
+import dev.coordinator.server.api.call.StateAccess.SigningContext;
+import dev.coordinator.server.api.cluster.ClusterContext;
+import dev.coordinator.server.api.query.ChangePublisher;
 import dev.coordinator.server.auth.AccessControl;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;

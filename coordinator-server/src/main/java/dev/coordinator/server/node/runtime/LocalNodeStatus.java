@@ -1,7 +1,7 @@
 package dev.coordinator.server.node.runtime;
 
-import dev.coordinator.server.api.ClusterContext.LocalNode;
-import dev.coordinator.server.api.ClusterContext.LocalNode.DiskSpace;
+import dev.coordinator.server.api.cluster.ClusterContext.LocalNode;
+import dev.coordinator.server.api.cluster.ClusterContext.LocalNode.DiskSpace;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHolder;

@@ -8,7 +8,7 @@ import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.StateStatistics;
-import dev.coordinator.server.api.JobScan;
+import dev.coordinator.server.api.job.JobScan;
 import dev.coordinator.server.api.text.JobStatus;
 import dev.coordinator.server.api.text.JobStatus.JobTrouble;
 import dev.coordinator.server.config.RequiredPoolCount;

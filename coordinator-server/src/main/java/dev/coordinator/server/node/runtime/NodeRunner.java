@@ -1,6 +1,6 @@
 package dev.coordinator.server.node.runtime;
 
-import dev.coordinator.server.api.DefaultLease;
+import dev.coordinator.server.api.call.DefaultLease;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.UnixSocket;

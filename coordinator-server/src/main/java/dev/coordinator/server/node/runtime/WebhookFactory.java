@@ -1,6 +1,6 @@
 package dev.coordinator.server.node.runtime;
 
-import dev.coordinator.server.api.WebhookEventJson;
+import dev.coordinator.server.api.message.WebhookEventJson;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.WebhookSettings;

@@ -9,7 +9,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.FileAppender;
-import dev.coordinator.server.api.Audit;
+import dev.coordinator.server.api.access.Audit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.coordinator.gateway.http.GatewaySettings;
 import dev.coordinator.gateway.http.GatewaySettings.ConsoleMode;
-import dev.coordinator.server.api.DefaultLease;
+import dev.coordinator.server.api.call.DefaultLease;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ConfigurationLoader;
 import java.nio.file.Files;

@@ -1,0 +1,22 @@
+package dev.coordinator.server.api.access;
+
+import dev.coordinator.common.net.ListenerLimits.LimitMeter;
+import dev.coordinator.lease.CheckpointResult;
+import dev.coordinator.server.auth.AccessControl;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Access control, audit log and metrics of the API server.
+ *
+ * @param access empty: access control is off, and every caller may do everything
+ * @param limits counts requests that exceed a limit
+ * @param handshakeFailures run after each failed TLS handshake
+ * @param checkpointWrites counts the writes of checkpoints that primaries send
+ */
+public record ApiSecurity(
+        Optional<AccessControl> access,
+        Audit audit,
+        LimitMeter limits,
+        Runnable handshakeFailures,
+        Consumer<CheckpointResult.WriteOutcome> checkpointWrites) {}

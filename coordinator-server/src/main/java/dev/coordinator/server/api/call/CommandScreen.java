@@ -1,0 +1,179 @@
+package dev.coordinator.server.api.call;
+
+import dev.coordinator.lease.CheckInExtras;
+import dev.coordinator.lease.CheckpointResult;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.PoolCheckpoints;
+import dev.coordinator.lease.RenewalHandle;
+import dev.coordinator.lease.RulesVersion;
+import dev.coordinator.lease.StatedLease;
+import dev.coordinator.server.auth.Permission;
+import dev.coordinator.server.auth.RequiredPermission;
+import dev.coordinator.server.replication.CommandSubmitter;
+import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
+import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
+import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.server.replication.Urgency;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/**
+ * Screen in front of the log for checkpoints, stated leases and reports of dead processes: removes from a command what
+ * must not reach the log, and adds the reason to the result of a check-in. The rest of a check-in or a leave is always
+ * applied.
+ *
+ * <p>A node of an older release stops at a log entry that it can't read, and rejects such a forwarded batch. So a field
+ * passes only when this node has applied the version of the rules that introduced it, which proves that every node
+ * knows it. Safe for use by any thread.
+ */
+public final class CommandScreen {
+
+    private final CommandSubmitter log;
+    private final StateReader state;
+    private final DefaultLease defaultLease;
+    private final Consumer<CheckpointResult.WriteOutcome> writeMeter;
+
+    /** Highest version that was read. The version never falls, so it is read only until it is high enough. */
+    private final AtomicInteger knownRules = new AtomicInteger(RulesVersion.V1.number());
+
+    public CommandScreen(
+            StateAccess access, DefaultLease defaultLease, Consumer<CheckpointResult.WriteOutcome> writeMeter) {
+        this.log = access.commandSubmitter();
+        this.state = access.stateReader();
+        this.defaultLease = defaultLease;
+        this.writeMeter = writeMeter;
+    }
+
+    void submit(Caller caller, Command command, Urgency urgency, CommandCallback callback) {
+        if (command instanceof Command.CheckIn checkIn && needsScreening(checkIn)) {
+            boolean isExact =
+                    checkIn.write().isPresent() || checkIn.attributes().leaseTtlMillis() != 0;
+            readVersion(RulesVersion.V3, isExact, callback, () -> submitCheckIn(caller, checkIn, urgency, callback));
+        } else if (command instanceof Command.UpdateCheckpoints update) {
+            readVersion(
+                    RulesVersion.V3,
+                    true,
+                    callback,
+                    () -> rejection(update.values())
+                            .ifPresentOrElse(
+                                    rejection -> callback.completed(0, rejection.toRejection()),
+                                    () -> log.submit(caller.quotaKey(), command, urgency, callback)));
+        } else if (command instanceof Command.Leave leave && leave.processDied()) {
+            readVersion(RulesVersion.V4, true, callback, () -> {
+                Command screened = usesRules(RulesVersion.V4) ? leave : leave.withoutProcessDied();
+                log.submit(caller.quotaKey(), screened, urgency, callback);
+            });
+        } else {
+            log.submit(caller.quotaKey(), command, urgency, callback);
+        }
+    }
+
+    private boolean usesRules(RulesVersion version) {
+        return knownRules.get() >= version.number();
+    }
+
+    private boolean needsScreening(Command.CheckIn checkIn) {
+        return checkIn.write().isPresent() || checkIn.attributes().leaseTtlMillis() != 0 || defaultLease.millis() != 0;
+    }
+
+    /**
+     * Updates {@link #knownRules} if they are below {@code needed}, then runs {@code next}.
+     *
+     * @param isExact whether a node that lags must catch up first, so that it rejects nothing wrongly. An overloaded
+     *     node trusts the version that it has applied, if any: reads are rejected long before the check-ins of primaries
+     */
+    private void readVersion(RulesVersion needed, boolean isExact, CommandCallback callback, Runnable next) {
+        if (usesRules(needed)) {
+            next.run();
+            return;
+        }
+        state.readStale(LeaseStateMachine::rules, new VersionCallback(ownFailure -> {
+            if (usesRules(needed) || !isExact) {
+                next.run();
+                return;
+            }
+            state.readLinearizable(
+                    LeaseStateMachine::rules,
+                    new VersionCallback(
+                            failure -> failure.filter(why -> why != CommandFailure.OVERLOADED || ownFailure.isPresent())
+                                    .ifPresentOrElse(callback::failed, next)));
+        }));
+    }
+
+    /** Stores the version that was read, and continues with the failure of the read, if any. */
+    private final class VersionCallback implements StateReader.ReadCallback<RulesVersion> {
+
+        private final Consumer<Optional<CommandFailure>> next;
+
+        VersionCallback(Consumer<Optional<CommandFailure>> next) {
+            this.next = next;
+        }
+
+        @Override
+        public void succeeded(long logIndex, RulesVersion inForce) {
+            knownRules.accumulateAndGet(inForce.number(), Math::max);
+            next.accept(Optional.empty());
+        }
+
+        @Override
+        public void failed(CommandFailure failure) {
+            next.accept(Optional.of(failure));
+        }
+    }
+
+    private void submitCheckIn(Caller caller, Command.CheckIn checkIn, Urgency urgency, CommandCallback callback) {
+        Optional<CheckpointResult> rejection = checkIn.write().flatMap(write -> rejection(write.values()));
+        boolean mayState = usesRules(RulesVersion.V3);
+        long stated = checkIn.attributes().leaseTtlMillis();
+        String notice = stated == 0 ? "" : mayState ? denial(caller, checkIn) : StatedLease.NOT_FINALIZED;
+        Command screened = checkIn.withWrite(checkIn.write().filter(write -> rejection.isEmpty()))
+                .withLeaseTtl(notice.isEmpty() ? stated : 0, mayState ? defaultLease.millis() : 0);
+        log.submit(caller.quotaKey(), screened, urgency, new CommandCallback() {
+            @Override
+            public void completed(long logIndex, CommandResult result) {
+                callback.completed(
+                        logIndex,
+                        result instanceof CommandResult.CheckInResult checkedIn
+                                ? amended(checkedIn, rejection, notice)
+                                : result);
+            }
+
+            @Override
+            public void failed(CommandFailure failure) {
+                callback.failed(failure);
+            }
+        });
+    }
+
+    private Optional<CheckpointResult> rejection(SortedMap<String, String> changes) {
+        return usesRules(RulesVersion.V3)
+                ? PoolCheckpoints.rejectionOf(changes)
+                : Optional.of(CheckpointResult.NOT_FINALIZED);
+    }
+
+    private static String denial(Caller caller, Command.CheckIn checkIn) {
+        RequiredPermission required = RequiredPermission.ofPool(
+                Permission.SET_LEASE_TTL, checkIn.pool().value());
+        return caller.isPermitted(required)
+                ? ""
+                : "the stated lease is ignored: the access rules don't grant " + Permission.SET_LEASE_TTL.configName()
+                        + " for this pool to " + caller.principal();
+    }
+
+    /**
+     * A check-in that lost its stated lease gets no handle, because renewals would repeat it without. So the lease
+     * applies as soon as the obstacle is gone.
+     */
+    private CommandResult amended(
+            CommandResult.CheckInResult result, Optional<CheckpointResult> rejection, String notice) {
+        CheckInExtras extras = rejection.map(result.extras()::withWrite).orElse(result.extras());
+        extras.write().ifPresent(write -> writeMeter.accept(write.outcome()));
+        return notice.isEmpty()
+                ? result.with(extras, result.renewalHandle())
+                : result.with(extras.withLeaseTtlNotice(notice), RenewalHandle.NONE);
+    }
+}

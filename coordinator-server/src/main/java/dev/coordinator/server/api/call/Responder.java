@@ -1,0 +1,74 @@
+package dev.coordinator.server.api.call;
+
+import com.google.rpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the response of a unary call; drops it if the client has cancelled. Safe for use by any thread; never blocks.
+ */
+public final class Responder<R> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
+
+    private final ServerCallStreamObserver<R> call;
+    private final CallExecutors.CallExecutor executor;
+
+    private Responder(ServerCallStreamObserver<R> call, CallExecutors.CallExecutor executor) {
+        this.call = call;
+        this.executor = executor;
+    }
+
+    /** Must be called on the thread that starts the call. */
+    public static <R> Responder<R> to(StreamObserver<R> observer, CallExecutors executors) {
+        ServerCallStreamObserver<R> call = (ServerCallStreamObserver<R>) observer;
+        call.setOnCancelHandler(() -> {});
+        return new Responder<>(call, executors.current());
+    }
+
+    /** Builds the response on the call's event loop, to relieve the calling thread, and sends it. */
+    public void send(Supplier<R> message) {
+        executor.run(() -> build(message, this::sendNow));
+    }
+
+    /**
+     * Builds the response on the calling thread, then sends it. For long responses, which would block the event loop.
+     */
+    public void buildAndSend(Supplier<R> message) {
+        build(message, made -> executor.run(() -> sendNow(made)));
+    }
+
+    private void build(Supplier<R> message, Consumer<R> whenMade) {
+        if (call.isCancelled()) {
+            return;
+        }
+        R made;
+        try {
+            made = message.get();
+        } catch (RuntimeException e) {
+            LOG.error("event=answer-not-made", e);
+            fail(ApiErrors.internalError());
+            return;
+        }
+        whenMade.accept(made);
+    }
+
+    private void sendNow(R made) {
+        if (!call.isCancelled()) {
+            call.onNext(made);
+            call.onCompleted();
+        }
+    }
+
+    public void fail(Status status) {
+        executor.run(() -> {
+            if (!call.isCancelled()) {
+                call.onError(ApiErrors.toException(status));
+            }
+        });
+    }
+}

@@ -1,0 +1,137 @@
+package dev.coordinator.server.api.checkin;
+
+import dev.coordinator.common.net.FairQuota;
+import dev.coordinator.common.net.ListenerLimits.LimitKind;
+import dev.coordinator.common.net.ListenerLimits.LimitMeter;
+import dev.coordinator.lease.CommandResult;
+import dev.coordinator.server.api.access.AuthInterceptor;
+import dev.coordinator.server.api.call.ApiErrors;
+import dev.coordinator.server.api.call.CallExecutors;
+import dev.coordinator.server.api.call.Caller;
+import dev.coordinator.server.api.call.CommandDispatcher;
+import dev.coordinator.server.api.call.ReplicationErrors;
+import dev.coordinator.server.api.call.Responder;
+import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
+import dev.coordinator.time.Time;
+import dev.coordinator.v1.CheckInRequest;
+import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.LeaseServiceGrpc;
+import dev.coordinator.v1.LeaveRequest;
+import dev.coordinator.v1.LeaveResponse;
+import dev.coordinator.v1.SessionRequest;
+import dev.coordinator.v1.SessionResponse;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** gRPC service for check-ins, leaves and sessions. Ends all sessions when the node stops. */
+public final class LeaseEndpoint extends LeaseServiceGrpc.LeaseServiceImplBase {
+
+    private final CheckInServices services;
+    private final int maxInstancesPerSession;
+    private final CallExecutors executors;
+    private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
+    private final FairQuota sessionQuota;
+    private volatile boolean stopping;
+    private volatile boolean stalled;
+
+    /** What processes check-ins, whether they arrive in a session or alone. */
+    public record CheckInServices(
+            CheckInRequestParser parser,
+            CommandDispatcher commands,
+            CheckInProtoMapper protoMapper,
+            FencingTokenIssuer tokenIssuer,
+            NudgeDispatcher nudges,
+            AuthInterceptor authInterceptor,
+            LimitMeter meter,
+            Time time) {}
+
+    public LeaseEndpoint(CheckInServices services, ApiLimits limits, CallExecutors executors) {
+        this.services = services;
+        this.maxInstancesPerSession = limits.maxInstancesPerSession();
+        this.sessionQuota = new FairQuota(limits.maxSessions());
+        this.executors = executors;
+    }
+
+    @Override
+    public void checkIn(CheckInRequest request, StreamObserver<CheckInResponse> observer) {
+        CommandDispatcher commands = services.commands();
+        FencingTokenIssuer tokens = services.tokenIssuer();
+        CheckInProtoMapper protoMapper = services.protoMapper();
+        FencingTokenIssuer.TokenRequest requested = tokens.tokenRequest(request.getFencingAudience());
+        commands.submitAsync(
+                commands.checkRate(
+                        Caller.current().quotaKey(), services.parser().parse(request)),
+                ReplicationErrors.RetryAdvice.WITH_HIGHER_SEQ,
+                Responder.to(observer, executors),
+                CommandResult.CheckInResult.class,
+                (logIndex, result, responder) -> tokens.issue(
+                        requested,
+                        result,
+                        token -> responder.send(() ->
+                                protoMapper.toCheckInResponse(logIndex, request.getHoldingEpoch(), result, token))));
+    }
+
+    @Override
+    public void leave(LeaveRequest request, StreamObserver<LeaveResponse> observer) {
+        CommandDispatcher commands = services.commands();
+        commands.submit(
+                commands.checkRate(Caller.current().quotaKey(), CheckInRequestParser.parse(request)),
+                ReplicationErrors.RetryAdvice.WITH_HIGHER_SEQ,
+                Responder.to(observer, executors),
+                CommandResult.Left.class,
+                CheckInProtoMapper::toLeaveResponse);
+    }
+
+    @Override
+    public StreamObserver<SessionRequest> session(StreamObserver<SessionResponse> observer) {
+        Session session = new Session(
+                services, maxInstancesPerSession, this::sessionClosed, executors.current(), (ServerCallStreamObserver<
+                                SessionResponse>)
+                        observer);
+        if (!sessionQuota.tryAcquire(session.quotaKey().name())) {
+            services.meter().reached(LimitKind.SESSIONS);
+            session.end(ApiErrors.limitReached("sessions", "sessions at one node", sessionQuota));
+            return session;
+        }
+        sessions.add(session);
+        session.start();
+        if (stopping) {
+            session.end(ApiErrors.nodeStopping());
+        } else if (stalled) {
+            session.end(ApiErrors.nodeStalled());
+        }
+        return session;
+    }
+
+    private void sessionClosed(Session session) {
+        if (sessions.remove(session)) {
+            sessionQuota.release(session.quotaKey().name());
+        }
+    }
+
+    /** Ends every session, and any that opens later, so that clients move to another node at once. */
+    public void endSessions() {
+        stopping = true;
+        sessions.forEach(session -> session.end(ApiErrors.nodeStopping()));
+    }
+
+    /** Sets whether this node is stalled. Meanwhile it ends all sessions, so that clients move to another node. */
+    public void setStalled(boolean isStalled) {
+        stalled = isStalled;
+        if (isStalled) {
+            sessions.forEach(session -> session.end(ApiErrors.nodeStalled()));
+        }
+    }
+
+    /** Accepts sessions again. */
+    public void acceptSessions() {
+        stopping = false;
+    }
+
+    /** Number of open sessions. */
+    public int sessions() {
+        return sessions.size();
+    }
+}

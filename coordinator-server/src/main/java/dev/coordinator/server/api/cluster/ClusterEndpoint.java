@@ -1,0 +1,281 @@
+package dev.coordinator.server.api.cluster;
+
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.RulesVersion;
+import dev.coordinator.server.api.access.ApiSecurity;
+import dev.coordinator.server.api.call.ApiServerConfig;
+import dev.coordinator.server.api.call.CallExecutors;
+import dev.coordinator.server.api.call.Caller;
+import dev.coordinator.server.api.call.Responder;
+import dev.coordinator.server.api.call.StateAccess;
+import dev.coordinator.server.api.message.EnumProtoMapper;
+import dev.coordinator.server.api.text.NodeFindings;
+import dev.coordinator.server.api.text.OutboundFindings;
+import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.RosterHistory;
+import dev.coordinator.server.cluster.RosterHolder;
+import dev.coordinator.server.config.PoolPattern;
+import dev.coordinator.server.config.ReloadedFiles;
+import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
+import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
+import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.time.Time;
+import dev.coordinator.v1.AccessRules;
+import dev.coordinator.v1.ClusterServiceGrpc;
+import dev.coordinator.v1.GetMetricsRequest;
+import dev.coordinator.v1.GetMetricsResponse;
+import dev.coordinator.v1.JsonWebKeySet;
+import dev.coordinator.v1.ListNodeChangesRequest;
+import dev.coordinator.v1.ListNodeChangesResponse;
+import dev.coordinator.v1.ListVerificationKeysRequest;
+import dev.coordinator.v1.Node;
+import dev.coordinator.v1.StatusRequest;
+import dev.coordinator.v1.StatusResponse;
+import io.grpc.stub.StreamObserver;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** gRPC service for the status of this node and of the cluster as this node knows it. Works without a quorum. */
+public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImplBase {
+
+    /** Typical metrics have some tens of thousands of bytes, unless single pools have series of their own. */
+    private static final int MAX_BYTES_OF_METRICS = 1 << 20;
+
+    private final ApiServerConfig settings;
+    private final ApiSecurity security;
+    private final StateAccess state;
+    private final ClusterContext nodes;
+    private final NodeDrain nodeDrain;
+    private final CallExecutors executors;
+    private final Time time;
+    private final long startedNanos;
+
+    public ClusterEndpoint(
+            ApiServerConfig settings,
+            ApiSecurity security,
+            StateAccess state,
+            ClusterContext nodes,
+            NodeDrain nodeDrain,
+            CallExecutors executors,
+            Time time) {
+        this.time = time;
+        this.startedNanos = time.nanoTime();
+        this.security = security;
+        this.settings = settings;
+        this.state = state;
+        this.nodes = nodes;
+        this.nodeDrain = nodeDrain;
+        this.executors = executors;
+    }
+
+    /** @param missing patterns of required pools that no pool matches */
+    private record Counts(
+            int pools, int instances, long checkIns, ClusterTime time, int rules, List<PoolPattern> missing) {
+        static Counts of(LeaseStateMachine machine, List<PoolPattern> required) {
+            return new Counts(
+                    machine.pools(),
+                    machine.instances(),
+                    machine.checkIns(),
+                    machine.time(),
+                    machine.rules().number(),
+                    required.stream()
+                            .filter(pattern -> !machine.hasPool(pattern.prefix(), pattern::matches))
+                            .toList());
+        }
+    }
+
+    @Override
+    public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
+        Responder<StatusResponse> responder = Responder.to(observer, executors);
+        Caller caller = Caller.current();
+        boolean leads = state.status().get().role() == LogStatus.RaftRole.LEADER;
+        List<PoolPattern> required = settings.requiredPools().patterns().stream()
+                .filter(pattern -> leads && caller.mayRead(pattern.text()))
+                .toList();
+        state.stateReader().readStale(machine -> Counts.of(machine, required), new StateReader.ReadCallback<>() {
+            @Override
+            public void succeeded(long logIndex, Counts counts) {
+                responder.send(() -> response(counts));
+            }
+
+            @Override
+            public void failed(CommandFailure commandFailure) {
+                responder.send(() -> response(new Counts(0, 0, 0, ClusterTime.ZERO, 0, List.of())));
+            }
+        });
+    }
+
+    @Override
+    public void listNodeChanges(ListNodeChangesRequest request, StreamObserver<ListNodeChangesResponse> observer) {
+        RosterHistory rosterHistory = nodes.rosterHolder().history();
+        Responder.to(observer, executors)
+                .send(() -> ListNodeChangesResponse.newBuilder()
+                        .addAllChanges(ClusterProtoMapper.changesToProto(rosterHistory.history()))
+                        .setRosterVersion(rosterHistory.roster().version())
+                        .setNodeId(settings.self().value())
+                        .build());
+    }
+
+    @Override
+    public void listVerificationKeys(ListVerificationKeysRequest request, StreamObserver<JsonWebKeySet> observer) {
+        Responder.to(observer, executors).send(() -> ClusterProtoMapper.toKeySet(state.signingContext()));
+    }
+
+    @Override
+    public void getMetrics(GetMetricsRequest request, StreamObserver<GetMetricsResponse> observer) {
+        Responder<GetMetricsResponse> responder = Responder.to(observer, executors);
+        nodes.self()
+                .metrics(text -> responder.buildAndSend(() -> {
+                    TruncatedMetrics families = TruncatedMetrics.truncate(text, MAX_BYTES_OF_METRICS);
+                    return GetMetricsResponse.newBuilder()
+                            .setNodeId(settings.self().value())
+                            .setText(families.text())
+                            .addAllLeftOut(families.leftOut())
+                            .build();
+                }));
+    }
+
+    /** The status without anything about pools, and without a request to the other nodes. */
+    public StatusResponse ownStatus(int rules) {
+        return response(
+                new Counts(0, 0, 0, ClusterTime.ZERO, rules, List.of()), ClusterProtoMapper.toProto(nodes, Map.of()));
+    }
+
+    private StatusResponse response(Counts counts) {
+        return response(counts, ClusterProtoMapper.toProto(nodes));
+    }
+
+    private StatusResponse response(Counts counts, List<Node> members) {
+        LogStatus log = state.status().get();
+        StatusResponse.Builder response = StatusResponse.newBuilder()
+                .setClusterId(settings.clusterId())
+                .setClusterName(nodes.clusterName())
+                .setNodeId(settings.self().value())
+                .setRole(EnumProtoMapper.nodeRole(log.role()))
+                .setTerm(log.term())
+                .setLeaderId(log.leader().map(NodeId::value).orElse(""))
+                .setAppliedIndex(log.appliedIndex())
+                .setCommittedIndex(log.committedIndex())
+                .setLastLogIndex(log.lastLogIndex())
+                .setClusterTimeMs(counts.time().millis())
+                .setPools(counts.pools())
+                .setInstances(counts.instances())
+                .setCheckInsApplied(counts.checkIns())
+                .setVersion(settings.version())
+                .setUptimeMs(TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - startedNanos))
+                .setWallTimeMs(time.millis())
+                .setDraining(nodeDrain.isDraining())
+                .setSessions(nodeDrain.sessions())
+                .setDiskFreeBytes(nodes.self().disk().freeBytes())
+                .setDiskTotalBytes(nodes.self().disk().totalBytes())
+                .setLogWrites(ClusterProtoMapper.toProto(nodes.self().logWrites()))
+                .setWaitingToBeAdded(nodes.self().isAwaitingJoin())
+                .setRulesVersion(counts.rules())
+                .setNewestRulesVersion(RulesVersion.latestNumber());
+        response.addAllCertificates(
+                ClusterProtoMapper.certificatesToProto(nodes.self().certificates()));
+        security.access().ifPresent(rules -> response.setAccess(access(rules.status())));
+        response.addAllNodes(members).setRosterVersion(nodes.rosterHolder().version());
+        if (log.leader().isEmpty()) {
+            RosterHolder roster = nodes.rosterHolder();
+            roster.configuredElsewhere(settings.self())
+                    .flatMap(configured -> roster.current()
+                            .member(settings.self())
+                            .map(known -> NodeFindings.moved(known, configured)))
+                    .ifPresent(response::addFindings);
+        }
+        nodes.self().certificates().stream()
+                .flatMap(certificate -> certificate.distrust().stream())
+                .forEach(why -> response.addFindings(NodeFindings.distrusted(response.getNodeId(), why)));
+        counts.missing().forEach(pattern -> response.addFindings(NodeFindings.missingPool(pattern)));
+        return response.addAllFindings(NodeFindings.of(response, log.stalled()))
+                .addAllFindings(OutboundFindings.of(
+                        response.getNodeId(), nodes.webhooks().get(), security.access()))
+                .build();
+    }
+
+    private static AccessRules access(ReloadedFiles.ReloadStatus status) {
+        AccessRules.Builder rules =
+                AccessRules.newBuilder().setLoadedMs(status.loaded().toEpochMilli());
+        status.failure()
+                .ifPresent(failure ->
+                        rules.setReloadFailedMs(failure.at().toEpochMilli()).setReloadFailure(failure.why()));
+        return rules.build();
+    }
+
+    /**
+     * Metrics in Prometheus text format, truncated to a size. Leaves out whole metric families: a reader could not tell
+     * half a family from a complete one.
+     *
+     * @param text the remaining families, in their order
+     * @param leftOut names of the missing families, the largest first
+     */
+    record TruncatedMetrics(String text, List<String> leftOut) {
+
+        TruncatedMetrics {
+            leftOut = List.copyOf(leftOut);
+        }
+
+        /**
+         * Removes the largest families until the rest fits. These have a series for each pool, say; the totals remain.
+         */
+        static TruncatedMetrics truncate(String text, int maxBytes) {
+            List<Family> families = new ArrayList<>(families(text));
+            List<Family> bySize = families.stream()
+                    .sorted(Comparator.comparingInt(Family::bytes).reversed())
+                    .toList();
+            List<String> leftOut = new ArrayList<>();
+            int left = families.stream().mapToInt(Family::bytes).sum();
+            for (Family largest : bySize) {
+                if (left <= maxBytes) {
+                    break;
+                }
+                left -= largest.bytes();
+                families.remove(largest);
+                leftOut.add(largest.name());
+            }
+            StringBuilder rest = new StringBuilder();
+            families.forEach(family -> rest.append(family.text()));
+            return new TruncatedMetrics(rest.toString(), leftOut);
+        }
+
+        /**
+         * Splits the text into families. Each begins with comments, {@code # HELP name …} or {@code # TYPE name …},
+         * before its samples.
+         */
+        private static List<Family> families(String text) {
+            List<Family> families = new ArrayList<>();
+            boolean inComments = false;
+            int begin = 0;
+            for (int line = 0; line < text.length(); ) {
+                int end = text.indexOf('\n', line) + 1;
+                int next = end == 0 ? text.length() : end;
+                boolean isComment = text.charAt(line) == '#';
+                if (isComment && !inComments && line > begin) {
+                    families.add(Family.of(text.substring(begin, line)));
+                    begin = line;
+                }
+                inComments = isComment;
+                line = next;
+            }
+            if (begin < text.length()) {
+                families.add(Family.of(text.substring(begin)));
+            }
+            return families;
+        }
+
+        private record Family(String name, String text, int bytes) {
+
+            static Family of(String text) {
+                String[] words = text.split("[ \n{]", 4);
+                String name = words[0].equals("#") && words.length > 2 ? words[2] : words[0];
+                return new Family(name, text, text.getBytes(StandardCharsets.UTF_8).length);
+            }
+        }
+    }
+}

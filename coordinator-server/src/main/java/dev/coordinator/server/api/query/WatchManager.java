@@ -1,0 +1,282 @@
+package dev.coordinator.server.api.query;
+
+import com.google.rpc.Status;
+import dev.coordinator.common.net.FairQuota;
+import dev.coordinator.common.net.ListenerLimits.LimitKind;
+import dev.coordinator.common.net.ListenerLimits.LimitMeter;
+import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolView;
+import dev.coordinator.server.api.call.ApiErrors;
+import dev.coordinator.server.api.call.Caller;
+import dev.coordinator.server.api.call.FieldViolations;
+import dev.coordinator.server.api.call.FieldViolations.Validated;
+import dev.coordinator.server.api.call.QueryExecutor;
+import dev.coordinator.server.api.call.QueryExecutor.ReadConsistency;
+import dev.coordinator.server.api.message.PoolProtoMapper;
+import dev.coordinator.server.config.RequiredPools;
+import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
+import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.server.watch.WatchCursor;
+import dev.coordinator.server.watch.WatchHub;
+import dev.coordinator.server.watch.WatchHub.Watch;
+import dev.coordinator.server.watch.WatchHub.WatchFilter;
+import dev.coordinator.server.watch.Watcher;
+import dev.coordinator.server.watch.Watcher.PageReader;
+import dev.coordinator.server.watch.Watcher.WatchMessage;
+import dev.coordinator.time.Time;
+import dev.coordinator.v1.Resync;
+import dev.coordinator.v1.Synced;
+import dev.coordinator.v1.WatchRequest;
+import dev.coordinator.v1.WatchResponse;
+import io.grpc.stub.ServerCallStreamObserver;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Opens watches up to a limit. */
+public final class WatchManager {
+
+    private final WatchHub hub;
+    private final QueryExecutor queries;
+    private final FairQuota quota;
+    private final LimitMeter meter;
+    private final RequiredPools required;
+    private final Time time;
+
+    public WatchManager(WatchHub hub, QueryExecutor queries, LimitMeter meter, RequiredPools required, Time time) {
+        this.time = time;
+        this.required = required;
+        this.quota = new FairQuota(hub.maxWatches());
+        this.meter = meter;
+        this.hub = hub;
+        this.queries = queries;
+    }
+
+    void open(WatchParameters target, ServerCallStreamObserver<WatchResponse> observer) {
+        Caller caller = Caller.current();
+        String sender = caller.quotaKey().name();
+        boolean hasPlace = quota.tryAcquire(sender);
+        WatchResponseStream stream = new WatchResponseStream(
+                queries,
+                required,
+                target.filter(),
+                caller,
+                observer,
+                meter,
+                () -> {
+                    if (hasPlace) {
+                        quota.release(sender);
+                    }
+                },
+                time);
+        stream.start();
+        Optional<Watch> watch = hasPlace ? hub.subscribe(target.filter(), target.cursor(), stream) : Optional.empty();
+        if (watch.isPresent()) {
+            stream.opened(watch.get());
+        } else {
+            meter.reached(LimitKind.WATCHES);
+            stream.fail(ApiErrors.limitReached("watches", "watches at one node", quota));
+        }
+    }
+
+    /**
+     * Response stream of a watch. Only the hub's thread writes to it, any thread may end it, and nothing is written
+     * after the end.
+     */
+    static final class WatchResponseStream implements Watcher {
+
+        private final QueryExecutor queries;
+        private final RequiredPools required;
+        private final WatchFilter filter;
+        private final Caller caller;
+        private final ServerCallStreamObserver<WatchResponse> observer;
+        private final LimitMeter meter;
+        private final Runnable onClose;
+        private final Time time;
+        private @Nullable Watch watch;
+        private boolean ended;
+
+        /**
+         * Must be called on the thread that starts the call.
+         *
+         * @param caller receives only pools that it may read at the time of each message
+         * @param meter counts watches that are too slow
+         * @param whenOver run once, after the end
+         */
+        WatchResponseStream(
+                QueryExecutor queries,
+                RequiredPools required,
+                WatchFilter filter,
+                Caller caller,
+                ServerCallStreamObserver<WatchResponse> observer,
+                LimitMeter meter,
+                Runnable whenOver,
+                Time time) {
+            this.time = time;
+            this.meter = meter;
+            this.onClose = whenOver;
+            this.queries = queries;
+            this.required = required;
+            this.filter = filter;
+            this.caller = caller;
+            this.observer = observer;
+        }
+
+        /** Must be called on the thread that starts the call. */
+        void start() {
+            observer.setOnReadyHandler(this::clientReady);
+            observer.setOnCancelHandler(this::close);
+        }
+
+        synchronized void opened(Watch opened) {
+            watch = opened;
+            if (ended) {
+                opened.cancel();
+            }
+        }
+
+        private synchronized void clientReady() {
+            if (watch != null) {
+                watch.ready();
+            }
+        }
+
+        private synchronized void close() {
+            if (!ended) {
+                ended = true;
+                onClose.run();
+            }
+            if (watch != null) {
+                watch.cancel();
+            }
+        }
+
+        /** Ends the stream with an error. */
+        synchronized void fail(Status status) {
+            if (!ended) {
+                close();
+                observer.onError(ApiErrors.toException(status));
+            }
+        }
+
+        @Override
+        public boolean isReady() {
+            return observer.isReady();
+        }
+
+        @Override
+        public void send(WatchCursor cursor, WatchMessage message) {
+            if (!maySee(message)) {
+                return;
+            }
+            WatchResponse response = response(cursor, message);
+            synchronized (this) {
+                if (!ended) {
+                    observer.onNext(response);
+                }
+            }
+        }
+
+        private boolean maySee(WatchMessage message) {
+            if (message instanceof WatchMessage.Changed changed) {
+                return caller.mayRead(changed.change().pool().value());
+            }
+            if (message instanceof WatchMessage.CurrentState present) {
+                return caller.mayRead(present.pool().name().value());
+            }
+            if (message instanceof WatchMessage.Synced || message instanceof WatchMessage.Resync) {
+                return true;
+            }
+            throw new IllegalStateException("unknown case: " + message);
+        }
+
+        private WatchResponse response(WatchCursor cursor, WatchMessage message) {
+            WatchResponse.Builder response = WatchResponse.newBuilder().setCursor(cursor.text());
+            if (message instanceof WatchMessage.Changed changed) {
+                return response.setChange(PoolProtoMapper.change(changed.logIndex(), changed.change()))
+                        .build();
+            }
+            if (message instanceof WatchMessage.CurrentState present) {
+                return response.setPool(PoolProtoMapper.pool(present.pool(), required, time.millis()))
+                        .build();
+            }
+            if (message instanceof WatchMessage.Synced) {
+                return response.setSynced(Synced.getDefaultInstance()).build();
+            }
+            if (message instanceof WatchMessage.Resync) {
+                return response.setResync(Resync.getDefaultInstance()).build();
+            }
+            throw new IllegalStateException("unknown case: " + message);
+        }
+
+        @Override
+        public void read(Optional<PoolName> after, int max, PageReader reader) {
+            ReadConsistency consistency = after.isEmpty() ? ReadConsistency.LINEARIZABLE : ReadConsistency.STALE;
+            queries.read(consistency, query(after, max), new StateReader.ReadCallback<>() {
+                @Override
+                public void succeeded(long logIndex, List<PoolView> pools) {
+                    reader.page(logIndex, pools);
+                }
+
+                @Override
+                public void failed(CommandFailure failure) {
+                    fail(queries.toError(failure));
+                }
+            });
+        }
+
+        private Function<LeaseStateMachine, List<PoolView>> query(Optional<PoolName> after, int max) {
+            if (filter instanceof WatchFilter.OnePool one) {
+                return machine -> machine.view(one.pool()).stream().toList();
+            }
+            if (filter instanceof WatchFilter.Prefix all) {
+                return machine -> machine.list(all.prefix(), after, max);
+            }
+            throw new IllegalStateException("unknown case: " + filter);
+        }
+
+        @Override
+        public void closedAsTooSlow() {
+            meter.reached(LimitKind.BACKLOG);
+            fail(ApiErrors.tooSlow(
+                    "SLOW_WATCHER", "the client reads too slowly; resume the watch from the last cursor"));
+        }
+
+        @Override
+        public void hubClosed() {
+            fail(ApiErrors.nodeStopping());
+        }
+    }
+
+    /**
+     * Parameters of a watch.
+     *
+     * @param cursor position to resume from; empty: starts with the present state
+     */
+    record WatchParameters(WatchFilter filter, Optional<WatchCursor> cursor) {
+
+        static Validated<WatchParameters> parse(WatchRequest request) {
+            FieldViolations violations = new FieldViolations();
+            if (!request.getPool().isEmpty()) {
+                violations.requirePool(request.getPool());
+                violations.require(request.getPrefix().isEmpty(), "prefix", "empty with a pool", request.getPrefix());
+            }
+            violations.requirePrefix(request.getPrefix());
+            Optional<WatchCursor> cursor = WatchCursor.parse(request.getCursor());
+            violations.require(
+                    request.getCursor().isEmpty() || cursor.isPresent(),
+                    "cursor",
+                    "a cursor from a watch response, such as 6f1d0c2e-1234-0, or empty to start with the present state",
+                    request.getCursor());
+            return violations.validated(() -> new WatchParameters(filter(request), cursor));
+        }
+
+        private static WatchFilter filter(WatchRequest request) {
+            return request.getPool().isEmpty()
+                    ? new WatchFilter.Prefix(request.getPrefix())
+                    : new WatchFilter.OnePool(new PoolName(request.getPool()));
+        }
+    }
+}

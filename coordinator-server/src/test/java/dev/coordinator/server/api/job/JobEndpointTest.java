@@ -1,0 +1,371 @@
+package dev.coordinator.server.api.job;
+
+import static dev.coordinator.server.api.TestNode.checkIn;
+import static dev.coordinator.server.api.TestNode.info;
+import static dev.coordinator.server.api.TestNode.statusOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.rpc.Code;
+import dev.coordinator.lease.PoolCheckpoints;
+import dev.coordinator.server.api.AccessControlledNode;
+import dev.coordinator.server.api.RecordingStreamObserver;
+import dev.coordinator.server.api.access.Audit;
+import dev.coordinator.server.api.text.ChangeText;
+import dev.coordinator.testing.ManualTime;
+import dev.coordinator.v1.CheckpointServiceGrpc;
+import dev.coordinator.v1.CountJobsRequest;
+import dev.coordinator.v1.Finding;
+import dev.coordinator.v1.GetCheckpointsRequest;
+import dev.coordinator.v1.GetHistoryRequest;
+import dev.coordinator.v1.GetJobRequest;
+import dev.coordinator.v1.GetPoolRequest;
+import dev.coordinator.v1.Job;
+import dev.coordinator.v1.JobRun;
+import dev.coordinator.v1.JobServiceGrpc;
+import dev.coordinator.v1.LeaseServiceGrpc;
+import dev.coordinator.v1.ListJobsRequest;
+import dev.coordinator.v1.ListJobsResponse;
+import dev.coordinator.v1.NudgeReason;
+import dev.coordinator.v1.PauseJobRequest;
+import dev.coordinator.v1.Pool;
+import dev.coordinator.v1.PoolServiceGrpc;
+import dev.coordinator.v1.ResumeJobRequest;
+import dev.coordinator.v1.RunJobRequest;
+import dev.coordinator.v1.SessionRequest;
+import dev.coordinator.v1.SessionResponse;
+import dev.coordinator.v1.UpdateCheckpointsRequest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The API for jobs, and the findings that come from the labels of instances. In {@code orders}, a is primary. */
+final class JobEndpointTest {
+
+    private static final String BACKUP = "backup|0 3 * * *|Europe/Berlin";
+    private static final String JOBS = "coordinator/jobs";
+    private static final String FILE = "coordinator/job-file";
+
+    private final long now = ManualTime.START.getEpochSecond();
+    private AccessControlledNode guarded;
+    private long seq;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws IOException {
+        guarded = new AccessControlledNode(
+                folder,
+                AccessControlledNode.concat(
+                        AccessControlledNode.with("a", "b", "reader", "ops", "admin", "hosts", "viewer"), new String[] {
+                            "  - {to: [hosts], may: [check_in], pools: ['*'], instances: ['*']}",
+                            "  - {to: [viewer], may: [read], pools: [orders]}"
+                        }));
+        guarded.node.log.finalizeUpgrade();
+        join("orders", "a", Map.of(JOBS, BACKUP));
+        store("orders", "backup", "{\"next\":" + (now + 600) + "}");
+    }
+
+    @AfterEach
+    void stop() {
+        guarded.close();
+    }
+
+    @Test
+    void pausedJobIsNotOverdueAndNoRequestTouchesItsRecord() {
+        String record = "{\"next\":" + (now - 600) + ",\"missed\":3}";
+        store("orders", "backup", record);
+        assertThat(checks(job("backup"))).containsExactly("job-overdue");
+
+        Job paused = pause("ops");
+        assertThat(paused.getPaused()).isTrue();
+        assertThat(paused.hasNextRun()).isFalse();
+        assertThat(paused.getFindingsList()).isEmpty();
+        assertThat(paused.getPause().getComment()).isEqualTo("disk is full");
+        assertThat(pause("admin").getPause()).isEqualTo(paused.getPause());
+        assertThat(run("backup").getRunRequested()).isTrue();
+        assertThat(resume().getFindingsList()).isEmpty();
+        assertThat(resume().hasPause()).isFalse();
+
+        assertThat(checkpoints())
+                .containsEntry("job/backup", record)
+                .containsEntry("job-resume/backup", "{\"from\":" + now + ",\"at\":" + now + "}")
+                .containsOnlyKeys("job/backup", "job-run/backup", "job-resume/backup");
+        assertThat(pools().getHistory(
+                                GetHistoryRequest.newBuilder().setPool("orders").build())
+                        .getChangesList())
+                .flatMap(change -> ChangeText.describeJobRequest(change.getComment()).stream()
+                        .toList())
+                .containsExactly(
+                        "job backup was paused", "a run of job backup was requested", "job backup was resumed");
+
+        pause("admin");
+        resume();
+        String times = "\"from\":" + now + ",\"at\":" + now;
+        assertThat(checkpoints()).containsEntry("job-resume/backup", "{" + times + ",\"earlier\":[{" + times + "}]}");
+    }
+
+    @Test
+    void requestsNeedThePermissionToOperateAndAreAudited() {
+        assertThat(statusOf(() -> pause("reader")).getCode()).isEqualTo(Code.PERMISSION_DENIED_VALUE);
+        pause("ops");
+
+        await().untilAsserted(() -> assertThat(guarded.audited)
+                .filteredOn(entry -> entry.kind() == Audit.AuditKind.OPERATION)
+                .anySatisfy(
+                        entry -> assertThat(entry.toString()).contains("ops", "PauseJob", "backup", "disk is full")));
+    }
+
+    @Test
+    void primaryIsNudgedAndReceivesTheRequest() throws Exception {
+        RecordingStreamObserver<SessionRequest, SessionResponse> responses = RecordingStreamObserver.thatIsRead();
+        LeaseServiceGrpc.newStub(guarded.showing("hosts"))
+                .session(responses)
+                .onNext(SessionRequest.newBuilder()
+                        .setId(1)
+                        .setCheckIn(checkIn("orders", "a", 7, ++seq).putLabels(JOBS, BACKUP))
+                        .build());
+        responses.next();
+
+        assertThat(run("backup").getStartsSoon()).isTrue();
+
+        assertThat(responses.next().getNudge().getReason()).isEqualTo(NudgeReason.NUDGE_REASON_JOB_REQUEST);
+    }
+
+    @Test
+    void jobIsNeverShownAsPausedWhileItsPrimaryIgnoresPauses() {
+        join("orders", "b", Map.of());
+        Job paused = pause("ops");
+        assertThat(paused.getPaused()).isTrue();
+        assertThat(paused.getFindings(0).getText()).contains("would continue on b");
+
+        join("orders", "a", Map.of());
+        assertThat(job("backup").getPaused()).isFalse();
+        assertThat(job("backup").getFindings(0).getText()).contains("continues on the primary a");
+        assertThat(reason(() -> pause("ops"))).isEqualTo("JOB_NOT_OPERABLE");
+        assertThat(reason(() -> run("backup"))).isEqualTo("JOB_NOT_OPERABLE");
+        assertThat(resume().getFindingsList()).isEmpty();
+    }
+
+    @Test
+    void runThatCannotStartIsRejected() {
+        join("orders", "b", Map.of(JOBS, "cleanup"));
+        store("orders", "backup", "{\"next\":" + (now + 600) + ",\"due\":" + now + ",\"result\":\"running\"}");
+
+        assertThat(reason(() -> run("backup"))).isEqualTo("JOB_RUNNING");
+        assertThat(reason(() -> run("cleanup"))).isEqualTo("JOB_NOT_OPERABLE");
+        assertThat(reason(() -> run("other"))).isEqualTo("UNKNOWN_JOB");
+        assertThat(reason(() -> run("a b"))).isEqualTo("INVALID_FIELD");
+        assertThat(checkpoints()).containsOnlyKeys("job/backup");
+    }
+
+    @Test
+    void fullPoolRejectsAPauseButNeverAResume() {
+        store("orders", "full", "x".repeat(4_050));
+        assertThat(reason(() -> pause("ops"))).isEqualTo("LIMIT_REACHED");
+
+        store("orders", "full", "x".repeat(4_005));
+        assertThat(pause("ops").getPaused()).isTrue();
+        assertThat(PoolCheckpoints.bytes(new TreeMap<>(checkpoints()))).isGreaterThan(4_090);
+        assertThat(resume().getPaused()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '!', quoteCharacter = '"', textBlock = """
+            backup|0 3 * * *|UTC ! cleanup|@daily|UTC     ! job cleanup doesn't run: the primary a doesn't have this job, but the standby b does
+            ""                   ! cleanup                ! job cleanup doesn't run
+            backup               ! backup;cleanup         ! job cleanup doesn't run
+            cleanup              ! cleanup                ! job backup doesn't run: the primary a doesn't have this job
+            backup|0 3 * * *|UTC ! backup|0 3 * * *|Asia/Tokyo ! the time zones differ: 'UTC' on a, 'Asia/Tokyo' on b
+            backup|0 3 * * *|UTC ! backup|0 4 * * *|UTC   ! the schedules differ
+            backup|@daily|Europe/Berlin ! backup|@daily|+01:00 ! the time zones differ
+            backup|@daily|Mars   ! backup|@daily|Venus    ! the time zones differ
+            backup|@daily|Asia/Kolkata ! backup|@daily|Asia/Calcutta ! ""
+            backup|@daily|UTC    ! backup                 ! ""
+            *                    ! backup                 ! ""
+            ""                   ! backup;;|;a b|||       ! ""
+            """)
+    void announcementsAreCompared(String ofPrimary, String ofStandby, String finding) {
+        join("orders", "a", Map.of(JOBS, ofPrimary));
+        join("orders", "b", Map.of(JOBS, ofStandby));
+
+        List<Finding> findings = pool("orders").getFindingsList();
+
+        assertThat(findings)
+                .hasSize(finding.isEmpty() ? 0 : 1)
+                .allMatch(each -> each.getText().contains(finding));
+    }
+
+    @Test
+    void differentFilesAreAFindingAlsoInAPoolWithoutJobs() {
+        join("orders", "a", Map.of(JOBS, "back", JOBS + ".2", "up", FILE, "1f"));
+        join("orders", "b", Map.of(JOBS, BACKUP, FILE, "2e"));
+        join("cron", "a", Map.of(FILE, "1f"));
+        join("cron", "b", Map.of(FILE, "2e"));
+
+        for (String name : List.of("orders", "cron")) {
+            assertThat(pool(name).getFindingsList())
+                    .singleElement()
+                    .satisfies(finding -> assertThat(finding.getText()).endsWith("files differ: '1f' on a, '2e' on b"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ok, 1, 1", "ok, 86399, 1", "running, 60, 1", "ok, 86400, 0"})
+    void failedRunIsAFindingForADay(String lastResult, long secondsAgo, int findings) {
+        store("orders", "backup", """
+                {"next":%d,"due":20,"result":"%s","failed":4,"failedAt":%d,"runs":[[10,11,"b",1,"failed",1500,7]]}""".formatted(now + 600, lastResult, now - secondsAgo));
+
+        Job job = job("backup");
+
+        assertThat(job.getFindingsList())
+                .hasSize(findings)
+                .allMatch(each -> each.getText().contains("on b with exit status 7"));
+        assertThat(job.getFailed()).isEqualTo(4);
+        assertThat(job.getRunsList()).extracting(JobRun::getDurationMs).containsExactly(0L, 1_500L);
+        assertThat(as("admin").countJobs(CountJobsRequest.getDefaultInstance()).getFailed())
+                .isEqualTo(findings);
+    }
+
+    @Test
+    void onlyTheFindingOfThePoolAdvisesToShowTheJob() {
+        store("orders", "backup", """
+                {"next":%d,"due":20,"result":"failed","failed":1,"failedAt":%d}""".formatted(now + 600, now - 1));
+
+        assertThat(job("backup").getFindingsList())
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.getRemedy())
+                        .contains("log of its instance")
+                        .doesNotContain("jobs show"));
+        assertThat(pool("orders").getFindingsList())
+                .anyMatch(finding -> finding.getRemedy().endsWith("coordctl jobs show orders backup"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"runs\":7", "\"runs\":[[1]]", "\"runs\":[[1,1,null,0,\"ok\"]]", "\"failedAt\":[]"})
+    void damagedHistoryLeavesTheRecordReadable(String field) {
+        store("orders", "backup", "{\"next\":" + now + ",\"due\":20,\"result\":\"ok\"," + field + "}");
+
+        assertThat(job("backup").getFindingsList()).isEmpty();
+        assertThat(job("backup").getRunsList()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 100})
+    void pagesContainEachReadableJobOnce(int size) {
+        join("mail", "a", Map.of(JOBS, "x;y;z"));
+        join("no-jobs", "a", Map.of());
+        join("zoo", "a", Map.of());
+        join("zoo", "b", Map.of(JOBS, "feed"));
+        ListJobsRequest.Builder all = ListJobsRequest.newBuilder().setPageSize(size);
+
+        assertThat(list("admin", all)).containsExactly("mail x", "mail y", "mail z", "orders backup", "zoo feed");
+        assertThat(list("viewer", all)).containsExactly("orders backup");
+        assertThat(list("admin", all.clone().setPrefix("m"))).containsExactly("mail x", "mail y", "mail z");
+        assertThat(list("admin", all.clone().setWithFindings(true))).containsExactly("zoo feed");
+        assertThat(as("viewer").countJobs(CountJobsRequest.getDefaultInstance()).getJobs())
+                .isEqualTo(1);
+        assertThat(reason(() -> as("admin").listJobs(all.setPageToken("eA").build())))
+                .isEqualTo("INVALID_FIELD");
+    }
+
+    private List<String> list(String principal, ListJobsRequest.Builder request) {
+        List<String> jobs = new ArrayList<>();
+        String token = "";
+        do {
+            ListJobsResponse page =
+                    as(principal).listJobs(request.setPageToken(token).build());
+            page.getJobsList().forEach(job -> jobs.add(job.getPool() + " " + job.getName()));
+            token = page.getNextPageToken();
+        } while (!token.isEmpty() && jobs.size() < 10);
+        return jobs;
+    }
+
+    private void join(String pool, String instance, Map<String, String> labels) {
+        LeaseServiceGrpc.newBlockingStub(guarded.showing("hosts"))
+                .checkIn(checkIn(pool, instance, 7, ++seq).putAllLabels(labels).build());
+    }
+
+    private void store(String pool, String job, String record) {
+        CheckpointServiceGrpc.newBlockingStub(guarded.showing("admin"))
+                .updateCheckpoints(UpdateCheckpointsRequest.newBuilder()
+                        .setPool(pool)
+                        .putValues("job/" + job, record)
+                        .build());
+    }
+
+    private Map<String, String> checkpoints() {
+        return CheckpointServiceGrpc.newBlockingStub(guarded.showing("admin"))
+                .getCheckpoints(
+                        GetCheckpointsRequest.newBuilder().setPool("orders").build())
+                .getCheckpoints()
+                .getValuesMap();
+    }
+
+    private Job job(String name) {
+        return as("viewer")
+                .getJob(GetJobRequest.newBuilder()
+                        .setPool("orders")
+                        .setJob(name)
+                        .build())
+                .getJob();
+    }
+
+    private Job run(String name) {
+        return as("ops")
+                .runJob(RunJobRequest.newBuilder()
+                        .setPool("orders")
+                        .setJob(name)
+                        .build())
+                .getJob();
+    }
+
+    private Job pause(String principal) {
+        return as(principal)
+                .pauseJob(PauseJobRequest.newBuilder()
+                        .setPool("orders")
+                        .setJob("backup")
+                        .setComment("disk is full")
+                        .build())
+                .getJob();
+    }
+
+    private Job resume() {
+        return as("ops")
+                .resumeJob(ResumeJobRequest.newBuilder()
+                        .setPool("orders")
+                        .setJob("backup")
+                        .build())
+                .getJob();
+    }
+
+    private Pool pool(String name) {
+        return pools().getPool(GetPoolRequest.newBuilder().setPool(name).build())
+                .getPool();
+    }
+
+    private PoolServiceGrpc.PoolServiceBlockingStub pools() {
+        return PoolServiceGrpc.newBlockingStub(guarded.showing("admin"));
+    }
+
+    private JobServiceGrpc.JobServiceBlockingStub as(String principal) {
+        return JobServiceGrpc.newBlockingStub(guarded.showing(principal));
+    }
+
+    private static List<String> checks(Job job) {
+        return job.getFindingsList().stream().map(Finding::getCheck).toList();
+    }
+
+    private static String reason(Callable<?> call) {
+        return info(statusOf(call)).getReason();
+    }
+}

@@ -1,0 +1,174 @@
+package dev.coordinator.server.api.text;
+
+import static dev.coordinator.server.api.TestNode.checkIn;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolView;
+import dev.coordinator.server.api.TestNode;
+import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
+import dev.coordinator.server.replication.StateReader.ReadCallback;
+import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.CordonRequest;
+import dev.coordinator.v1.Finding;
+import dev.coordinator.v1.PauseRequest;
+import dev.coordinator.v1.PoolSettings;
+import dev.coordinator.v1.SwitchOverRequest;
+import dev.coordinator.v1.UpdatePoolSettingsRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** In pool {@code orders}, {@code a} is primary and {@code b} standby. */
+final class PoolFindingsTest {
+
+    /** The leader's wall clock at the first check-in. */
+    private static final long START = 1_700_000_000_123L;
+
+    private TestNode node;
+
+    @BeforeEach
+    void start() throws IOException {
+        node = TestNode.start();
+        node.leases().checkIn(checkIn("orders", "a", 11, 1).build());
+        node.leases().checkIn(checkIn("orders", "b", 12, 1).build());
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    @Test
+    void aHealthyPoolHasNone() {
+        assertFindings(0);
+    }
+
+    @Test
+    void aPrimaryThatIsOverdueAndALostPoolAreReported() {
+        node.log.pass(70_000);
+        assertFindings(0, "WARNING renewal: a is overdue with its check-in; its lease ends in 50s");
+        node.log.pass(60_000);
+        assertFindings(0, "PROBLEM primary: no primary: none of 2 instances is running");
+    }
+
+    @Test
+    void aPrimaryWithoutSuccessorIsReported() {
+        node.operations()
+                .cordon(CordonRequest.newBuilder()
+                        .setPool("orders")
+                        .setInstanceId("b")
+                        .build());
+
+        assertFindings(0, "WARNING successor: no successor: if a fails, no instance takes over");
+        assertFindings(
+                3_600_000,
+                "WARNING successor: no successor: if a fails, no instance takes over",
+                "WARNING cordon: cordoned for more than an hour, without an end time: b");
+    }
+
+    @Test
+    void aPauseIsAWarningOnlyIfItMayHaveBeenForgotten() {
+        node.operations()
+                .pause(PauseRequest.newBuilder()
+                        .setPool("orders")
+                        .setRequestedBy("alice")
+                        .setComment("disk swap")
+                        .build());
+        String text = " pause: paused, so no other instance takes over automatically; without an end time,"
+                + " since 2023-11-14T22:13:20Z, by alice from 127.0.0.1: disk swap";
+
+        assertFindings(3_599_000, "INFO" + text);
+        assertFindings(3_600_000, "WARNING" + text);
+    }
+
+    @Test
+    void aHandoverIsReportedWithItsEnd() {
+        node.operations()
+                .switchOver(SwitchOverRequest.newBuilder()
+                        .setPool("orders")
+                        .setTo("b")
+                        .build());
+        node.leases().checkIn(checkIn("orders", "a", 11, 2).setHoldingEpoch(1).build());
+
+        assertFindings(0, "INFO drain: a is asked to stop, and b takes over; it stays primary if it doesn't within 1m");
+    }
+
+    @Test
+    void aDualClaimIsReportedForADay() {
+        node.leases().checkIn(checkIn("orders", "b", 12, 2).setHoldingEpoch(99).build());
+
+        assertFindings(
+                1_000,
+                "PROBLEM dual-claim: b claimed epoch 99 within the last day, which was not granted to it: there may have"
+                        + " been two primaries");
+        assertFindings(Duration.ofDays(1).toMillis());
+    }
+
+    @Test
+    void twoProcessesWithOneIdAreReported() {
+        CheckInResponse challenge =
+                node.leases().checkIn(checkIn("orders", "b", 13, 1).build());
+        node.leases()
+                .checkIn(checkIn("orders", "b", 13, 2)
+                        .setNonce(challenge.getNonce())
+                        .build());
+        node.leases().checkIn(checkIn("orders", "b", 12, 2).build());
+
+        assertFindings(0, "PROBLEM duplicate-id: two processes check in as b");
+    }
+
+    @Test
+    void everyRiskySettingHasTheCommandThatCorrectsIt() {
+        node.pools()
+                .updatePoolSettings(UpdatePoolSettingsRequest.newBuilder()
+                        .setPool("orders")
+                        .setSettings(PoolSettings.newBuilder()
+                                .setCheckInIntervalMs(2_000)
+                                .setLeaseTtlMs(9_000)
+                                .setSafetyMarginMs(100)
+                                .setDrainTimeoutMs(1_000)
+                                .setFailback(true)
+                                .setHoldDownMs(0))
+                        .build());
+
+        assertThat(findings(0))
+                .filteredOn(finding -> finding.getCheck().equals("settings"))
+                .allMatch(finding -> finding.getTitle().isEmpty())
+                .extracting(Finding::getRemedy)
+                .containsExactly(
+                        "coordctl pool set orders --lease-ttl 10s",
+                        "coordctl pool set orders --drain-timeout 2s",
+                        "coordctl pool set orders --safety-margin 900ms",
+                        "coordctl pool set orders --hold-down 5m");
+    }
+
+    private void assertFindings(long laterMillis, String... findings) {
+        assertThat(findings(laterMillis))
+                .extracting(finding -> finding.getSeverity().name().replace("SEVERITY_", "") + " " + finding.getCheck()
+                        + ": " + finding.getText())
+                .containsExactly(findings);
+    }
+
+    /** The findings when the node's wall clock shows a later time. */
+    private List<Finding> findings(long laterMillis) {
+        List<PoolView> views = new ArrayList<>();
+        node.log.readStale(machine -> machine.view(new PoolName("orders")), new ReadCallback<>() {
+            @Override
+            public void succeeded(long logIndex, Optional<PoolView> result) {
+                result.ifPresent(views::add);
+            }
+
+            @Override
+            public void failed(CommandFailure commandFailure) {
+                throw new AssertionError(commandFailure);
+            }
+        });
+        return PoolFindings.of(views.get(0), false, START + laterMillis);
+    }
+}
