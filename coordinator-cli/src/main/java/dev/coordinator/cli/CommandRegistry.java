@@ -1,7 +1,6 @@
 package dev.coordinator.cli;
 
 import dev.coordinator.cli.Coordctl.VersionCommand;
-import dev.coordinator.cli.agent.AgentCommand;
 import dev.coordinator.cli.backup.BackupCommand;
 import dev.coordinator.cli.backup.BackupRestoreCommand;
 import dev.coordinator.cli.backup.BackupSaveCommand;
@@ -36,7 +35,9 @@ import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.Environment;
 import dev.coordinator.cli.completion.CompleteCommand;
 import dev.coordinator.cli.completion.CompletionCommand;
-import dev.coordinator.cli.cron.CronCommand;
+import dev.coordinator.cli.daemon.agent.AgentCommand;
+import dev.coordinator.cli.daemon.cron.CronCommand;
+import dev.coordinator.cli.daemon.run.RunCommand;
 import dev.coordinator.cli.doctor.DoctorCommand;
 import dev.coordinator.cli.fleet.ApplyCommand;
 import dev.coordinator.cli.fleet.DrainCommand;
@@ -69,7 +70,6 @@ import dev.coordinator.cli.pool.HistoryCommand;
 import dev.coordinator.cli.pool.PoolCommand;
 import dev.coordinator.cli.pool.PoolSetCommand;
 import dev.coordinator.cli.pool.PoolsCommand;
-import dev.coordinator.cli.run.RunCommand;
 import dev.coordinator.cli.top.TopCommand;
 import dev.coordinator.cli.watch.WatchCommand;
 import java.util.Arrays;

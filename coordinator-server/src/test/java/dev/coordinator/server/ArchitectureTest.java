@@ -19,6 +19,9 @@ import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +30,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,6 +90,31 @@ final class ArchitectureTest {
             "drain",
             "text");
 
+    /** Packages of coordctl: the daemons, and then the operator's tool. Each may import only those after it. */
+    private static final List<String> CLI_ORDER = List.of(
+            "daemon.cron",
+            "daemon.run",
+            "daemon.agent",
+            "daemon.cycle",
+            "join",
+            "bench",
+            "certs",
+            "completion",
+            "bundle",
+            "doctor",
+            "top",
+            "fleet",
+            "backup",
+            "cluster",
+            "operation",
+            "watch",
+            "instance",
+            "pool",
+            "job",
+            "command",
+            "connection",
+            "text");
+
     /** Libraries and generated code that only one package of the server may use. */
     private static final Map<String, String> USED_ONLY_BY = Map.ofEntries(
             entry("com.alipay..", "raft"),
@@ -136,6 +165,31 @@ final class ArchitectureTest {
     @Test
     void importsPointDownWithinTheApi() {
         requireOrder(SERVER + ".api", API_ORDER);
+    }
+
+    /** Reads the source, because coordctl is built after the server. */
+    @Test
+    void importsPointDownWithinCoordctl() throws IOException {
+        Path root = Path.of("../coordinator-cli/src/main/java/dev/coordinator/cli");
+        Pattern reference = Pattern.compile("dev\\.coordinator\\.cli\\.((?:[a-z]+\\.)*)[A-Z]");
+        List<Path> sources;
+        try (Stream<Path> files = Files.walk(root)) {
+            sources = files.filter(file -> file.toString().endsWith(".java") && !file.endsWith("package-info.java"))
+                    .filter(file -> !root.equals(file.getParent()))
+                    .toList();
+        }
+        assertThat(sources).isNotEmpty();
+        for (Path source : sources) {
+            String importer = root.relativize(source.getParent()).toString().replace('/', '.');
+            assertThat(CLI_ORDER).contains(importer);
+            List<String> allowed = CLI_ORDER.subList(CLI_ORDER.indexOf(importer), CLI_ORDER.size());
+            assertThat(reference
+                            .matcher(Files.readString(source))
+                            .results()
+                            .map(match -> match.group(1).replaceFirst("\\.$", "")))
+                    .as("packages that %s uses", source)
+                    .isSubsetOf(allowed);
+        }
     }
 
     @Test

@@ -105,7 +105,7 @@ final class SourcesTest {
                 Path.of("../clients/examples/member.sh"),
                 Path.of("../clients/python/coordinator/_member.py"),
                 Path.of("../clients/examples/systemd/coordinator-check-in"),
-                Path.of("../coordinator-cli/src/main/java/dev/coordinator/cli/run/ProcessSpec.java"))) {
+                Path.of("../coordinator-cli/src/main/java/dev/coordinator/cli/daemon/run/ProcessSpec.java"))) {
             Pattern.compile("COORDINATOR_[A-Z_]+")
                     .matcher(Files.readString(file))
                     .results()

@@ -55,7 +55,7 @@ enum PlantedDefect {
     TRUSTED_CLOSE(
             Property.LIVING_PROCESS_KEEPS_LEASE,
             "coordinator-cli",
-            "cli/agent/ProcessWatches",
+            "cli/daemon/agent/ProcessWatches",
             "PeerProcess.set(connection, monitor.peerOf(connection));",
             """
             int pid = monitor.peerOf(connection);

@@ -1,0 +1,77 @@
+package dev.coordinator.cli.daemon.cron;
+
+import com.google.protobuf.Struct;
+import com.google.protobuf.util.Values;
+import dev.coordinator.cli.text.JsonObjectBuilder;
+import dev.coordinator.cli.text.SanitizedText;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.LongStream;
+
+/** Result of {@code coordctl cron --check}: each job with its next runs. */
+record CrontabListing(Crontab crontab, JobSpecs specs, Instant now) {
+
+    private static final int RUNS = 3;
+    private static final DateTimeFormatter LOCAL_TIME =
+            DateTimeFormatter.ofPattern("EEE uuuu-MM-dd HH:mm:ss xxx", Locale.ENGLISH);
+
+    List<String> text() {
+        List<String> lines = new ArrayList<>();
+        crontab.jobs().forEach((name, job) -> {
+            lines.add(name + " (line " + job.line() + ")");
+            lines.add("  pool      " + specs.pool(name));
+            lines.add("  schedule  " + job.scheduleText() + " in " + job.zone());
+            job.user().ifPresent(user -> lines.add("  user      " + SanitizedText.of(user)));
+            lines.add("  command   " + SanitizedText.of(job.command()));
+            job.input().lines().forEach(line -> lines.add("  input     " + SanitizedText.of(line)));
+            String heading = "  next      ";
+            for (Instant due : nextRuns(job)) {
+                lines.add(heading + LOCAL_TIME.format(due.atZone(job.zone())));
+                heading = " ".repeat(heading.length());
+            }
+            lines.add("");
+        });
+        lines.add("Jobs: " + crontab.jobs().size() + ". Fingerprint: " + crontab.fingerprint() + ".");
+        return lines;
+    }
+
+    Struct json() {
+        return new JsonObjectBuilder()
+                .with("fingerprint", crontab.fingerprint())
+                .with(
+                        "jobs",
+                        crontab.jobs().entrySet().stream()
+                                .map(job -> json(job.getKey(), job.getValue()))
+                                .toList())
+                .build();
+    }
+
+    private Struct json(String name, CrontabEntry job) {
+        return new JsonObjectBuilder()
+                .with("name", name)
+                .with("pool", specs.pool(name))
+                .with("line", Values.of(job.line()))
+                .with("schedule", job.scheduleText())
+                .with("zone", job.zone().getId())
+                .with("user", job.user().orElse(""))
+                .with("command", job.command())
+                .with("input", job.input())
+                .with(
+                        "nextRuns",
+                        Values.of(nextRuns(job).stream()
+                                .map(due -> Values.of(due.toString()))
+                                .toList()))
+                .build();
+    }
+
+    private List<Instant> nextRuns(CrontabEntry job) {
+        return LongStream.iterate(now.getEpochSecond(), job.schedule()::after)
+                .skip(1)
+                .limit(RUNS)
+                .mapToObj(Instant::ofEpochSecond)
+                .toList();
+    }
+}

@@ -1,0 +1,12 @@
+/**
+ * {@code coordctl cron}: runs the jobs of a crontab, each on one host at a time.
+ *
+ * <p>{@link dev.coordinator.cli.daemon.cron.CrontabParser} reads the file, and {@link dev.coordinator.cli.daemon.cron.CronDaemon} keeps
+ * one supervised job for each of its lines. Package {@code run} starts and stops the programs.
+ *
+ * <p><b>May import</b> {@code run}, {@code join}, {@code command}, {@code text} and the client library.
+ */
+@NullMarked
+package dev.coordinator.cli.daemon.cron;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,93 @@
+package dev.coordinator.cli.daemon.run;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+
+/**
+ * Separation of a process from the streams of coordctl, so that several jobs can share one log.
+ *
+ * @param input all of its standard input
+ * @param output receives each line of its standard output and standard error
+ * @param inheritsVariables false for a process of another user, because coordctl's variables may contain secrets
+ */
+public record Detachment(String input, Consumer<String> output, boolean inheritsVariables) {
+
+    /** A longer line is split, so that no job can fill the memory of coordctl. */
+    static final int MAX_LINE_BYTES = 16_384;
+
+    private static final Set<String> HARMLESS_VARIABLES = Set.of("PATH", "LANG", "LC_ALL", "TZ");
+
+    void prepare(ProcessBuilder builder) {
+        builder.redirectOutput(ProcessBuilder.Redirect.PIPE).redirectErrorStream(true);
+        if (!input.isEmpty()) {
+            builder.redirectInput(ProcessBuilder.Redirect.PIPE);
+        }
+        if (!inheritsVariables) {
+            builder.environment().keySet().retainAll(HARMLESS_VARIABLES);
+        }
+    }
+
+    /** Starts to pass input and output. The latch opens when the output has ended. */
+    CountDownLatch connect(Process process) {
+        CountDownLatch ended = new CountDownLatch(1);
+        if (!input.isEmpty()) {
+            startThread("job-input", () -> writeInput(process.getOutputStream()));
+        }
+        startThread("job-output", () -> {
+            readLines(process.getInputStream());
+            ended.countDown();
+        });
+        return ended;
+    }
+
+    private void writeInput(OutputStream stream) {
+        try (stream) {
+            stream.write(input.getBytes(StandardCharsets.UTF_8));
+        } catch (IOException notRead) {
+            return; // A job need not read its input.
+        }
+    }
+
+    void readLines(InputStream stream) {
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        byte[] chunk = new byte[4096];
+        try (stream) {
+            for (int count = stream.read(chunk); count >= 0; count = stream.read(chunk)) {
+                for (int i = 0; i < count; i++) {
+                    add(chunk[i], line);
+                }
+            }
+        } catch (IOException e) {
+            output.accept("(The rest of the output can't be read: " + e.getMessage() + ")");
+        }
+        if (line.size() > 0) {
+            pass(line);
+        }
+    }
+
+    private void add(byte next, ByteArrayOutputStream line) {
+        if (next == '\n' || line.size() == MAX_LINE_BYTES) {
+            pass(line);
+        }
+        if (next != '\n') {
+            line.write(next);
+        }
+    }
+
+    private void pass(ByteArrayOutputStream line) {
+        output.accept(line.toString(StandardCharsets.UTF_8).stripTrailing());
+        line.reset();
+    }
+
+    private static void startThread(String name, Runnable task) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        thread.start();
+    }
+}

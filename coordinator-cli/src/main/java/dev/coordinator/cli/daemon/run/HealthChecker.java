@@ -1,0 +1,144 @@
+package dev.coordinator.cli.daemon.run;
+
+import dev.coordinator.client.Membership;
+import dev.coordinator.common.text.DurationText;
+import dev.coordinator.time.Time;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Health checker that runs a command periodically, and reports whether this instance may be primary. */
+final class HealthChecker {
+
+    private final ProcessSpec command;
+    private final Duration interval;
+    private final Duration timeout;
+    private final HealthState health;
+    private final Consumer<String> reporter;
+    private final Time time;
+    private String latestResult = "";
+
+    /**
+     * Creates a checker; runs nothing yet.
+     *
+     * @param timeout after which the command and its process group are killed, which counts as a failure
+     */
+    HealthChecker(
+            ProcessSpec command,
+            Duration interval,
+            Duration timeout,
+            int failuresNeeded,
+            Consumer<String> reporter,
+            Time time) {
+        this.command = command;
+        this.interval = interval;
+        this.timeout = timeout;
+        this.health = new HealthState(failuresNeeded);
+        this.reporter = reporter;
+        this.time = time;
+    }
+
+    /**
+     * Waits for the first success.
+     *
+     * @param ends waits this long, and returns true if the run is to end
+     * @return false if the run is to end
+     */
+    boolean awaitFirstSuccess(Predicate<Duration> ends) throws InterruptedException {
+        boolean reported = false;
+        while (!health.update(runCommand())) {
+            if (!reported) {
+                reporter.accept(
+                        "The health command " + latestResult + "; the instance joins the pool when it succeeds.");
+                reported = true;
+            }
+            if (ends.test(interval)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Reports changes to the membership, on a separate thread, until the process ends. */
+    void startReporting(Membership membership) {
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        while (true) {
+                            time.sleep(interval);
+                            if (health.update(runCommand())) {
+                                report(membership);
+                            }
+                        }
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                    }
+                },
+                "coordctl-health");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void report(Membership membership) {
+        if (health.isHealthy()) {
+            reporter.accept("The health command succeeds again; this instance is electable.");
+            membership.electable();
+        } else {
+            reporter.accept("The health command " + latestResult + "; this instance is unelectable.");
+            membership.unelectable("health command " + latestResult);
+        }
+    }
+
+    private boolean runCommand() throws InterruptedException {
+        try {
+            return awaitExit(UnwatchedProcess.start(command, ProcessBuilder.Redirect.DISCARD));
+        } catch (IOException e) {
+            latestResult = "can't be run: " + e.getMessage();
+            return false;
+        }
+    }
+
+    private boolean awaitExit(Process process) throws InterruptedException {
+        try {
+            if (time.await(timeout, process::waitFor)) {
+                latestResult = "exited with " + process.exitValue();
+                return process.exitValue() == 0;
+            }
+            latestResult = "took longer than " + DurationText.exact(timeout.toMillis());
+            return false;
+        } finally {
+            if (process.isAlive()) {
+                UnwatchedProcess.kill(process);
+            }
+        }
+    }
+
+    /**
+     * Health of an instance by the results of its health command: several failures in a row make it unhealthy, one
+     * success healthy.
+     */
+    static final class HealthState {
+
+        private final int failuresNeeded;
+        private int failuresInARow;
+        private boolean healthy;
+
+        /** Starts as unhealthy. */
+        HealthState(int failuresNeeded) {
+            this.failuresNeeded = failuresNeeded;
+        }
+
+        /** Records a result. Returns whether it changes the health. */
+        boolean update(boolean success) {
+            failuresInARow = success ? 0 : failuresInARow + 1;
+            boolean before = healthy;
+            healthy = success || (healthy && failuresInARow < failuresNeeded);
+            return healthy != before;
+        }
+
+        boolean isHealthy() {
+            return healthy;
+        }
+    }
+}

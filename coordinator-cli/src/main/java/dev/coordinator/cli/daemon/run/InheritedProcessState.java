@@ -1,0 +1,94 @@
+package dev.coordinator.cli.daemon.run;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * State that coordctl inherited from its caller and that Java or the launch script changes: the locale, options for Java,
+ * ignored signals, and arguments that are not valid text. Programs get the original state. The launch script passes it
+ * in system properties and variables.
+ */
+final class InheritedProcessState {
+
+    private static final String LOCALE = "LC_ALL";
+    private static final List<String> JAVA_VARIABLES =
+            List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
+    private static final String ORIGINAL_PREFIX = "COORDCTL_CALLER_";
+    private static final char REPLACEMENT = '\uFFFD';
+    private static final int SIGNALS = 31;
+    private static final int KILL = 9;
+    private static final int STOP = 19;
+
+    private InheritedProcessState() {}
+
+    /** Restores the variables that the launch script has changed for Java. */
+    static void restoreEnvironment(Map<String, String> environment) {
+        for (String name : JAVA_VARIABLES) {
+            String original = environment.remove(ORIGINAL_PREFIX + name);
+            if (original != null) {
+                environment.put(name, original);
+            }
+        }
+        restoreLocale(environment);
+    }
+
+    private static void restoreLocale(Map<String, String> environment) {
+        String locale = System.getProperty("coordctl.lc_all");
+        if (locale == null) {
+            return;
+        }
+        if (locale.startsWith("=")) {
+            environment.put(LOCALE, locale.substring(1));
+        } else {
+            environment.remove(LOCALE);
+        }
+    }
+
+    static boolean ignoresSignal(int signal) {
+        String mask = System.getProperty("coordctl.ignored", "");
+        return !mask.isEmpty() && ((Long.parseUnsignedLong(mask, 16) >>> (signal - 1)) & 1) == 1;
+    }
+
+    /** Numbers of the signals that the caller ignores, separated by spaces. */
+    static String ignoredSignals() {
+        return IntStream.rangeClosed(1, SIGNALS)
+                .filter(signal -> signal != KILL && signal != STOP && ignoresSignal(signal))
+                .mapToObj(Integer::toString)
+                .collect(Collectors.joining(" "));
+    }
+
+    /**
+     * Returns how many of this process's last arguments are this command, if Java has lost some of their bytes;
+     * otherwise 0.
+     */
+    static int rawArgumentCount(List<String> command) {
+        if (command.stream().noneMatch(word -> word.indexOf(REPLACEMENT) >= 0)) {
+            return 0;
+        }
+        try {
+            String all = Files.readString(Path.of("/proc/self/cmdline"), StandardCharsets.ISO_8859_1);
+            List<String> words = Arrays.asList(all.split("\0", -1));
+            List<String> last = words.subList(Math.max(0, words.size() - 1 - command.size()), words.size() - 1);
+            List<String> read = last.stream()
+                    .map(word -> new String(word.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8))
+                    .toList();
+            return read.equals(command) ? command.size() : 0;
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    /** File to which the launch script writes a line for each QUIT signal; empty without the launch script. */
+    static Optional<Path> quitReports() {
+        return Optional.ofNullable(System.getProperty("coordctl.quits"))
+                .map(number -> Path.of("/proc/self/fd", number));
+    }
+}

@@ -1,0 +1,136 @@
+package dev.coordinator.cli.daemon.run;
+
+import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.daemon.run.SupervisedJob.JobSpec;
+import dev.coordinator.client.Coordinator;
+import dev.coordinator.client.Epoch;
+import dev.coordinator.client.Incarnation;
+import dev.coordinator.client.Member;
+import dev.coordinator.client.Membership;
+import dev.coordinator.client.PrimaryListener;
+import dev.coordinator.client.StandbyReason;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Process that supervises several jobs over one connection. It is also an instance of a pool without a job, in which the
+ * hosts of these jobs meet.
+ */
+public final class JobHost implements AutoCloseable {
+
+    private final CommandContext context;
+    private final Path root;
+    private final StateDirectory directory;
+    private final Coordinator coordinator;
+    private final Membership membership;
+
+    private JobHost(CommandContext context, Path root, StateDirectory directory, Member member) {
+        this.context = context;
+        this.root = root;
+        this.directory = directory;
+        Incarnation run = directory.recordNewRun();
+        this.coordinator = context.membershipClientBuilder()
+                .closeTimeout(RunExecution.LEAVE_TIMEOUT)
+                .connect();
+        this.membership = coordinator.join(member, run, new IdleListener());
+    }
+
+    /**
+     * Connects, and joins the pool of the hosts.
+     *
+     * @throws RunRejectedException if this host can't run programs, or the same instance already runs here
+     */
+    public static JobHost open(CommandContext context, Path root, Member member, Consumer<String> reporter) {
+        HostInfo.requireTools();
+        Path usable = StateRoots.of(context).usable(root, member.pool(), member.instanceId(), reporter);
+        StateDirectory directory = StateDirectory.open(usable, member.pool(), member.instanceId(), reporter);
+        try {
+            return new JobHost(context, root, directory, member);
+        } catch (RuntimeException e) {
+            directory.close();
+            throw e;
+        }
+    }
+
+    /** Passes the name of each signal to the handler, in place of Java's own handlers. */
+    public static void handleSignals(Consumer<String> handler) {
+        Signals.handle(Optional.empty(), handler);
+    }
+
+    /** Exit status for a process that this signal has ended. */
+    public static int exitStatusOf(String signal) {
+        return Signals.status(signal);
+    }
+
+    /** Creates a job, which the caller starts. Its stop timeout is reduced if its lease turns out to be too short. */
+    public SupervisedJob newJob(JobSpec spec, Optional<Duration> stopTimeout, Consumer<String> reporter) {
+        return new SupervisedJob(this, spec, StopTimeBudget.of(stopTimeout, Optional.empty()), reporter);
+    }
+
+    /** Membership in the pool of the hosts. */
+    public Membership membership() {
+        return membership;
+    }
+
+    /** Pools that this instance has joined in earlier runs on this host, and has not left for good. */
+    public List<String> earlierPools() {
+        return Stream.of(root, directory.root())
+                .flatMap(
+                        each -> StateDirectory.poolsOf(each, membership.member().instanceId()).stream())
+                .distinct()
+                .toList();
+    }
+
+    CommandContext context() {
+        return context;
+    }
+
+    /** Returns the root of the state directory for a job. */
+    Path rootFor(Member job, Consumer<String> reporter) {
+        return StateRoots.of(context).usable(root, job.pool(), job.instanceId(), reporter);
+    }
+
+    /**
+     * Creates the root of a job again if a cleaner of temporary files has removed it.
+     *
+     * @throws RunRejectedException if that fails, or another user has taken its name
+     */
+    void restoreRoot(Path jobRoot) {
+        try {
+            StateRoots.of(context).restoreIfSubstitute(jobRoot);
+            if (jobRoot.toAbsolutePath().equals(directory.root())) {
+                directory.restoreDirectory();
+            }
+        } catch (IOException e) {
+            throw new RunRejectedException(ExitStatus.FAILED, "Can't use the state directory " + jobRoot + ": " + e);
+        }
+    }
+
+    Coordinator coordinator() {
+        return coordinator;
+    }
+
+    /** Call it after all jobs have ended. */
+    @Override
+    public void close() {
+        try (directory) {
+            coordinator.close();
+        }
+    }
+
+    /** The primary of the hosts' pool has no work. */
+    private static final class IdleListener implements PrimaryListener {
+
+        @Override
+        public void onPrimary(Epoch epoch) {}
+
+        @Override
+        public void onStandby(StandbyReason reason) {}
+    }
+}

@@ -1,0 +1,65 @@
+package dev.coordinator.cli.daemon.run;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Specification of a process to start.
+ *
+ * @param command the program and its arguments
+ * @param environment in addition to the variables of this process
+ * @param stopSignal asks the process to stop; empty: TERM, or INT or QUIT if that is what ends coordctl
+ * @param input whether it inherits standard input; otherwise its input is empty
+ * @param detachment empty: the process shares the streams and variables of coordctl
+ */
+record ProcessSpec(
+        List<String> command,
+        Map<String, String> environment,
+        Optional<String> stopSignal,
+        boolean input,
+        Optional<Detachment> detachment) {
+
+    ProcessSpec {
+        command = List.copyOf(command);
+        environment = Map.copyOf(environment);
+    }
+
+    ProcessSpec(List<String> command, Map<String, String> environment, Optional<String> stopSignal, boolean input) {
+        this(command, environment, stopSignal, input, Optional.empty());
+    }
+
+    ProcessSpec(List<String> command, Map<String, String> environment) {
+        this(command, environment, Optional.empty(), false);
+    }
+
+    /**
+     * Variables that identify the instance, for every process that is started for it.
+     *
+     * @param tokenFile file of the signed fencing token, if one was requested
+     */
+    static Map<String, String> instanceEnvironment(String pool, String instance, Optional<Path> tokenFile) {
+        Map<String, String> variables =
+                new TreeMap<>(Map.of("COORDINATOR_POOL", pool, "COORDINATOR_INSTANCE", instance));
+        tokenFile.ifPresent(file -> variables.put("COORDINATOR_TOKEN_FILE", file.toString()));
+        return variables;
+    }
+
+    /** A command line for the shell. */
+    static ProcessSpec shellCommand(String line, Map<String, String> environment) {
+        return new ProcessSpec(List.of(SystemTool.SH.path(), "-c", line), environment);
+    }
+
+    /** Adds the variables for the epoch of a lease, and the reason for the start. */
+    ProcessSpec forLease(String epoch, String reason) {
+        return with("COORDINATOR_EPOCH", epoch).with("COORDINATOR_REASON", reason);
+    }
+
+    ProcessSpec with(String variable, String value) {
+        Map<String, String> more = new TreeMap<>(environment);
+        more.put(variable, value);
+        return new ProcessSpec(command, more, stopSignal, input, detachment);
+    }
+}

@@ -1,0 +1,223 @@
+package dev.coordinator.cli.daemon.run;
+
+import com.google.common.base.Suppliers;
+import dev.coordinator.cli.command.CliCommand;
+import dev.coordinator.cli.command.TzVariable;
+import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.cli.daemon.run.RunExecution.RunConfig;
+import dev.coordinator.cli.join.MemberOptions;
+import dev.coordinator.client.Member;
+import dev.coordinator.client.internal.job.JobAnnouncement;
+import dev.coordinator.client.internal.job.JobDefinition;
+import dev.coordinator.time.Time;
+import dev.coordinator.v1.Consistency;
+import dev.coordinator.v1.GetPoolRequest;
+import dev.coordinator.v1.PoolServiceGrpc;
+import dev.coordinator.v1.PoolSettings;
+import io.grpc.StatusRuntimeException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "run",
+        sortOptions = false,
+        customSynopsis = "coordctl run --pool=POOL --id=INSTANCE [OPTION]... -- COMMAND...",
+        description = {
+            "Run a program only while this instance is primary.",
+            "The program and all processes of its session are stopped before the local lease ends, even if no "
+                    + "node responds, or if coordctl itself is killed or suspended.",
+        },
+        footer = {
+            "",
+            "The program, the hooks and the health command get COORDINATOR_POOL and COORDINATOR_INSTANCE "
+                    + "in their environment. The program and the hooks also get COORDINATOR_EPOCH, which is the "
+                    + "fencing token, and COORDINATOR_REASON.",
+            "",
+            "They read checkpoints with '$COORDINATOR_CHECKPOINT get NAME'. "
+                    + "'$COORDINATOR_CHECKPOINT set NAME VALUE' succeeds when the write is confirmed.",
+            "",
+            "With --schedule, the primary starts the program at each due time, which is in COORDINATOR_DUE, and "
+                    + "continues after its exit. Each due run is done, or reported by 'coordctl pool'.",
+            "",
+            "A signed token is valid for one lease and replaced with each check-in: read its file again "
+                    + "for each write. The file appears a moment after the program has started.",
+            "",
+            "When the program exits and isn't restarted, the lease is handed over at once, and coordctl "
+                    + "exits with the program's status. When the program is stopped because this instance is no "
+                    + "longer primary, coordctl continues as a standby. TERM, INT, QUIT and the signal of "
+                    + "--stop-signal stop both; HUP, USR1 and USR2 are passed to the program.",
+            "",
+            "Effects outside of the session's processes outlive the program, for example an IP address added "
+                    + "to the host, or jobs started by cron. Use only resources that end with the program's "
+                    + "processes.",
+            "",
+            "Examples:",
+            "  coordctl run --pool billing --id billing-1 -- /opt/billing/bin/serve",
+            "  coordctl run --pool reports --id $(hostname) --restart on-failure -- \\",
+            "      sh -c 'while ./report; do sleep 3600; done'",
+            "  coordctl run --pool db --id db-1 --health-command 'pg_isready -q' -- ./writer",
+            "  coordctl run --pool backup --id $(hostname) --schedule '0 3 * * *' -- ./backup",
+        })
+public final class RunCommand extends CliCommand {
+
+    @Option(names = "--pool", order = 1, required = true, paramLabel = "POOL", description = "The pool.")
+    private String pool = "";
+
+    @Option(
+            names = "--id",
+            order = 2,
+            required = true,
+            paramLabel = "INSTANCE",
+            description = "The instance. Each instance has its own id, which stays the same across restarts.")
+    private String instance = "";
+
+    @Mixin
+    private final MemberOptions memberOptions = new MemberOptions();
+
+    @Mixin
+    private final ProgramOptions options = new ProgramOptions();
+
+    @Mixin
+    private final ScheduleOptions scheduleOptions = new ScheduleOptions();
+
+    @Mixin
+    private final StateOptions stateOptions = new StateOptions();
+
+    @Option(
+            names = "--sign-for",
+            order = 41,
+            paramLabel = "RESOURCE",
+            description = "Request signed fencing tokens for this resource. The program reads the latest one from the "
+                    + "file that COORDINATOR_TOKEN_FILE names.")
+    private String resource = "";
+
+    @Parameters(paramLabel = "COMMAND", arity = "1..*", description = "The program and its arguments, after --.")
+    private List<String> command = List.of();
+
+    private Optional<Time> scheduleTime = Optional.empty();
+
+    /** Replaces the time of the schedule only, so that a test can give it a wrong wall clock. */
+    void setScheduleTime(Time time) {
+        scheduleTime = Optional.of(time);
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        try {
+            return run();
+        } catch (RunRejectedException rejected) {
+            context.printError(String.valueOf(rejected.getMessage()));
+            return rejected.status();
+        }
+    }
+
+    private int run() throws InterruptedException {
+        Member member = memberOptions.member(pool, instance);
+        HostInfo.requireTools();
+        HostInfo.requireProgram(command.get(0), context.environmentVariable("PATH"));
+        Optional<JobDefinition> job = job();
+        Member announced = job.map(definition -> JobAnnouncement.addTo(member, List.of(definition)))
+                .orElse(member);
+        Supplier<StopTimeBudget> budget = Suppliers.memoize(this::budget);
+        Path wanted = stateOptions.root(context);
+        Setup setup = setup(wanted, job, budget); // It rejects wrong options before any file is created.
+        Path root = StateRoots.of(context).usable(wanted, pool, instance, this::report);
+        if (!root.equals(wanted)) {
+            setup = setup(root, job, budget);
+        }
+        try (StateDirectory directory = StateDirectory.open(root, pool, instance, this::report)) {
+            return new RunExecution(context, announced, directory, setup.health(), setup.token(), this::report)
+                    .execute(setup.config().withProgramLock(directory.programLock()));
+        }
+    }
+
+    /** What depends on the root of the state directory, because processes get its paths in their environment. */
+    private record Setup(Optional<TokenFileConfig> token, Optional<HealthChecker> health, RunConfig config) {}
+
+    private Setup setup(Path root, Optional<JobDefinition> job, Supplier<StopTimeBudget> budget) {
+        Optional<TokenFileConfig> token = resource.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new TokenFileConfig(resource, StateDirectory.tokenFile(root, pool, instance)));
+        Map<String, String> environment =
+                ProcessSpec.instanceEnvironment(pool, instance, token.map(TokenFileConfig::file));
+        Optional<HealthChecker> healthChecker = options.health(environment, this::report, context.time());
+        Path checkpoints = StateDirectory.checkpointDirectory(root, pool, instance);
+        Map<String, String> ofPrimary = new TreeMap<>(environment);
+        ofPrimary.put(
+                "COORDINATOR_CHECKPOINT",
+                CheckpointExchange.command(checkpoints).toString());
+        return new Setup(token, healthChecker, runConfig(ofPrimary, job, budget));
+    }
+
+    private Optional<JobDefinition> job() {
+        Optional<JobDefinition> job = scheduleOptions.job(context::zone);
+        if (job.isPresent() && options.restartsProgram()) {
+            throw new UsageException("--restart can't be used with --schedule: a failed run is not repeated.");
+        }
+        scheduleOptions
+                .zoneWarning(new TzVariable(context.environmentVariable("TZ")), context::zone)
+                .ifPresent(this::report);
+        scheduleOptions.cronZoneWarning(context.environmentVariable("CRON_TZ")).ifPresent(this::report);
+        return job;
+    }
+
+    private RunConfig runConfig(
+            Map<String, String> environment, Optional<JobDefinition> job, Supplier<StopTimeBudget> budget) {
+        ProcessSpec program = new ProcessSpec(command, environment, options.stopSignal(), options.input());
+        return new RunConfig(
+                program,
+                options.onPrimary(environment),
+                options.onStandby(environment),
+                options.hookTimeout(),
+                options.restarts(RandomGenerator.getDefault()),
+                job.map(definition ->
+                        new ScheduledProgram(definition, program, this::report, scheduleTime.orElseGet(context::time))),
+                budget.get(),
+                Path.of(""),
+                context.layout().columns().isPresent());
+    }
+
+    private StopTimeBudget budget() {
+        try {
+            return StopTimeBudget.of(options.stopTimeout(), settings());
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(pool + ": " + e.getMessage() + ".");
+        }
+    }
+
+    /** Settings of the pool; empty if no node responds, or the pool does not exist yet. */
+    private Optional<StopTimeBudget.LeaseSettings> settings() {
+        try (ClusterClient cluster = context.clusterClient()) {
+            PoolSettings settings = cluster.read(
+                            PoolServiceGrpc.getGetPoolMethod(),
+                            GetPoolRequest.newBuilder()
+                                    .setPool(pool)
+                                    .setConsistency(Consistency.CONSISTENCY_STALE)
+                                    .build())
+                    .getPool()
+                    .getSettings();
+            return Optional.of(new StopTimeBudget.LeaseSettings(
+                    Duration.ofMillis(settings.getLeaseTtlMs()),
+                    Duration.ofMillis(settings.getSafetyMarginMs()),
+                    Duration.ofMillis(settings.getCheckInIntervalMs())));
+        } catch (StatusRuntimeException | ClusterUnavailableException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    private void report(String text) {
+        new RunLog(context).report(text);
+    }
+}

@@ -1,0 +1,262 @@
+package dev.coordinator.cli.daemon.run;
+
+import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.join.MemberOptions;
+import dev.coordinator.cli.text.SanitizedText;
+import dev.coordinator.client.Coordinator;
+import dev.coordinator.client.Incarnation;
+import dev.coordinator.client.KnownPrimary;
+import dev.coordinator.client.Member;
+import dev.coordinator.client.MemberRole;
+import dev.coordinator.client.MemberStatus;
+import dev.coordinator.client.Membership;
+import dev.coordinator.client.Registration;
+import dev.coordinator.time.Time;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Execution of one run: waits for earlier programs, joins the pool, supervises the program and leaves the pool. */
+final class RunExecution {
+
+    static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
+
+    /**
+     * Time that the watchdog of an earlier run may need, in addition to the stop time, to notice that it has to act.
+     */
+    private static final Duration WATCHDOG_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Longer than a change of the leader. */
+    private static final Duration MIN_FAILURE_DURATION = Duration.ofSeconds(2);
+
+    private final CommandContext context;
+    private final Time time;
+    private final StateDirectory directory;
+    private final Optional<HealthChecker> healthChecker;
+    private final Optional<TokenFileConfig> token;
+    private final Consumer<String> reporter;
+    private volatile Member member;
+    private Optional<Membership> joined = Optional.empty();
+
+    /** @param token resource and file of the signed fencing tokens; empty if none were requested */
+    RunExecution(
+            CommandContext context,
+            Member member,
+            StateDirectory directory,
+            Optional<HealthChecker> healthChecker,
+            Optional<TokenFileConfig> token,
+            Consumer<String> reporter) {
+        this.context = context;
+        this.time = context.time();
+        this.member = member;
+        this.directory = directory;
+        this.healthChecker = healthChecker;
+        this.token = token;
+        this.reporter = reporter;
+    }
+
+    /** Executes the run and returns the exit status. */
+    int execute(RunConfig runConfig) throws InterruptedException {
+        Supervisor supervisor = new Supervisor(runConfig, reporter, time);
+        Signals.handle(runConfig.program().stopSignal(), supervisor::onSignal);
+        if (!mayBegin(supervisor, runConfig)) {
+            return supervisor.signalExitStatus();
+        }
+        Incarnation run = directory.recordNewRun();
+        try (Coordinator coordinator =
+                context.membershipClientBuilder().closeTimeout(LEAVE_TIMEOUT).connect()) {
+            Membership membership = join(coordinator, run, supervisor);
+            return supervise(supervisor, membership, new StandbyMonitor(membership, run, true));
+        }
+    }
+
+    /** Executes one of several runs of this process. The caller owns the connection and the signals. */
+    int executeBesideOthers(Supervisor supervisor, RunConfig runConfig, Coordinator coordinator)
+            throws InterruptedException {
+        if (!mayBegin(supervisor, runConfig)) {
+            return supervisor.signalExitStatus();
+        }
+        Incarnation run = directory.recordNewRun();
+        try (Membership membership = join(coordinator, run, supervisor)) {
+            try {
+                return supervise(supervisor, membership, new StandbyMonitor(membership, run, false));
+            } finally {
+                forgetMembership();
+            }
+        }
+    }
+
+    /** Changes what the instance reports about itself. */
+    synchronized void update(Member changed) {
+        member = changed;
+        joined.ifPresent(membership -> membership.update(changed));
+    }
+
+    private synchronized Membership join(Coordinator coordinator, Incarnation run, Supervisor supervisor) {
+        joined = Optional.of(coordinator.join(member, run, supervisor));
+        return joined.get();
+    }
+
+    private synchronized void forgetMembership() {
+        joined = Optional.empty();
+    }
+
+    private boolean mayBegin(Supervisor supervisor, RunConfig runConfig) throws InterruptedException {
+        return directory.awaitEndOfEarlierPrograms(
+                        runConfig.budget().stop().plus(WATCHDOG_TIMEOUT), supervisor::awaitEndingSignal, time)
+                && (healthChecker.isEmpty() || healthChecker.get().awaitFirstSuccess(supervisor::awaitEndingSignal));
+    }
+
+    private int supervise(Supervisor supervisor, Membership membership, StandbyMonitor monitor) {
+        healthChecker.ifPresent(each -> each.startReporting(membership));
+        Optional<TokenFileWriter> file = token.map(config -> startTokenFile(config, membership));
+        Registration changes = membership.onPrimaryChange(primary -> supervisor.wake());
+        try (changes) {
+            return supervisor.supervise(membership, monitor, () -> {
+                directory.restoreFiles();
+                return CheckpointExchange.open(directory, membership, reporter, time);
+            });
+        } finally {
+            file.ifPresent(TokenFileWriter::close);
+        }
+    }
+
+    private TokenFileWriter startTokenFile(TokenFileConfig config, Membership membership) {
+        try {
+            membership.requestSignedTokens(config.resource());
+        } catch (IllegalArgumentException e) {
+            throw new UsageException("--sign-for: " + e.getMessage() + ".");
+        }
+        return TokenFileWriter.start(config.file(), membership::signedFencingToken, reporter, time);
+    }
+
+    /** Periodic check while this instance is a standby. */
+    private final class StandbyMonitor implements Runnable {
+
+        private final Membership membership;
+        private final Incarnation run;
+        private final CheckInFailureReporter failures =
+                new CheckInFailureReporter(MIN_FAILURE_DURATION, reporter, time);
+        private final long noteAt = time.nanoTime() + context.timeout().toNanos();
+        private final Set<String> leaseNotices = new HashSet<>();
+        private boolean registered;
+        private boolean noticePrinted;
+        private Optional<KnownPrimary> reportedPrimary = Optional.empty();
+
+        StandbyMonitor(Membership membership, Incarnation run, boolean printsHint) {
+            this.noticePrinted = !printsHint;
+            this.membership = membership;
+            this.run = run;
+        }
+
+        @Override
+        public void run() {
+            MemberStatus status = membership.status();
+            MemberRole role = status.role();
+            if (role == MemberRole.CLOSED) {
+                throw new RunRejectedException(ExitStatus.FAILED, "The client library has closed the membership.");
+            }
+            if (!registered && membership.isRegistered()) {
+                registered = true;
+                directory.recordRegistration(run);
+            }
+            reportOtherPrimary();
+            membership
+                    .leaseTtlNotice()
+                    .filter(leaseNotices::add)
+                    .ifPresent(notice -> reporter.accept("--lease-ttl is not used: " + SanitizedText.of(notice) + "."));
+            failures.observe(status.failure());
+            if (!noticePrinted && role == MemberRole.UNKNOWN && time.nanoTime() - noteAt >= 0) {
+                noticePrinted = true;
+                MemberOptions.printNoResponseHint(context);
+            }
+        }
+
+        private void reportOtherPrimary() {
+            Optional<KnownPrimary> primary =
+                    membership.primary().filter(known -> !known.instanceId().equals(member.instanceId()));
+            if (primary.isPresent()
+                    && !primary.map(KnownPrimary::epoch).equals(reportedPrimary.map(KnownPrimary::epoch))) {
+                reportedPrimary = primary;
+                reporter.accept("Standby; " + primary.get().instanceId() + " is primary, epoch "
+                        + primary.get().epoch() + ".");
+            }
+        }
+    }
+
+    /**
+     * Reports why check-ins fail: each kind of reason once, until a check-in succeeds. A failure that ends sooner than
+     * the given duration is not reported.
+     */
+    static final class CheckInFailureReporter {
+
+        private final Time time;
+        private final Duration minDuration;
+        private final Consumer<String> reporter;
+        private final Set<String> reported = new HashSet<>();
+        private OptionalLong failingSince = OptionalLong.empty();
+
+        CheckInFailureReporter(Duration minDuration, Consumer<String> reporter, Time time) {
+            this.time = time;
+            this.minDuration = minDuration;
+            this.reporter = reporter;
+        }
+
+        /** To be called periodically with the reason why the latest check-in has failed; empty if it succeeded. */
+        void observe(Optional<String> failure) {
+            if (failure.isEmpty()) {
+                failingSince = OptionalLong.empty();
+                if (!reported.isEmpty()) {
+                    reported.clear();
+                    reporter.accept("Check-ins succeed again.");
+                }
+                return;
+            }
+            long now = time.nanoTime();
+            failingSince = OptionalLong.of(failingSince.orElse(now));
+            if (now - failingSince.getAsLong() >= minDuration.toNanos() && reported.add(kind(failure.get()))) {
+                reporter.accept("Check-ins fail: " + SanitizedText.of(failure.get()) + "; retrying.");
+            }
+        }
+
+        /**
+         * The reason without numbers, such as ports and times, and without the error codes before it: a stream and a
+         * single call report the same reason with different codes.
+         */
+        private static String kind(String reason) {
+            return reason.replaceFirst("^([A-Z_]+:? )+", "").replaceAll("[0-9]+", "0");
+        }
+    }
+
+    /**
+     * Configuration of a run.
+     *
+     * @param onPrimary hook to run before the program is started, once per epoch
+     * @param onStandby hook to run after the program has ended
+     * @param hookTimeout for each of the two
+     * @param job starts the program at its due times; empty: the program runs all the time
+     * @param stopsOnHangup whether HUP ends the run, as on a terminal; otherwise it is passed to the program
+     */
+    record RunConfig(
+            ProcessSpec program,
+            Optional<ProcessSpec> onPrimary,
+            Optional<ProcessSpec> onStandby,
+            Duration hookTimeout,
+            RestartPolicy restartPolicy,
+            Optional<ScheduledProgram> job,
+            StopTimeBudget budget,
+            Path programLock,
+            boolean stopsOnHangup) {
+
+        RunConfig withProgramLock(Path lock) {
+            return new RunConfig(
+                    program, onPrimary, onStandby, hookTimeout, restartPolicy, job, budget, lock, stopsOnHangup);
+        }
+    }
+}

@@ -1,0 +1,537 @@
+package dev.coordinator.cli.daemon.run;
+
+import static com.google.common.collect.Comparators.max;
+import static com.google.common.collect.Comparators.min;
+
+import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.daemon.run.RunExecution.RunConfig;
+import dev.coordinator.cli.daemon.run.StopTimeBudget.StopDeadlines;
+import dev.coordinator.cli.join.MemberOptions;
+import dev.coordinator.client.Epoch;
+import dev.coordinator.client.Lease;
+import dev.coordinator.client.Membership;
+import dev.coordinator.client.PrimaryListener;
+import dev.coordinator.client.Registration;
+import dev.coordinator.client.StandbyReason;
+import dev.coordinator.client.Successor;
+import dev.coordinator.common.text.DurationText;
+import dev.coordinator.time.Time;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+
+/**
+ * Supervisor that runs the program while the local lease is held. It runs on one thread; other threads report events.
+ *
+ * <p>A lease that is still held is released only when no process of the program is alive: {@link #onStandby} waits for
+ * that.
+ */
+final class Supervisor implements PrimaryListener {
+
+    /** Pause while something is about to happen: a start, a stop or a deadline. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    /** Longest pause at other times. Whatever needs a quick reaction wakes the supervisor. */
+    private static final Duration REST_INTERVAL = Duration.ofSeconds(1);
+
+    private static final Duration NO_TIMEOUT = Duration.ofDays(36_500);
+
+    /** How late the watchdog may kill a program before the supervisor does, in hundredths of a second. */
+    private static final int WATCHDOG_GRACE = 10;
+
+    /** Delay before another attempt to start what the host could not start. */
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    /** How long a run that is told to end still waits for the record of its job to be confirmed. */
+    private static final Duration LAST_WRITE_TIMEOUT = Duration.ofSeconds(5);
+
+    /**
+     * Reason for the end of the program if the host could not start it, or a watchdog for it, while the lease lasted.
+     */
+    private static final String UNGUARDED = "UNGUARDED";
+
+    private static final Set<String> ENDING_SIGNALS = Set.of("TERM", "INT", "QUIT");
+
+    private final RunConfig runConfig;
+    private final Time time;
+    private final UptimeClock uptimeClock;
+    private final Consumer<String> reporter;
+    private final Deque<String> signals = new ArrayDeque<>();
+
+    private Optional<Epoch> grantedEpoch = Optional.empty();
+    private Optional<Epoch> released = Optional.empty();
+    private Optional<Epoch> served = Optional.empty();
+    private StandbyReason standbyReason = StandbyReason.CLOSED;
+    private Optional<String> endingSignal = Optional.empty();
+    private boolean killNow;
+    private boolean superseded;
+    private Optional<String> rejection = Optional.empty();
+    private boolean serving;
+    private LeaseDurationEstimate leaseDurations = new LeaseDurationEstimate();
+    private StopTimeBudget budget;
+
+    Supervisor(RunConfig runConfig, Consumer<String> reporter, Time time) {
+        this.runConfig = runConfig;
+        this.time = time;
+        this.uptimeClock = new UptimeClock(time);
+        this.reporter = reporter;
+        this.budget = runConfig.budget();
+    }
+
+    @Override
+    public synchronized void onPrimary(Epoch epoch) {
+        grantedEpoch = Optional.of(epoch);
+        notifyAll();
+    }
+
+    @Override
+    public synchronized void onStandby(StandbyReason reason) {
+        grantedEpoch = Optional.empty();
+        standbyReason = reason;
+        notifyAll();
+        while (serving) {
+            pause(POLL_INTERVAL);
+        }
+    }
+
+    @Override
+    public synchronized void onSuperseded(Successor successor) {
+        superseded = true;
+        notifyAll();
+    }
+
+    @Override
+    public synchronized void onRejected(String message) {
+        rejection = Optional.of(message);
+        notifyAll();
+    }
+
+    /**
+     * Handles a signal. TERM, INT, QUIT and the stop signal end the run; a second one kills the program at once. Other
+     * signals are passed to the program.
+     */
+    synchronized void onSignal(String name) {
+        if (ENDING_SIGNALS.contains(name)
+                || runConfig.program().stopSignal().filter(name::equals).isPresent()
+                || (name.equals("HUP") && runConfig.stopsOnHangup())) {
+            killNow = endingSignal.isPresent();
+            endingSignal = endingSignal.or(() -> Optional.of(name));
+        } else {
+            signals.add(name);
+        }
+        notifyAll();
+    }
+
+    /** Waits up to this time for a signal that ends the run. Returns whether there was one. */
+    synchronized boolean awaitEndingSignal(Duration timeout) {
+        long end = time.nanoTime() + timeout.toNanos();
+        while (endingSignal.isEmpty() && time.nanoTime() - end < 0) {
+            pause(POLL_INTERVAL);
+        }
+        return endingSignal.isPresent();
+    }
+
+    /**
+     * Runs until a signal ends the run, the program has ended permanently, or another run has replaced this one.
+     *
+     * @param onIdle called periodically while there is nothing to run
+     * @return the exit status
+     */
+    synchronized int supervise(Membership membership, Runnable onIdle, ProgramFiles files) {
+        while (endingSignal.isEmpty() && !superseded && !isJobGone(membership)) {
+            if (rejection.isPresent()) {
+                throw MemberOptions.rejection(rejection.get());
+            }
+            onIdle.run();
+            Optional<Lease> lease = grantedEpoch.flatMap(epoch -> held(membership, epoch));
+            lease.ifPresent(leaseDurations::observe);
+            if (lease.isPresent() && !released.equals(grantedEpoch) && leavesTimeToRun(lease.get())) {
+                OptionalInt status = serve(membership, lease.get().epoch(), files);
+                if (status.isPresent()) {
+                    return status.getAsInt();
+                }
+                leaseDurations = new LeaseDurationEstimate();
+            }
+            signals.clear();
+            pause(lease.isPresent() ? POLL_INTERVAL : REST_INTERVAL);
+        }
+        return superseded ? ExitStatus.SUPERSEDED.code() : signalExitStatus();
+    }
+
+    private boolean isJobGone(Membership membership) {
+        return runConfig.job().filter(job -> job.mayLeave(membership)).isPresent();
+    }
+
+    /** Exit status as if the signal had ended this process. */
+    synchronized int signalExitStatus() {
+        return Signals.status(endingSignal.orElse("TERM"));
+    }
+
+    /** Runs the program for one epoch, or until the lease is about to end. */
+    private OptionalInt serve(Membership membership, Epoch epoch, ProgramFiles files) {
+        serving = true;
+        served = Optional.of(epoch);
+        reporter.accept("Primary, epoch " + epoch + ".");
+        try {
+            PrimaryTerm term = new PrimaryTerm(membership, epoch, files);
+            runConfig.onPrimary().ifPresent(hook -> term.runOnPrimaryHook(hook.forLease(epoch.toString(), "GRANTED")));
+            OptionalInt status = runConfig
+                    .job()
+                    .map(job -> job.serve(membership, epoch, term))
+                    .orElseGet(term::run);
+            String ended = runConfig.job().isPresent() ? "The schedule has stopped" : "The program has ended";
+            reporter.accept(ended + ", epoch " + epoch + ": " + term.stopReason() + ".");
+            runConfig
+                    .onStandby()
+                    .ifPresent(hook -> runOnStandbyHook(hook.forLease(epoch.toString(), term.stopReason()), files));
+            if (term.stopReason().equals(UNGUARDED)) {
+                reporter.accept(
+                        "This host could not start the program or its watchdog in time; handing the lease over.");
+                released = Optional.of(epoch);
+                membership.release();
+            }
+            return status;
+        } finally {
+            serving = false;
+            notifyAll();
+        }
+    }
+
+    /**
+     * Whether the lease lasts long enough to start the program. Reduces the stop time if even a newly renewed lease is
+     * too short for the configured one.
+     */
+    private boolean leavesTimeToRun(Lease lease) {
+        budget = leaseDurations
+                .latestRenewal()
+                .or(() -> usableFirstLease(lease))
+                .filter(length -> !runConfig.budget().fitsInto(length))
+                .map(runConfig.budget()::cappedFor)
+                .orElse(runConfig.budget());
+        boolean fitsLease = budget.fitsInto(lease.remaining());
+        if (fitsLease && budget.stop().compareTo(runConfig.budget().stop()) < 0) {
+            reporter.accept("The lease of the pool is short: the program has "
+                    + DurationText.exact(budget.stop().toMillis()) + " to stop.");
+        }
+        return fitsLease;
+    }
+
+    /**
+     * Remaining time of the first lease of an epoch, if the program may start without waiting for a renewal. Only once
+     * in each epoch: a program that was stopped because its lease ends must not start again in what remains of it.
+     */
+    private Optional<Duration> usableFirstLease(Lease lease) {
+        boolean isFirst = served.filter(lease.epoch()::equals).isEmpty();
+        return Optional.of(lease.remaining())
+                .filter(remaining -> isFirst && runConfig.budget().mayBeCappedFor(remaining));
+    }
+
+    private static Optional<Lease> held(Membership membership, Epoch epoch) {
+        return membership.lease().filter(lease -> lease.epoch().equals(epoch));
+    }
+
+    private void runOnStandbyHook(ProcessSpec hook, ProgramFiles files) {
+        try {
+            Registration provided = files.provide();
+            try (provided) {
+                awaitOnStandbyHook(UnwatchedProcess.start(hook, ProcessBuilder.Redirect.INHERIT));
+            }
+        } catch (IOException e) {
+            reporter.accept("The on-standby hook can't be run: " + e.getMessage());
+        }
+    }
+
+    private void awaitOnStandbyHook(Process process) {
+        wakeOnExit(process);
+        long end = time.nanoTime() + runConfig.hookTimeout().toNanos();
+        while (process.isAlive() && time.nanoTime() - end < 0) {
+            pause(POLL_INTERVAL);
+        }
+        if (process.isAlive()) {
+            UnwatchedProcess.kill(process);
+            reporter.accept("The on-standby hook exceeded its time limit and was killed.");
+        } else if (process.exitValue() != 0) {
+            reporter.accept("The on-standby hook exited with " + process.exitValue() + ".");
+        }
+    }
+
+    private void wakeOnExit(Process process) {
+        CompletableFuture<Void> unused = process.onExit().thenRun(this::wake);
+    }
+
+    /** Ends the current pause. */
+    synchronized void wake() {
+        notifyAll();
+    }
+
+    /** Waits, and releases the monitor so that other threads can report events. */
+    private void pause(Duration longest) {
+        try {
+            time.waitOn(this, longest);
+        } catch (InterruptedException e) {
+            endingSignal = endingSignal.or(() -> Optional.of("TERM"));
+        }
+    }
+
+    /** One epoch as primary. All methods run on the supervising thread, which holds the monitor. */
+    private final class PrimaryTerm implements ScheduledProgram.Supervision {
+
+        private final Membership membership;
+        private final Epoch epoch;
+        private final ProgramFiles files;
+        private String stopReason = "";
+
+        PrimaryTerm(Membership membership, Epoch epoch, ProgramFiles files) {
+            this.files = files;
+            this.membership = membership;
+            this.epoch = epoch;
+        }
+
+        /** Reason for the end of the program; empty while it may run. */
+        String stopReason() {
+            return stopReason;
+        }
+
+        /** Runs the on-primary hook. The program is started whatever its result. */
+        void runOnPrimaryHook(ProcessSpec hook) {
+            Optional<WatchedProcess> ended = runProcess(hook, runConfig.hookTimeout());
+            ended.filter(process -> process.exitStatus() != 0)
+                    .ifPresent(process ->
+                            reporter.accept("The on-primary hook exited with " + process.exitStatus() + "."));
+        }
+
+        /** Runs the program, and restarts it if configured. Returns the exit status if the run is to end. */
+        OptionalInt run() {
+            String cause = "GRANTED";
+            while (true) {
+                long started = uptimeClock.hundredths();
+                Optional<WatchedProcess> ended =
+                        runProcess(runConfig.program().forLease(epoch.toString(), cause), NO_TIMEOUT);
+                // If this process was frozen, it notices the end of the lease and an earlier exit at the same time.
+                boolean hasExitedByItself =
+                        ended.filter(process -> !process.wasCutOff()).isPresent() && !superseded && !isLast();
+                if (!stopReason.isEmpty() && !hasExitedByItself) {
+                    boolean last = endingSignal.isPresent() && ended.isPresent();
+                    return last ? OptionalInt.of(ended.get().exitStatus()) : OptionalInt.empty();
+                }
+                int status = ended.orElseThrow().exitStatus();
+                Duration ranFor = Duration.ofMillis((uptimeClock.hundredths() - started) * 10);
+                Optional<Duration> delay = runConfig.restartPolicy().nextDelay(status, ranFor);
+                reporter.accept("The program exited with " + status
+                        + delay.map(wait -> "; restarting it in " + wait.toMillis() + "ms.")
+                                .orElse("."));
+                if (delay.isEmpty()) {
+                    stopReason = "PROGRAM_ENDED";
+                    return OptionalInt.of(status);
+                }
+                if (mustStopWithin(delay.get())) {
+                    return OptionalInt.empty();
+                }
+                cause = "RESTARTED";
+            }
+        }
+
+        @Override
+        public boolean continues() {
+            signals.clear();
+            return !mustStop(currentDeadlines());
+        }
+
+        @Override
+        public boolean isLast() {
+            return endingSignal.isPresent();
+        }
+
+        @Override
+        public void rest(Duration longest) {
+            pause(longest);
+        }
+
+        @Override
+        public Optional<ScheduledProgram.Exit> runToEnd(ProcessSpec program) {
+            return runProcess(program, NO_TIMEOUT)
+                    .map(ended -> new ScheduledProgram.Exit(ended.exitStatus(), ended.wasCutOff()));
+        }
+
+        @Override
+        public boolean awaitWrite(Future<?> write) {
+            long end = time.nanoTime() + LAST_WRITE_TIMEOUT.toNanos();
+            while (!write.isDone()) {
+                if (endingSignal.isPresent() && (killNow || time.nanoTime() - end >= 0)) {
+                    return false;
+                }
+                pause(POLL_INTERVAL);
+            }
+            return true;
+        }
+
+        /**
+         * Runs one process to its end. If this host can't start it, tries again until the current lease ends: a failure
+         * to start is not an exit of the program.
+         *
+         * @return empty if it had to stop before it was started, or could not be started
+         */
+        private Optional<WatchedProcess> runProcess(ProcessSpec spec, Duration longest) {
+            long lastTry = currentDeadlines().stopAt();
+            while (!mustStop(currentDeadlines())) {
+                Optional<WatchedProcess> ended = startOnce(spec, longest);
+                if (ended.isPresent()) {
+                    return ended;
+                }
+                if (stopReason.isEmpty() && uptimeClock.hundredths() >= lastTry) {
+                    stopReason = UNGUARDED;
+                }
+                if (mustStopWithin(RETRY_DELAY)) {
+                    break;
+                }
+            }
+            return Optional.empty();
+        }
+
+        private Optional<WatchedProcess> startOnce(ProcessSpec spec, Duration longest) {
+            try {
+                Registration provided = files.provide();
+                try (provided) {
+                    return Optional.of(startAndFollow(spec, longest)).filter(WatchedProcess::hasStarted);
+                }
+            } catch (IOException e) {
+                reporter.accept("This host can't start the program or hook now, trying again: " + e.getMessage());
+                return Optional.empty();
+            }
+        }
+
+        private WatchedProcess startAndFollow(ProcessSpec spec, Duration longest) throws IOException {
+            WatchedProcess process = WatchedProcess.start(
+                    spec, runConfig.programLock(), budget.stop(), currentDeadlines(), uptimeClock, time);
+            try (WallClockAlarm alarm = new WallClockAlarm(Supervisor.this::wake, time)) {
+                follow(process, longest, alarm);
+            } catch (RuntimeException | Error unexpected) {
+                kill(process);
+                throw unexpected;
+            }
+            return process;
+        }
+
+        private void follow(WatchedProcess process, Duration longest, WallClockAlarm alarm) {
+            wakeOnExit(process.process());
+            process.onEndOfWatchdog(Supervisor.this::wake);
+            long end = time.nanoTime() + longest.toNanos();
+            boolean timedOut = false;
+            while (process.isAlive()) {
+                if (!process.hasStarted()) {
+                    end = time.nanoTime() + longest.toNanos();
+                }
+                timedOut = time.nanoTime() - end >= 0;
+                StopDeadlines deadlines = currentDeadlines();
+                if (process.isUnwatched() && !mustStop(deadlines)) {
+                    stopReason = UNGUARDED;
+                }
+                if (!mustStop(deadlines) && !timedOut) {
+                    process.extendDeadlines(deadlines);
+                    forward(process);
+                    Duration untilStop = process.guardedTime();
+                    alarm.ringIn(untilStop);
+                    pause(pauseBefore(min(untilStop, Duration.ofNanos(end - time.nanoTime()))));
+                } else {
+                    stop(process);
+                }
+            }
+            if (process.finish() && stopReason.isEmpty() && !timedOut) {
+                stopReason = "LEASE_ENDING";
+            }
+        }
+
+        /** Pauses get shorter as a deadline comes closer, so that a late renewal still reaches the watchdog in time. */
+        private Duration pauseBefore(Duration untilDeadline) {
+            return max(POLL_INTERVAL, min(REST_INTERVAL, untilDeadline.dividedBy(20)));
+        }
+
+        /**
+         * Kills the process and waits for its end, whatever the state of clock and lease: an internal error releases
+         * the lease, and no process may be alive then.
+         */
+        private void kill(WatchedProcess process) {
+            try {
+                process.kill();
+            } catch (RuntimeException noClock) {
+                process.killWithoutWatchdog(); // A command to the watchdog needs a reading of the clock.
+            }
+            pause(POLL_INTERVAL);
+            while (process.isAlive()) {
+                process.killWithoutWatchdog();
+                pause(POLL_INTERVAL);
+            }
+            process.finish();
+        }
+
+        private void stop(WatchedProcess process) {
+            long kill = Math.min(
+                    uptimeClock.hundredths() + budget.stopHundredths(),
+                    currentDeadlines().killAt());
+            while (process.isAlive()) {
+                long now = uptimeClock.hundredths();
+                kill = killNow
+                        ? Math.min(kill, now)
+                        : Math.min(kill, Math.max(now, currentDeadlines().killAt()));
+                process.stop(endingSignal.filter(ENDING_SIGNALS::contains), kill);
+                if (now > kill + WATCHDOG_GRACE) {
+                    process.killWithoutWatchdog();
+                }
+                pause(POLL_INTERVAL);
+            }
+        }
+
+        private void forward(WatchedProcess process) {
+            while (process.hasStarted() && !signals.isEmpty()) {
+                process.signal(signals.remove());
+            }
+        }
+
+        private boolean mustStopWithin(Duration timeout) {
+            long end = time.nanoTime() + timeout.toNanos();
+            while (!mustStop(currentDeadlines()) && time.nanoTime() - end < 0) {
+                pause(POLL_INTERVAL);
+            }
+            return !stopReason.isEmpty();
+        }
+
+        /** Deadlines by the current lease; without a lease, now. */
+        private StopDeadlines currentDeadlines() {
+            long now = uptimeClock.hundredths();
+            return held(membership, epoch)
+                    .map(lease -> budget.deadlines(now, lease.remaining()))
+                    .orElse(new StopDeadlines(now, now));
+        }
+
+        /** Whether the program must stop. Keeps the first reason. */
+        private boolean mustStop(StopDeadlines deadlines) {
+            if (stopReason.isEmpty()) {
+                stopReason = reasonToStop(deadlines);
+            }
+            return !stopReason.isEmpty();
+        }
+
+        private String reasonToStop(StopDeadlines deadlines) {
+            if (superseded) {
+                return StandbyReason.SUPERSEDED.name();
+            }
+            if (endingSignal.isPresent()) {
+                return StandbyReason.CLOSED.name();
+            }
+            if (grantedEpoch.filter(epoch::equals).isEmpty()) {
+                return standbyReason.name();
+            }
+            if (isJobGone(membership)) {
+                return "JOB_REMOVED";
+            }
+            return deadlines.isTimeToStop(uptimeClock.hundredths()) ? "LEASE_ENDING" : "";
+        }
+    }
+}

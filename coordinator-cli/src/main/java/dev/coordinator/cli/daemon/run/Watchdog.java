@@ -1,0 +1,231 @@
+package dev.coordinator.cli.daemon.run;
+
+import dev.coordinator.cli.daemon.run.StopTimeBudget.StopDeadlines;
+import dev.coordinator.time.Time;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+
+/**
+ * Watchdog process: ends the session of one program at its deadlines, and when coordctl dies.
+ *
+ * <p>It is a shell script ({@code watchdog.sh}) that receives itself and then its commands on standard input. The end
+ * of the input means that coordctl has died. While it lives, only the watchdog sends signals to the session, so that no
+ * program is asked to stop twice. Commands sent before the script has started wait in the pipe: on a busy host that may
+ * take seconds.
+ */
+final class Watchdog {
+
+    /**
+     * Name of the process. Its command line does not contain "coordctl": if {@code pkill -f coordctl} kills coordctl,
+     * the watchdog survives and ends the program.
+     */
+    private static final String NAME = "primary-guard";
+
+    private static final String LOCK = "PRIMARY_GUARD_LOCK";
+    private static final String CLOCK_OFFSET = "PRIMARY_GUARD_AHEAD";
+    private static final String WATCHING = "watching";
+
+    /**
+     * How many commands in a row may find the watchdog stopped (SIGSTOP) before it is replaced; the first ones wait in
+     * its pipe.
+     */
+    private static final int MAX_STOPPED_IN_A_ROW = 3;
+
+    private final Process process;
+    private final UptimeClock uptimeClock;
+    private final OutputStream in;
+    private final BlockingQueue<String> reports = new LinkedBlockingQueue<>();
+    private volatile boolean watching;
+    private int timesStopped;
+
+    private Watchdog(Process process, UptimeClock uptimeClock) {
+        this.uptimeClock = uptimeClock;
+        this.process = process;
+        this.in = process.getOutputStream();
+    }
+
+    /**
+     * Starts a watchdog for the session whose first process group this is.
+     *
+     * @param stopSignal sent when the time is over, or when coordctl has died
+     * @param onWatching runs on another thread once the watchdog watches the group
+     */
+    static Watchdog start(
+            long group,
+            Path lock,
+            String stopSignal,
+            Duration toStop,
+            StopDeadlines deadlines,
+            Runnable onWatching,
+            UptimeClock uptimeClock)
+            throws IOException {
+        ProcessBuilder builder = SystemTool.SETSID
+                .isolated(SystemTool.BASH.path(), "-s", "--", NAME)
+                .redirectError(ProcessBuilder.Redirect.INHERIT);
+        builder.environment().put(LOCK, lock.toString());
+        builder.environment().put(CLOCK_OFFSET, Long.toString(uptimeClock.offset()));
+        Watchdog watchdog = new Watchdog(builder.start(), uptimeClock);
+        Thread reader = new Thread(() -> watchdog.read(onWatching), NAME);
+        reader.setDaemon(true);
+        reader.start();
+        if (!watchdog.write(script())
+                || !watchdog.send("watch " + group + " " + stopSignal + " " + StopTimeBudget.hundredths(toStop) + " "
+                        + deadlines.stopAt() + " " + deadlines.killAt())) {
+            watchdog.process.destroyForcibly();
+            throw new IOException("the watchdog exited immediately after its start");
+        }
+        return watchdog;
+    }
+
+    boolean isAlive() {
+        return process.isAlive();
+    }
+
+    void onExit(Runnable action) {
+        CompletableFuture<Void> unused = process.onExit().thenRunAsync(action);
+    }
+
+    boolean isWatching() {
+        return watching && process.isAlive();
+    }
+
+    /** Sends new deadlines. Returns false if the watchdog has died, as the methods below do. */
+    boolean extendDeadlines(StopDeadlines deadlines) {
+        return send(clockCorrection() + "until " + deadlines.stopAt() + " " + deadlines.killAt());
+    }
+
+    boolean signal(String name) {
+        return send("signal " + name);
+    }
+
+    boolean stop(String signal, long kill) {
+        return send(clockCorrection() + "stop " + signal + " " + kill);
+    }
+
+    /** Clock correction, sent before each deadline: deadlines are in the time of this process's clock. */
+    private String clockCorrection() {
+        return "ahead " + uptimeClock.offset() + "\n";
+    }
+
+    /**
+     * Lets the watchdog end what the program has left behind, and then itself.
+     *
+     * @return whether the watchdog stopped the program at a deadline; empty if it died before it could report
+     */
+    Optional<Boolean> finish(Duration timeout, Time time) {
+        send("done");
+        Optional<String> gone = awaitReport(timeout, time);
+        process.destroyForcibly();
+        return gone.map("gone guard"::equals);
+    }
+
+    void kill() {
+        process.destroyForcibly();
+    }
+
+    /**
+     * Whether the watchdog is stopped (SIGSTOP). It can't act then, and its pipe would fill up and block this process.
+     */
+    private boolean isStopped() {
+        try {
+            return Files.readString(Path.of("/proc/" + process.pid() + "/stat"), StandardCharsets.ISO_8859_1)
+                    .contains(") T ");
+        } catch (IOException ended) {
+            return false;
+        }
+    }
+
+    private boolean send(String line) {
+        timesStopped = isStopped() ? timesStopped + 1 : 0;
+        if (timesStopped >= MAX_STOPPED_IN_A_ROW) {
+            process.destroyForcibly(); // The caller replaces it, like one that has died.
+            return false;
+        }
+        return write((line + "\n").getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Writes in one piece, which a pipe accepts as a whole. */
+    private boolean write(byte[] bytes) {
+        try {
+            in.write(bytes);
+            in.flush();
+            return process.isAlive();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private Optional<String> awaitReport(Duration timeout, Time time) {
+        try {
+            return time.poll(reports, timeout).filter(report -> !report.isEmpty());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+    }
+
+    private void read(Runnable onWatching) {
+        try (BufferedReader lines = process.inputReader(StandardCharsets.US_ASCII)) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                if (line.equals(WATCHING)) {
+                    watching = true;
+                    onWatching.run();
+                } else {
+                    reports.add(line);
+                }
+            }
+        } catch (IOException | UncheckedIOException e) {
+            process.destroyForcibly();
+        } finally {
+            reports.add(""); // End of the reports.
+        }
+    }
+
+    private static byte[] script() {
+        return resource("watchdog.sh").getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Reads a script of {@code coordctl run} from the resources. */
+    static String resource(String name) {
+        try (InputStream script = Watchdog.class.getResourceAsStream("/dev/coordinator/cli/run/" + name)) {
+            if (script == null) {
+                throw new IllegalStateException(name + " is missing");
+            }
+            return new String(script.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Sends a signal to all process groups of a session, without a watchdog. */
+    static void signalSession(long session, String name) {
+        signalGroup(session, name);
+        ProcessGroupRecord.otherGroupsOf(session).forEach(group -> signalGroup(group, name));
+    }
+
+    /** Sends a signal to one process group, without a watchdog. */
+    static void signalGroup(long group, String name) {
+        try {
+            Process kill = SystemTool.BASH
+                    .isolated("-c", "kill -s \"$1\" -- \"-$2\"", "bash", name, Long.toString(group))
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            kill.getOutputStream().close();
+        } catch (IOException e) {
+            // No process can be started. Java can only send TERM and KILL, and only to the first process of the group.
+            ProcessHandle.of(group)
+                    .ifPresent(name.equals("KILL") ? ProcessHandle::destroyForcibly : ProcessHandle::destroy);
+        }
+    }
+}

@@ -1,0 +1,313 @@
+package dev.coordinator.cli.daemon.run;
+
+import dev.coordinator.cli.daemon.run.StopTimeBudget.StopDeadlines;
+import dev.coordinator.time.Time;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Program in its own session and process group, under a watchdog process.
+ *
+ * <p>It starts as a shell ({@code program.sh}) that waits for a start token in the program's {@link
+ * ProcessGroupRecord}, and then becomes the program. The token is written once the watchdog watches; if coordctl dies
+ * before, the shell exits. The shell locks the record's file, and the program keeps the lock through the open file.
+ */
+final class WatchedProcess {
+
+    /**
+     * Minimum extension of the deadlines that is sent to the watchdog, in hundredths of a second; less is rounding of
+     * the clock.
+     */
+    private static final int MIN_EXTENSION = 10;
+
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
+
+    /**
+     * Maximum time that a started program may run without a watchdog, in hundredths of a second. If coordctl dies in
+     * this time, nothing ends the program.
+     */
+    private static final int MAX_UNWATCHED = 1_000;
+
+    /** Minimum time between two starts of a watchdog, in case it ends at once. */
+    private static final long WATCHDOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final Duration KILL_INTERVAL = Duration.ofMillis(100);
+
+    private static final Duration LAST_OUTPUT_TIMEOUT = Duration.ofMillis(200);
+
+    private final Process process;
+    private final Path lock;
+    private final String startToken;
+    private final ProcessGroupRecord record;
+    private final Optional<String> stopSignal;
+    private final Duration toStop;
+    private final UptimeClock uptimeClock;
+    private final Time time;
+    private final Optional<CountDownLatch> output;
+    private Watchdog watchdog;
+    private long watchdogStarted;
+    private StopDeadlines deadlines;
+    private long watchedUntil;
+    private Optional<String> sentStopSignal = Optional.empty();
+    private boolean started;
+    private boolean cutOff;
+    private Runnable onEndOfWatchdog = () -> {};
+
+    private WatchedProcess(
+            Process process,
+            ProcessSpec spec,
+            Path lock,
+            String startToken,
+            Duration toStop,
+            StopDeadlines deadlines,
+            UptimeClock uptimeClock,
+            Time time)
+            throws IOException {
+        this.process = process;
+        this.lock = lock;
+        this.startToken = startToken;
+        this.stopSignal = spec.stopSignal();
+        this.toStop = toStop;
+        this.uptimeClock = uptimeClock;
+        this.time = time;
+        this.deadlines = deadlines;
+        this.watchedUntil = deadlines.stopAt();
+        this.record = ProcessGroupRecord.of(process.pid());
+        record.write(lock, "");
+        this.output = spec.detachment().map(detachment -> detachment.connect(process));
+        this.watchdog = newWatchdog();
+    }
+
+    /**
+     * Starts the shell; the program itself starts as soon as a watchdog watches.
+     *
+     * @throws IOException when this host can't start it now
+     */
+    static WatchedProcess start(
+            ProcessSpec spec, Path lock, Duration toStop, StopDeadlines deadlines, UptimeClock uptimeClock, Time time)
+            throws IOException {
+        String startToken = UUID.randomUUID().toString();
+        int lastArguments = InheritedProcessState.rawArgumentCount(spec.command());
+        List<String> command = new ArrayList<>(List.of(SystemTool.SETSID.path()));
+        command.addAll(SystemTool.startScript(Watchdog.resource("program.sh")));
+        command.addAll(List.of(
+                "coordctl-run",
+                lock.toString(),
+                startToken,
+                Long.toString(ProcessHandle.current().pid()),
+                InheritedProcessState.ignoredSignals(),
+                Integer.toString(lastArguments)));
+        command.addAll(spec.command());
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .inheritIO()
+                .redirectInput(
+                        spec.input()
+                                ? ProcessBuilder.Redirect.INHERIT
+                                : ProcessBuilder.Redirect.from(
+                                        Path.of("/dev/null").toFile()));
+        InheritedProcessState.restoreEnvironment(builder.environment());
+        spec.detachment().ifPresent(detachment -> detachment.prepare(builder));
+        builder.environment().putAll(spec.environment());
+        Process process = builder.start();
+        try {
+            return new WatchedProcess(process, spec, lock, startToken, toStop, deadlines, uptimeClock, time);
+        } catch (IOException e) {
+            process.destroyForcibly();
+            Watchdog.signalSession(process.pid(), "KILL"); // The watchdog may have started it before it died.
+            throw e;
+        }
+    }
+
+    private static String orTerm(Optional<String> stopSignal) {
+        return stopSignal.orElse("TERM");
+    }
+
+    Process process() {
+        return process;
+    }
+
+    boolean isAlive() {
+        return process.isAlive();
+    }
+
+    /** Whether the program itself was started. Before that, only the waiting shell exists. */
+    synchronized boolean hasStarted() {
+        return started;
+    }
+
+    /** Starts the program, unless it runs already or has to stop. */
+    private synchronized void startProgram() {
+        if (started || sentStopSignal.isPresent() || deadlines.isTimeToStop(uptimeClock.hundredths())) {
+            return;
+        }
+        try {
+            record.write(lock, startToken);
+            started = true;
+        } catch (IOException e) {
+            started = false; // Perhaps a full disk. Tried again with the next deadlines.
+        }
+    }
+
+    /** Extends the deadlines, and replaces a dead watchdog. To be called periodically until {@link #stop}. */
+    synchronized void extendDeadlines(StopDeadlines newStopDeadlines) {
+        boolean later = newStopDeadlines.killAt() >= deadlines.killAt() + MIN_EXTENSION;
+        deadlines = later ? newStopDeadlines : deadlines;
+        boolean watched = later ? watchdog.extendDeadlines(newStopDeadlines) : watchdog.isAlive();
+        if (!watched) {
+            replaceWatchdog();
+        } else if (watchdog.isWatching()) {
+            startProgram();
+            watchedUntil = started
+                    ? Math.min(deadlines.stopAt(), uptimeClock.hundredths() + MAX_UNWATCHED)
+                    : deadlines.stopAt();
+        }
+    }
+
+    /** Runs the action on another thread whenever a watchdog has ended, so that it can be replaced at once. */
+    synchronized void onEndOfWatchdog(Runnable action) {
+        onEndOfWatchdog = action;
+        watchdog.onExit(action);
+    }
+
+    /** Time until the watchdog stops the program; zero unless the program runs and a watchdog watches it. */
+    synchronized Duration guardedTime() {
+        return started && watchdog.isWatching()
+                ? Duration.ofMillis(10 * Math.max(0, deadlines.stopAt() - uptimeClock.hundredths()))
+                : Duration.ZERO;
+    }
+
+    /**
+     * Whether the program has been without a watchdog for too long: ten seconds if it was started, otherwise the
+     * duration of the lease.
+     */
+    synchronized boolean isUnwatched() {
+        return !watchdog.isWatching() && uptimeClock.hundredths() >= watchedUntil;
+    }
+
+    synchronized void signal(String name) {
+        if (!watchdog.signal(name)) {
+            Watchdog.signalGroup(process.pid(), name);
+        }
+    }
+
+    /**
+     * Asks the program to stop, once. It is killed at {@code kill}, or earlier if a later call says so.
+     *
+     * @param preferredSignal signal to use if the user has configured none; empty: TERM
+     */
+    void stop(Optional<String> preferredSignal, long kill) {
+        stopWith(orTerm(stopSignal.or(() -> preferredSignal)), kill);
+    }
+
+    /** Kills all processes of the session now. */
+    void kill() {
+        stopWith("KILL", 0);
+    }
+
+    private synchronized void stopWith(String signal, long kill) {
+        if (sentStopSignal.isPresent() && kill == deadlines.killAt()) {
+            return;
+        }
+        noteCutOff();
+        sentStopSignal = Optional.of(signal);
+        deadlines = new StopDeadlines(Math.min(deadlines.stopAt(), kill), kill);
+        if (!started) {
+            process.destroyForcibly();
+        } else if (!watchdog.stop(signal, kill) && !replaceWatchdog()) {
+            Watchdog.signalSession(process.pid(), signal);
+        }
+    }
+
+    void killWithoutWatchdog() {
+        noteCutOff();
+        Watchdog.signalSession(process.pid(), "KILL");
+    }
+
+    /**
+     * Cleans up after the program has ended: ends the processes that it has left behind.
+     *
+     * @return whether the watchdog stopped the program at a deadline, before this process did
+     */
+    boolean finish() {
+        if (!hasStarted()) {
+            watchdog.kill();
+            return false;
+        }
+        Optional<Boolean> byClock = watchdog.finish(toStop.plus(KILL_TIMEOUT), time);
+        noteReport(byClock);
+        killLeftovers(); // The watchdog may have died, or missed a process that was created during its last look.
+        // A process that has left the session may keep the pipe open.
+        output.ifPresent(end -> time.awaitUninterruptibly(LAST_OUTPUT_TIMEOUT, end::await));
+        try {
+            ProcessGroupRecord.clear(lock);
+        } catch (IOException e) {
+            return byClock.orElse(false); // The next run checks the processes, and finds none.
+        }
+        return byClock.orElse(false);
+    }
+
+    /** Whether the program still ran when it was told to stop. Call it after {@link #finish}. */
+    synchronized boolean wasCutOff() {
+        return cutOff;
+    }
+
+    private synchronized void noteCutOff() {
+        cutOff = cutOff || record.firstProcessRuns();
+    }
+
+    /** A watchdog that has died without a report may have stopped the program first. */
+    private synchronized void noteReport(Optional<Boolean> byClock) {
+        cutOff = cutOff || byClock.orElseGet(() -> deadlines.isTimeToStop(uptimeClock.hundredths()));
+    }
+
+    /**
+     * Kills the remaining processes and waits until they are gone: afterwards the lease is released, or the program
+     * restarted.
+     */
+    private void killLeftovers() {
+        long end = time.nanoTime() + KILL_TIMEOUT.toNanos();
+        while (!record.liveProcesses().isEmpty() && time.nanoTime() - end < 0) {
+            killWithoutWatchdog();
+            try {
+                time.sleep(KILL_INTERVAL);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt(); // The processes must end all the same.
+            }
+        }
+    }
+
+    int exitStatus() {
+        return process.exitValue();
+    }
+
+    private Watchdog newWatchdog() throws IOException {
+        watchdogStarted = time.nanoTime();
+        return Watchdog.start(
+                process.pid(), lock, orTerm(stopSignal), toStop, deadlines, this::startProgram, uptimeClock);
+    }
+
+    /**
+     * Replaces the watchdog at once, but not repeatedly if none can be started. The program continues: see {@link
+     * #isUnwatched}.
+     */
+    private boolean replaceWatchdog() {
+        if (!process.isAlive() || time.nanoTime() - watchdogStarted < WATCHDOG_INTERVAL_NANOS) {
+            return false;
+        }
+        try {
+            watchdog = newWatchdog();
+            watchdog.onExit(onEndOfWatchdog);
+            sentStopSignal.ifPresent(signal -> watchdog.stop(signal, deadlines.killAt()));
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

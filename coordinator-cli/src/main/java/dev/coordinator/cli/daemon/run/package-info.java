@@ -1,0 +1,14 @@
+/**
+ * {@code coordctl run}: runs a program, which needs no integration, only while this instance is primary.
+ *
+ * <p>Invariants: The program and its whole process group are gone before the local lease ends. {@link
+ * dev.coordinator.cli.daemon.run.Supervisor} ensures this, and a watchdog process in case coordctl is stopped or killed. An
+ * earlier run is reported as dead only when no process that it started is alive: {@link
+ * dev.coordinator.cli.daemon.run.StateDirectory}.
+ *
+ * <p><b>May import</b> {@code join}, {@code command}, {@code connection}, {@code text} and the client library.
+ */
+@NullMarked
+package dev.coordinator.cli.daemon.run;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,241 @@
+package dev.coordinator.cli.daemon.cron;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.entry;
+
+import com.google.common.hash.Hashing;
+import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class CrontabParserTest {
+
+    private static final Dialect PLAIN = new Dialect(false, false, ZoneOffset.UTC);
+    private static final Dialect SYSTEM = new Dialect(false, true, ZoneOffset.UTC);
+
+    @Test
+    void variablesAndZonesApplyToTheLinesBelowThem() {
+        List<CrontabEntry> jobs = jobs("""
+                0 3 * * * first
+                  A = 1 # part of the value
+                B=" quoted "
+                C=''
+                CRON_TZ=Asia/Tokyo
+                0 3 * * * second D=4
+                """);
+
+        assertThat(jobs.get(0).variables()).isEmpty();
+        assertThat(jobs.get(1).variables())
+                .contains(entry("A", "1 # part of the value"), entry("B", " quoted "), entry("C", ""));
+        assertThat(jobs.stream()
+                        .map(job ->
+                                Instant.ofEpochSecond(job.schedule().after(0)).toString()))
+                .containsExactly("1970-01-01T03:00:00Z", "1970-01-01T18:00:00Z");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            date +\\%F          | date +%F      | ''
+            cat%one%two         | cat           | one/two/
+            cat%100\\% sure%    | cat           | 100% sure/
+            echo a\\\\%b        | echo a\\\\    | b/
+            printf "\\n" # note | printf "\\n" # note | ''
+            """)
+    void aPercentSignBeginsTheInputUnlessItIsEscaped(String text, String command, String input) {
+        CrontabEntry job = jobs("@daily " + text).get(0);
+
+        assertThat(job.command()).isEqualTo(command);
+        assertThat(job.input()).isEqualTo(input.replace('/', '\n'));
+    }
+
+    /** These names are stored in clusters, so no release may change them. */
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            /opt/app/backup.sh --full                     ; backup.sh
+            cd /srv/shop && php artisan schedule:run      ; artisan
+            flock -n /tmp/sync.lock nice -n 5 rsync a b   ; rsync
+            test -x /bin/x || TOKEN=secret /bin/report    ; report
+            mon-check                                     ; mon-check
+            10-backup                                     ; job
+            :                                             ; job
+            """)
+    void aDerivedNameShowsTheProgram(String command, String hint) {
+        assertThat(parse("@daily " + command).jobs()).containsOnlyKeys(hint + "-" + digest("\0" + command + "\0"));
+    }
+
+    @Test
+    void aJobKeepsItsNameWhenLinesMoveOrItsScheduleChanges() {
+        Crontab before = parse("0 3 * * * backup\n# name: mail\n# Sends it.\n@hourly send\n");
+        Crontab after = parse("A=1\n#name:mail\n@daily send --all\n5 4 * * * backup\n");
+
+        assertThat(after.jobs().keySet()).isEqualTo(before.jobs().keySet()).contains("mail");
+        assertThat(after.fingerprint()).isNotEqualTo(before.fingerprint());
+    }
+
+    @Test
+    void linesWithOneCommandAreSeparateJobsInAnyOrder() {
+        Crontab one = parse("@daily sync\n@hourly sync\n@hourly sync");
+        Crontab other = parse("@hourly sync\n@hourly sync\n@daily sync");
+
+        assertThat(one.jobs()).hasSize(3);
+        assertThat(one.fingerprint()).isEqualTo(other.fingerprint());
+        assertThat(one.warnings()).hasSize(3).allMatch(warning -> warning.contains("# name: NAME"));
+    }
+
+    @Test
+    void linesWithOneCommandKeepTheirNamesWhenAVariableChanges() {
+        String lines = "@daily sync\nDB=a\n@hourly sync\nDB=b\n@hourly sync\n";
+
+        assertThat(parse("A=2\nB=1\n" + lines).jobs().keySet())
+                .containsExactlyElementsOf(parse("A=1\n" + lines).jobs().keySet());
+    }
+
+    @Test
+    void linesThatDifferOnlyInAVariableKeepTheirNamesInAnyOrder() {
+        assertThat(parse("DB=a\n@daily dump\nDB=b\n@daily dump").fingerprint())
+                .isEqualTo(parse("DB=b\n@daily dump\nDB=a\n@daily dump").fingerprint());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'/@daily cleanup', a blank line", "'# name: new/@daily cleanup', another name", "'', no job"})
+    void aLeftoverNameIsDroppedWithAWarning(String rest, String follower) {
+        Crontab crontab = parse("A=1\n# name: backup\n" + rest.replace('/', '\n'));
+
+        assertThat(crontab.jobs()).doesNotContainKey("backup");
+        assertThat(crontab.warnings())
+                .containsExactly("line 2: the name 'backup' is not used, because " + follower + " follows it");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "#0 3 * * * backup",
+                "## @daily backup",
+                "# # -0 3 * * mon backup",
+                "# @reboot backup",
+                "#0~30 3 * * * backup",
+                "#0 24 * * * backup"
+            })
+    void theNameOfAJobThatBecameACommentDoesNotPassToTheNextJob(String comment) {
+        Crontab crontab = parse("# name: backup\n" + comment + "\n@daily cleanup");
+
+        assertThat(crontab.jobs()).hasSize(1).doesNotContainKey("backup");
+        assertThat(crontab.warnings())
+                .containsExactly("line 1: the name 'backup' is not used, because a job in a comment follows it");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "# @billing owns this",
+                "# 2026-12-01 moved to the night for billing",
+                "# * runs after the export has ended",
+                "# m h dom mon dow command",
+                "#"
+            })
+    void aNameIsKeptAcrossProse(String comment) {
+        Crontab crontab = parse("# name: backup\n" + comment + "\n@daily backup");
+
+        assertThat(crontab.jobs()).containsOnlyKeys("backup");
+        assertThat(crontab.warnings()).isEmpty();
+    }
+
+    @Test
+    void lineEndsBlanksAndCommentsDoNotChangeTheFile() {
+        String clean = parse("A=1\n0 3 * * * backup\n").fingerprint();
+
+        for (String saved : List.of(
+                "A=1\r\n0 3 * * * backup\r\n",
+                "A=1\r0 3 * * * backup",
+                "A=1 \n\n\t0\t3  * *\u00A0* backup  \n# caf\uFFFD")) {
+            assertThat(parse(saved).fingerprint()).as(saved).isEqualTo(clean);
+        }
+    }
+
+    @Test
+    void theUserIsPartOfAJob() {
+        Crontab crontab = CrontabParser.parse("17 * * * *\troot\tcd / && parts\n@daily www cd / && parts", SYSTEM);
+
+        assertThat(crontab.jobs().values().stream().map(job -> job.user().orElseThrow() + ":" + job.command()))
+                .containsExactly("root:cd / && parts", "www:cd / && parts");
+        assertThat(crontab.warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            @reboot start         | 0 | this line is skipped: a job that several hosts share has no reboot
+            0 0 31 2 * disabled   | 0 | this line is skipped: it is never due
+            MAILTO=ops            | 0 | MAILTO has no effect
+            RANDOM_DELAY=5        | 0 | RANDOM_DELAY has no effect
+            TZ=Europe/Berlin      | 0 | TZ applies to the commands only
+            PATH=$PATH:/opt       | 0 | as in cron, variables in the value of PATH are not expanded
+            @daily date +%F       | 1 | as in cron, % ends the command
+            -@daily -n quiet      | 1 | -n has no effect
+            '# name: two words'   | 0 | this comment names no job
+            """)
+    void whatHasNoEffectGetsAWarningWithItsLine(String line, int jobs, String warning) {
+        Crontab crontab = parse("\n" + line);
+
+        assertThat(crontab.jobs()).hasSize(jobs);
+        assertThat(crontab.warnings()).singleElement().asString().startsWith("line 2: " + warning);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            0 24 * * * late       | the hour must be
+            0 3 * * *             | expected a variable, or 5 fields of a schedule and a command
+            0 0 3 * * * six       | give --seconds
+            0 3 * * * root backup | give --user-column
+            @every 5m poll        | For every five minutes
+            @daily %input         | the command is empty
+            @daily caf\uFFFD      | Save the file as UTF-8
+            CRON_TZ=Berlin        | CRON_TZ 'Berlin' is unknown
+            A="open               | must end with it
+            export A=1            | without 'export'
+            `# name: a/b`         | the name of a job must be
+            """)
+    void anErrorNamesItsLineAndItsCause(String line, String cause) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> parse("@daily fine\n" + line))
+                .withMessageStartingWith("line 2: ")
+                .withMessageContaining(cause);
+    }
+
+    @Test
+    void anEmptyFileIsAnErrorButOneWithOnlyCommentsIsNot() {
+        assertThatIllegalArgumentException().isThrownBy(() -> parse("")).withMessageContaining("the file is empty");
+        assertThat(parse("# No jobs.").jobs()).isEmpty();
+    }
+
+    @Test
+    void namesAreUniqueAndJobsAreLimited() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> parse("# name: a\n@daily one\n# name: a\n@daily two"))
+                .withMessage("line 4: the job in line 2 is also named 'a'");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> parse("@yearly job\n".repeat(CrontabParser.MAX_JOBS + 1)))
+                .withMessage("line 1001: a crontab may have at most 1000 jobs");
+    }
+
+    private static String digest(String text) {
+        return Hashing.sha256()
+                .hashString(text, StandardCharsets.UTF_8)
+                .toString()
+                .substring(0, 8);
+    }
+
+    private static List<CrontabEntry> jobs(String text) {
+        return List.copyOf(parse(text).jobs().values());
+    }
+
+    private static Crontab parse(String text) {
+        return CrontabParser.parse(text, PLAIN);
+    }
+}
