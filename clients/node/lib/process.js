@@ -1,4 +1,4 @@
-// The option `endsWithProcess`: an agent watches this process, and ends its run when it has exited.
+// The option `endsWithProcess`: an agent watches this process, and ends its incarnation when it has exited.
 'use strict';
 
 const { readFileSync } = require('./builtins.js').fs;

@@ -1,8 +1,9 @@
-// The option `stateDir`: proof that earlier runs of an instance have ended, so that a new one needn't wait for them.
+// The option `stateDir`: proof that earlier incarnations of an instance have ended, so that a new one needn't wait for
+// them.
 //
-// Node.js can't lock a file. So each run listens on a socket of its own, and then looks for others that listen. The
-// record counts only if it names this boot and a socket file that now refuses connections. A listener keeps its inode in
-// use, so a copy or a replaced file never matches.
+// Node.js can't lock a file. So each incarnation listens on a socket of its own, and then looks for others that listen.
+// The record counts only if it names this boot and a socket file that now refuses connections. A listener keeps its
+// inode in use, so a copy or a replaced file never matches.
 //
 // The only error is another process that listens. If anything else goes wrong, the process starts and supersedes no other.
 'use strict';
@@ -23,24 +24,24 @@ class StateDirectory {
   #server = null;
   #written = Promise.resolve();
   #proof = '';
-  #folder; #run; #warn; #kernel;
+  #folder; #incarnation; #warn; #kernel;
 
   /**
    * @param {string} root
    * @param {string} pool
    * @param {string} instance
-   * @param {string} run
+   * @param {string} incarnation
    * @param {(line: string) => unknown} warn
    * @param {typeof KERNEL_FILES} kernel
    */
-  constructor(root, pool, instance, run, warn, kernel = KERNEL_FILES) {
+  constructor(root, pool, instance, incarnation, warn, kernel = KERNEL_FILES) {
     this.#folder = path.resolve(root, `${pool.replaceAll('/', '+')}.d`, `${instance.replaceAll('/', '+')}.node`);
-    this.#run = run;
+    this.#incarnation = incarnation;
     this.#warn = (/** @type {string} */ line) => warn(`${pool}/${instance}: ${line}`);
     this.#kernel = kernel;
   }
 
-  /** @returns {Promise<string[]>} the earlier runs that are certainly dead, once this one is recorded */
+  /** @returns {Promise<string[]>} the earlier incarnations that are certainly dead, once this one is recorded */
   async open() {
     const dead = await this.#lockAndRecord().catch(async (error) => {
       await this.close();
@@ -63,7 +64,7 @@ class StateDirectory {
       const runs = this.#read([...dead.values()]);
       const earlier = [...runs.slice(0, 1), ...runs.slice(1).slice(1 - MAX_SUPERSEDED)]; // the first may hold the lease
       try {
-        await this.#write([...earlier, this.#run]);
+        await this.#write([...earlier, this.#incarnation]);
       } catch (error) { // What the old record says is still true, and it needs its socket.
         this.#warn(`can't write to ${this.#folder} (${error}): after a crash, the next process has to wait for the old lease`);
         return earlier;
@@ -75,9 +76,9 @@ class StateDirectory {
     }
   }
 
-  /** Call it once, when the cluster has registered this run. */
+  /** Call it once, when the cluster has registered this incarnation. */
   forgetEarlierRuns() {
-    if (this.#server) this.#written = this.#write([this.#run]).catch(() => {}); // the longer record is right too
+    if (this.#server) this.#written = this.#write([this.#incarnation]).catch(() => {}); // the longer record is right too
   }
 
   /** Call it only when the work has stopped for good. */

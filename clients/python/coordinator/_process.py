@@ -1,4 +1,4 @@
-"""The option `ends_with_process`: an agent watches this process, and ends its run when it has exited."""
+"""The option `ends_with_process`: an agent watches this process, and ends its incarnation when it has exited."""
 import os
 from typing import Any, Dict, Mapping, Optional
 

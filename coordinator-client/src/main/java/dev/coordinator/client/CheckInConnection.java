@@ -6,7 +6,7 @@ import dev.coordinator.v1.CheckInResponse;
 interface CheckInConnection {
 
     /** Sends a request. It gets a response, a failure, or neither. */
-    void send(InstanceRun instanceRun, MembershipRequest message, ResponseHandler responseHandler);
+    void send(InstanceIncarnation instanceIncarnation, MembershipRequest message, ResponseHandler responseHandler);
 
     /** Closes the connection. Responses that have not arrived yet are lost. Safe to repeat. */
     void close();

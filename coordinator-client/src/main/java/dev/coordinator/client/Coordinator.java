@@ -168,18 +168,23 @@ public final class Coordinator implements AutoCloseable {
      * @throws IllegalStateException if this client is closed or has 10000 memberships, or if another process with this
      *     instance id has locked the member's state directory
      */
-    public Membership join(Member member, Incarnation run, PrimaryListener listener) {
-        InstanceRun instanceRun = new InstanceRun(member.pool(), member.instanceId(), run.number());
-        requireRoomFor(instanceRun);
+    public Membership join(Member member, Incarnation incarnation, PrimaryListener listener) {
+        InstanceIncarnation instanceIncarnation =
+                new InstanceIncarnation(member.pool(), member.instanceId(), incarnation.number());
+        requireRoomFor(instanceIncarnation);
         // Outside of the lock, because it waits for the disk.
-        RecordedRun recordedRun =
-                RecordedRun.begin(member, run, clientContext.host().stateStore(), clientContext.ownThreads());
+        RecordedIncarnation recordedIncarnation = RecordedIncarnation.begin(
+                member, incarnation, clientContext.host().stateStore(), clientContext.ownThreads());
         DefaultMembership membership = new DefaultMembership(
-                instanceRun, recordedRun, new ReportedState(member, Optional.empty()), listener, clientContext);
+                instanceIncarnation,
+                recordedIncarnation,
+                new ReportedState(member, Optional.empty()),
+                listener,
+                clientContext);
         try {
             add(membership);
         } catch (RuntimeException e) {
-            CompletableFuture<Void> unused = recordedRun.end();
+            CompletableFuture<Void> unused = recordedIncarnation.end();
             throw e;
         }
         membership.start();
@@ -187,10 +192,11 @@ public final class Coordinator implements AutoCloseable {
     }
 
     private void add(DefaultMembership membership) {
-        InstanceRun instanceRun = membership.instanceRun();
+        InstanceIncarnation instanceIncarnation = membership.instanceIncarnation();
         synchronized (memberships) {
-            requireRoomFor(instanceRun);
-            DefaultMembership earlier = memberships.put(key(instanceRun.pool(), instanceRun.instanceId()), membership);
+            requireRoomFor(instanceIncarnation);
+            DefaultMembership earlier =
+                    memberships.put(key(instanceIncarnation.pool(), instanceIncarnation.instanceId()), membership);
             if (earlier != null) {
                 replaced.add(earlier);
                 CompletableFuture<Void> unused = earlier.termination().thenRun(() -> replaced.remove(earlier));
@@ -198,15 +204,16 @@ public final class Coordinator implements AutoCloseable {
         }
     }
 
-    private void requireRoomFor(InstanceRun instanceRun) {
+    private void requireRoomFor(InstanceIncarnation instanceIncarnation) {
         synchronized (memberships) {
             if (closed || memberships.size() == MAX_MEMBERSHIPS) {
                 throw new IllegalStateException(
                         closed ? "the client is closed" : "a client has at most " + MAX_MEMBERSHIPS + " memberships");
             }
-            DefaultMembership earlier = memberships.get(key(instanceRun.pool(), instanceRun.instanceId()));
+            DefaultMembership earlier =
+                    memberships.get(key(instanceIncarnation.pool(), instanceIncarnation.instanceId()));
             if (earlier != null && earlier.status().role() != MemberRole.SUPERSEDED) {
-                throw new IllegalArgumentException("this client has already joined as " + instanceRun);
+                throw new IllegalArgumentException("this client has already joined as " + instanceIncarnation);
             }
         }
     }
@@ -251,7 +258,10 @@ public final class Coordinator implements AutoCloseable {
 
     private void forget(DefaultMembership membership) {
         memberships.remove(
-                key(membership.instanceRun().pool(), membership.instanceRun().instanceId()), membership);
+                key(
+                        membership.instanceIncarnation().pool(),
+                        membership.instanceIncarnation().instanceId()),
+                membership);
     }
 
     /** Names contain no spaces, so the key is unambiguous. */

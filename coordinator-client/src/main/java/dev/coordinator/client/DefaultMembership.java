@@ -48,8 +48,8 @@ final class DefaultMembership implements Membership, ResponseHandler {
     private static final int MAX_NOTICES = 100;
     private static final BackgroundLog LOG = new BackgroundLog(DefaultMembership.class);
 
-    private final InstanceRun instanceRun;
-    private final RecordedRun recordedRun;
+    private final InstanceIncarnation instanceIncarnation;
+    private final RecordedIncarnation recordedIncarnation;
     private final ClientHost host;
     private final Optional<ProcessDeclaration> processDeclaration;
     private final MembershipStateMachine stateMachine;
@@ -86,21 +86,22 @@ final class DefaultMembership implements Membership, ResponseHandler {
     private volatile CompletableFuture<Void> unlocked = CompletableFuture.completedFuture(null);
 
     DefaultMembership(
-            InstanceRun instanceRun,
-            RecordedRun recordedRun,
+            InstanceIncarnation instanceIncarnation,
+            RecordedIncarnation recordedIncarnation,
             ReportedState reportedState,
             PrimaryListener listener,
             ClientContext context) {
-        this.instanceRun = instanceRun;
+        this.instanceIncarnation = instanceIncarnation;
         this.reportedState = reportedState;
-        this.recordedRun = recordedRun;
+        this.recordedIncarnation = recordedIncarnation;
         this.host = context.host();
         this.processDeclaration = reportedState.member().endsWithProcess()
                 ? Optional.of(new ProcessDeclaration(
-                        host.process().get(), warning -> LOG.log(Level.WARNING, "{0} {1}", instanceRun, warning)))
+                        host.process().get(),
+                        warning -> LOG.log(Level.WARNING, "{0} {1}", instanceIncarnation, warning)))
                 : Optional.empty();
         this.stateMachine = new MembershipStateMachine(
-                reportedState, recordedRun.incarnation().supersedes(), context.backoffPolicy());
+                reportedState, recordedIncarnation.incarnation().supersedes(), context.backoffPolicy());
         this.clock = context.clock();
         this.eventLoop = context.eventLoop();
         this.connectionManager = context.connectionManager();
@@ -131,8 +132,8 @@ final class DefaultMembership implements Membership, ResponseHandler {
             Duration closeTimeout,
             Consumer<DefaultMembership> onEnded) {}
 
-    InstanceRun instanceRun() {
-        return instanceRun;
+    InstanceIncarnation instanceIncarnation() {
+        return instanceIncarnation;
     }
 
     CompletableFuture<Void> termination() {
@@ -157,12 +158,12 @@ final class DefaultMembership implements Membership, ResponseHandler {
         connectionManager.checkInSucceeded();
         if (!loggedRejections.isEmpty()) {
             loggedRejections.clear();
-            LOG.log(Level.INFO, "{0} check-ins are accepted again", instanceRun);
+            LOG.log(Level.INFO, "{0} check-ins are accepted again", instanceIncarnation);
         }
         String notice = response.getLeaseTtlNotice();
         if (!notice.isEmpty() && loggedNotices.size() < MAX_NOTICES && loggedNotices.add(notice)) {
             leaseTtlNotice = notice;
-            LOG.log(Level.WARNING, "{0} the stated lease is not used: {1}", instanceRun, notice);
+            LOG.log(Level.WARNING, "{0} the stated lease is not used: {1}", instanceIncarnation, notice);
         }
         boolean wasRegistered = snapshot.registered();
         apply(now -> {
@@ -170,7 +171,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
             return stateMachine.handleResponse(now, seq, response);
         });
         if (!wasRegistered && snapshot.registered()) {
-            recordedRun.registered();
+            recordedIncarnation.registered();
         }
         if (response.getRole() != Role.ROLE_SUPERSEDED) {
             processDeclaration.ifPresent(declaration -> declaration.responseReceived(seq, response));
@@ -184,7 +185,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
 
     @Override
     public void onFailure(long seq, RequestFailure requestFailure) {
-        LOG.log(Level.DEBUG, "{0} seq={1} {2}", instanceRun, seq, requestFailure);
+        LOG.log(Level.DEBUG, "{0} seq={1} {2}", instanceIncarnation, seq, requestFailure);
         if (requestFailure instanceof RequestFailure.RetryLater) {
             connectionManager.checkInPostponed(requestFailure.message());
         } else if (requestFailure instanceof RequestFailure.PermanentRejection
@@ -196,7 +197,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
                     "{0} check-ins are rejected, so this instance cannot become or stay primary: {1}. Check the"
                             + " names of the pool and the instance, and the permissions of this client (access rules,"
                             + " token, certificate)",
-                    instanceRun,
+                    instanceIncarnation,
                     requestFailure.message());
         }
         apply(now -> stateMachine.handleFailure(now, seq, requestFailure));
@@ -292,7 +293,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
                                 LOG.log(
                                         Level.WARNING,
                                         "{0} a write of checkpoints was not confirmed: {1}",
-                                        instanceRun,
+                                        instanceIncarnation,
                                         String.valueOf(failure.getMessage()));
                             }
                         },
@@ -361,7 +362,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
 
     @Override
     public long incarnation() {
-        return instanceRun.incarnation();
+        return instanceIncarnation.incarnation();
     }
 
     @Override
@@ -378,7 +379,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
                         Level.WARNING,
                         "{0} stays primary although its task has failed. With whilePrimaryThenHandOver, another"
                                 + " instance would take over",
-                        instanceRun);
+                        instanceIncarnation);
             }
         });
     }
@@ -423,7 +424,13 @@ final class DefaultMembership implements Membership, ResponseHandler {
 
     private Registration register(PrimaryTask task, Consumer<WorkEnd> onWorkEnd) {
         PrimaryTaskRunner runner = new PrimaryTaskRunner(
-                instanceRun.toString(), task, taskThreads, clock, this::canStart, onWorkEnd, taskRunners::remove);
+                instanceIncarnation.toString(),
+                task,
+                taskThreads,
+                clock,
+                this::canStart,
+                onWorkEnd,
+                taskRunners::remove);
         taskRunners.add(runner);
         eventLoop.execute(() -> snapshot.held().map(LocalLease.HeldLease::epoch).ifPresent(runner::start));
         return runner;
@@ -443,12 +450,12 @@ final class DefaultMembership implements Membership, ResponseHandler {
     public void update(Member member) {
         if (!member.isSameInstanceAs(member())) {
             throw new IllegalArgumentException(
-                    "the pool and the instance id of a membership can't be changed: " + instanceRun);
+                    "the pool and the instance id of a membership can't be changed: " + instanceIncarnation);
         }
         if (member.endsWithProcess() != member().endsWithProcess()
                 || !member.stateDirectory().equals(member().stateDirectory())) {
             throw new IllegalArgumentException(
-                    "endsWithProcess and the state directory of a membership can't be changed: " + instanceRun
+                    "endsWithProcess and the state directory of a membership can't be changed: " + instanceIncarnation
                             + ". Derive the new member from membership.member()");
         }
         updateReportedState(state -> state.withMember(member));
@@ -510,7 +517,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
                 LOG.log(
                         Level.WARNING,
                         "{0} did not leave in time; a lease that it still holds will expire",
-                        instanceRun);
+                        instanceIncarnation);
                 waits = false;
             }
         }
@@ -519,10 +526,13 @@ final class DefaultMembership implements Membership, ResponseHandler {
         }
     }
 
-    /** Work that ignores the request to stop keeps the state directory locked, so that no later run declares it dead. */
+    /**
+     * Work that ignores the request to stop keeps the state directory locked, so that no later incarnation declares it
+     * dead.
+     */
     private void unlockWhenStopped() {
         boolean hasStopped = applicationStopped.isDone();
-        CompletableFuture<Void> unlocking = applicationStopped.thenCompose(stopped -> recordedRun.end());
+        CompletableFuture<Void> unlocking = applicationStopped.thenCompose(stopped -> recordedIncarnation.end());
         if (hasStopped) {
             unlocked = unlocking;
         }
@@ -561,7 +571,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
                         .ifPresent(reason -> LOG.log(
                                 Level.WARNING,
                                 "{0} unelectable until shortly after the work has stopped: {1}",
-                                instanceRun,
+                                instanceIncarnation,
                                 reason));
             }
             scheduleWake(now);
@@ -585,7 +595,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
 
     /** After an internal error the client gives up the lease, because its state can't be relied on. */
     private void fail(Throwable e) {
-        LOG.log(Level.ERROR, instanceRun + " internal error of the client, this membership has ended", e);
+        LOG.log(Level.ERROR, instanceIncarnation + " internal error of the client, this membership has ended", e);
         snapshot = MembershipSnapshot.INITIAL;
         stateMachine.abandon(StandbyReason.CLIENT_FAILED).forEach(this::perform);
         snapshot = stateMachine.snapshot();
@@ -600,40 +610,40 @@ final class DefaultMembership implements Membership, ResponseHandler {
                     .map(declaration -> declaration.addTo(
                             send.message(), host.isUnixSocket().test(connectionManager.endpoint())))
                     .orElse(send.message());
-            connection.send(instanceRun, request, this);
+            connection.send(instanceIncarnation, request, this);
         } else if (effect instanceof Effect.SwitchEndpoint switchEndpoint) {
             latestConnection.ifPresent(
                     connection -> connectionManager.reportUnresponsive(connection, switchEndpoint.timedOut()));
         } else if (effect instanceof Effect.StartApplication startApplication) {
             listenerNotifier.notifyPrimary(startApplication.epoch());
             taskRunners.forEach(runner -> runner.start(startApplication.epoch()));
-            LOG.log(Level.INFO, "{0} epoch={1} primary", instanceRun, startApplication.epoch());
+            LOG.log(Level.INFO, "{0} epoch={1} primary", instanceIncarnation, startApplication.epoch());
         } else if (effect instanceof Effect.StopApplication stopApplication) {
             stopApplication(stopApplication);
             LOG.log(
                     Level.INFO,
                     "{0} epoch={1} no longer primary: {2}",
-                    instanceRun,
+                    instanceIncarnation,
                     stopApplication.epoch(),
                     stopApplication.reason());
         } else if (effect instanceof Effect.ResumeApplication resumeApplication) {
             LOG.log(
                     Level.INFO,
                     "{0} epoch={1} stays primary: the step-down was cancelled",
-                    instanceRun,
+                    instanceIncarnation,
                     resumeApplication.epoch());
             listenerNotifier.notifyPrimary(resumeApplication.epoch());
             taskRunners.forEach(runner -> runner.resume(resumeApplication.epoch()));
         } else if (effect instanceof Effect.Superseded superseded) {
             isLeaving = true;
-            LOG.log(Level.WARNING, "{0} superseded by {1}", instanceRun, superseded.successor());
+            LOG.log(Level.WARNING, "{0} superseded by {1}", instanceIncarnation, superseded.successor());
             listenerNotifier.notifySuperseded(superseded.successor());
         } else if (effect instanceof Effect.NeverAccepted rejected) {
             listenerNotifier.notifyRejected(rejected.message());
             LOG.log(
                     Level.ERROR,
                     "{0} can never be accepted, and no longer checks in: {1}",
-                    instanceRun,
+                    instanceIncarnation,
                     rejected.message());
         } else if (effect instanceof Effect.WriteEnded writeEnded) {
             endWrite(writeEnded.write(), writeEnded.failure());

@@ -51,7 +51,7 @@ public record Incarnation(long number, List<Long> supersedes) {
         for (long each : supersedes) {
             check(
                     seen.add(each),
-                    "supersedes must be earlier runs, each named once, was " + Long.toUnsignedString(each));
+                    "supersedes must be earlier incarnations, each named once, was " + Long.toUnsignedString(each));
         }
     }
 

@@ -65,7 +65,7 @@ final class InstanceLock {
         try {
             Files.createFile(path);
         } catch (FileAlreadyExistsException e) {
-            // An earlier run has created it.
+            // An earlier incarnation has created it.
         }
         String fileId = StateProof.fileId(path);
         RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");

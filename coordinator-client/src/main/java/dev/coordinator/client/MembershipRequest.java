@@ -14,8 +14,8 @@ sealed interface MembershipRequest {
      *
      * @param handle stands for the reported state, if the connection supports handles; 0 if there is none
      * @param nonce 0 if there is none
-     * @param supersedes earlier runs of the instance that are dead
-     * @param endsWith the process with which the work of this run ends, if that is declared
+     * @param supersedes earlier incarnations of the instance that are dead
+     * @param endsWith the process with which the work of this incarnation ends, if that is declared
      * @param timeout how long the client waits for the response
      */
     record CheckInMessage(

@@ -36,7 +36,7 @@ import java.util.TreeMap;
  * <li>The end of a lease only moves later.
  * <li>An epoch that has ended never returns.
  * <li>No request is sent between the end of a lease and the moment when the application has stopped, except the writes of
- * a replaced run, and none after the membership has ended.
+ * a replaced incarnation, and none after the membership has ended.
  * <li>Checkpoints are written only in the epoch that is held, and before the lease is released.
  * </ul>
  */
@@ -78,14 +78,17 @@ final class MembershipStateMachine {
     /** The cluster can never accept the reported state. Nothing is sent until it changes. */
     private boolean invalid;
 
-    /** Lease that has ended here because another run has replaced this one. The cluster still accepts its writes. */
+    /**
+     * Lease that has ended here because another incarnation has replaced this one. The cluster still accepts its
+     * writes.
+     */
     private Optional<HeldLease> replacedLease = Optional.empty();
 
     private boolean superseded;
     private boolean leaving;
     private boolean ended;
 
-    /** @param supersedes earlier runs of the instance that are certainly dead */
+    /** @param supersedes earlier incarnations of the instance that are certainly dead */
     MembershipStateMachine(ReportedState reportedState, List<Long> supersedes, BackoffPolicy backoffPolicy) {
         this.declaredState = reportedState;
         this.reportedState = reportedState;
@@ -450,7 +453,10 @@ final class MembershipStateMachine {
         }
     }
 
-    /** Leaves when the application has stopped, so that the next run needn't wait for the end of this run's lease. */
+    /**
+     * Leaves when the application has stopped, so that the next incarnation needn't wait for the end of this one's
+     * lease.
+     */
     private void applySuperseded(LeaseTime now, CheckInResponse response) {
         if (superseded) {
             return;
@@ -735,7 +741,7 @@ final class MembershipStateMachine {
         /** Starts the application again in the same epoch, because the stop was cancelled. */
         record ResumeApplication(Epoch epoch) implements Effect {}
 
-        /** Notifies the application that another run has replaced this one. */
+        /** Notifies the application that another incarnation has replaced this one. */
         record Superseded(Successor successor) implements Effect {}
 
         /** Notifies the application that the cluster can never accept what this instance reports. */
@@ -749,8 +755,8 @@ final class MembershipStateMachine {
     }
 
     /**
-     * Proof that a run may act for its instance: names dead runs that it supersedes, or shows by a nonce that it is
-     * alive itself.
+     * Proof that an incarnation may act for its instance: names dead incarnations that it supersedes, or shows by a
+     * nonce that it is alive itself.
      */
     private static final class IncarnationProof {
 
@@ -773,7 +779,7 @@ final class MembershipStateMachine {
             }
         }
 
-        /** Earlier runs to supersede; sent until the cluster has accepted this run. */
+        /** Earlier incarnations to supersede; sent until the cluster has accepted this one. */
         List<Long> supersedes() {
             return supersedes;
         }

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Declaration that the work of a run ends with its process; see {@link Member#endsWithProcess(boolean)}. Adds it to the
- * check-ins that go to an agent, and warns once if no agent watches the process. Used on the event loop only.
+ * Declaration that the work of an incarnation ends with its process; see {@link Member#endsWithProcess(boolean)}. Adds
+ * it to the check-ins that go to an agent, and warns once if no agent watches the process. Used on the event loop only.
  */
 final class ProcessDeclaration {
 

@@ -17,10 +17,10 @@ final class RequestProtoMapper {
      * Returns the message for a stream. With a handle it is a short renewal, unless it must contain something that a
      * renewal can't.
      */
-    static SessionRequest request(long id, InstanceRun instanceRun, MembershipRequest message) {
+    static SessionRequest request(long id, InstanceIncarnation instanceIncarnation, MembershipRequest message) {
         SessionRequest.Builder request = SessionRequest.newBuilder().setId(id);
         if (message instanceof MembershipRequest.LeaveMessage leave) {
-            return request.setLeave(leave(instanceRun, leave)).build();
+            return request.setLeave(leave(instanceIncarnation, leave)).build();
         }
         if (!(message instanceof MembershipRequest.CheckInMessage checkIn)) {
             throw new IllegalArgumentException("unknown request " + message);
@@ -34,16 +34,16 @@ final class RequestProtoMapper {
                 && !(checkIn.leaseReport() instanceof LeaseReport.Released);
         return isRenewal
                 ? request.setRenewal(renewal(checkIn)).build()
-                : request.setCheckIn(checkIn(instanceRun, checkIn)).build();
+                : request.setCheckIn(checkIn(instanceIncarnation, checkIn)).build();
     }
 
-    static CheckInRequest checkIn(InstanceRun instanceRun, MembershipRequest.CheckInMessage checkIn) {
+    static CheckInRequest checkIn(InstanceIncarnation instanceIncarnation, MembershipRequest.CheckInMessage checkIn) {
         ReportedState reportedState = checkIn.reportedState();
         Member member = reportedState.member();
         CheckInRequest.Builder request = CheckInRequest.newBuilder()
-                .setPool(instanceRun.pool())
-                .setInstanceId(instanceRun.instanceId())
-                .setIncarnation(instanceRun.incarnation())
+                .setPool(instanceIncarnation.pool())
+                .setInstanceId(instanceIncarnation.instanceId())
+                .setIncarnation(instanceIncarnation.incarnation())
                 .addAllSupersedes(checkIn.supersedes())
                 .setSeq(checkIn.seq())
                 .setNonce(checkIn.nonce())
@@ -68,11 +68,11 @@ final class RequestProtoMapper {
         return request.build();
     }
 
-    static LeaveRequest leave(InstanceRun instanceRun, MembershipRequest.LeaveMessage leave) {
+    static LeaveRequest leave(InstanceIncarnation instanceIncarnation, MembershipRequest.LeaveMessage leave) {
         return LeaveRequest.newBuilder()
-                .setPool(instanceRun.pool())
-                .setInstanceId(instanceRun.instanceId())
-                .setIncarnation(instanceRun.incarnation())
+                .setPool(instanceIncarnation.pool())
+                .setInstanceId(instanceIncarnation.instanceId())
+                .setIncarnation(instanceIncarnation.incarnation())
                 .setSeq(leave.seq())
                 .build();
     }

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
- * Files of one instance in a state directory: an {@link InstanceLock}, and the record of its runs.
+ * Files of one instance in a state directory: an {@link InstanceLock}, and the record of its incarnations.
  *
  * <p>The record names the lock under which it was written, and counts only for the holder of that same lock; see {@link
  * StateProof}. The names of the files contain {@code @java}, because clients in other languages use a kind of lock that
@@ -35,7 +35,7 @@ import java.util.zip.CRC32;
  *
  * <p>The only error is a lock that a living process holds. If anything else goes wrong, there is a warning.
  */
-final class StateFiles implements StateStore.LockedRuns {
+final class StateFiles implements StateStore.LockedIncarnations {
 
     private static final Pattern RECORD =
             Pattern.compile("(?<body>(?<heading>(?:.*\n){4})runs(?<runs>(?: [0-9]{1,20}){0,17})\n)sum (?<sum>.*)\n");
@@ -50,7 +50,7 @@ final class StateFiles implements StateStore.LockedRuns {
     private final String heading;
 
     private final Consumer<String> warnings;
-    private final List<Long> deadRuns;
+    private final List<Long> deadIncarnations;
     private boolean isLocked = true;
 
     private StateFiles(InstanceLock lock, Path recordFile, String heading, Consumer<String> warnings) {
@@ -58,7 +58,7 @@ final class StateFiles implements StateStore.LockedRuns {
         this.recordFile = recordFile;
         this.heading = heading;
         this.warnings = warnings;
-        this.deadRuns = read();
+        this.deadIncarnations = read();
     }
 
     /** Returns the store of real directories. */
@@ -95,7 +95,7 @@ final class StateFiles implements StateStore.LockedRuns {
         String name = fileName(instanceId) + "@java";
         Path lockFile = directory.resolve(name + ".lock");
         InstanceLock lock = awaitLock(directory.resolve(name + ".guard"), lockFile, time)
-                .orElseThrow(() -> new IllegalStateException("another run of " + instanceId + " of " + pool
+                .orElseThrow(() -> new IllegalStateException("another process of " + instanceId + " of " + pool
                         + " is alive on this host: it has locked " + lockFile
                         + ". Stop it first, or give each process its own instance id"));
         String heading = "coordinator java client, state 1\npool " + pool + "\ninstance " + instanceId + "\nlock "
@@ -126,8 +126,8 @@ final class StateFiles implements StateStore.LockedRuns {
     }
 
     @Override
-    public List<Long> deadRuns() {
-        return deadRuns;
+    public List<Long> deadIncarnations() {
+        return deadIncarnations;
     }
 
     private List<Long> read() {
@@ -161,12 +161,15 @@ final class StateFiles implements StateStore.LockedRuns {
     }
 
     @Override
-    public synchronized void record(List<Long> runs) {
+    public synchronized void record(List<Long> incarnations) {
         if (!isLocked) {
             return;
         }
         String body = heading + "runs"
-                + runs.stream().map(run -> " " + Long.toUnsignedString(run)).collect(Collectors.joining()) + "\n";
+                + incarnations.stream()
+                        .map(incarnation -> " " + Long.toUnsignedString(incarnation))
+                        .collect(Collectors.joining())
+                + "\n";
         Path next = recordFile.resolveSibling(recordFile.getFileName() + ".new");
         try {
             try (FileOutputStream content = new FileOutputStream(next.toFile())) {

@@ -41,7 +41,8 @@ final class StreamConnection implements CheckInConnection {
     }
 
     @Override
-    public void send(InstanceRun instanceRun, MembershipRequest message, ResponseHandler responseHandler) {
+    public void send(
+            InstanceIncarnation instanceIncarnation, MembershipRequest message, ResponseHandler responseHandler) {
         AwaitedResponse sent = new AwaitedResponse(message.seq(), responseHandler);
         if (closed) {
             eventLoop.execute(() -> sent.fail("the session has ended"));
@@ -52,7 +53,7 @@ final class StreamConnection implements CheckInConnection {
         }
         long id = ++lastId;
         awaited.put(id, sent);
-        requests.onNext(RequestProtoMapper.request(id, instanceRun, message));
+        requests.onNext(RequestProtoMapper.request(id, instanceIncarnation, message));
     }
 
     @Override

@@ -34,17 +34,18 @@ final class UnaryConnection implements CheckInConnection {
     }
 
     @Override
-    public void send(InstanceRun instanceRun, MembershipRequest message, ResponseHandler responseHandler) {
+    public void send(
+            InstanceIncarnation instanceIncarnation, MembershipRequest message, ResponseHandler responseHandler) {
         LeaseServiceGrpc.LeaseServiceStub call = stub.withDeadlineAfter(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         long seq = message.seq();
         if (message instanceof MembershipRequest.CheckInMessage checkIn) {
             call.checkIn(
-                    RequestProtoMapper.checkIn(instanceRun, checkIn),
+                    RequestProtoMapper.checkIn(instanceIncarnation, checkIn),
                     new UnaryObserver<CheckInResponse>(
                             response -> responseHandler.onCheckIn(seq, response), seq, responseHandler));
         } else if (message instanceof MembershipRequest.LeaveMessage leave) {
             call.leave(
-                    RequestProtoMapper.leave(instanceRun, leave),
+                    RequestProtoMapper.leave(instanceIncarnation, leave),
                     new UnaryObserver<LeaveResponse>(response -> responseHandler.onLeft(seq), seq, responseHandler));
         } else {
             throw new IllegalArgumentException("unknown request " + message);

@@ -157,7 +157,7 @@ final class CheckpointsTest {
         ReportedState state = new ReportedState(member, Optional.empty());
         return RequestProtoMapper.request(
                 1,
-                new InstanceRun("billing", "a", 5),
+                new InstanceIncarnation("billing", "a", 5),
                 new CheckInMessage(
                         2,
                         state,

@@ -74,7 +74,8 @@ final class ConformanceRun {
             if (checkIn.nonce() != 0) {
                 fields.put("nonce", Long.toUnsignedString(checkIn.nonce()));
             }
-            CheckInRequest message = RequestProtoMapper.checkIn(new InstanceRun("billing", "billing-1", 5), checkIn);
+            CheckInRequest message =
+                    RequestProtoMapper.checkIn(new InstanceIncarnation("billing", "billing-1", 5), checkIn);
             if (message.hasCheckpointWrite()) {
                 fields.put(
                         "checkpointWrite",

@@ -75,7 +75,7 @@ final class CoordinatorTest {
     }
 
     @Test
-    void supersededInstanceMayJoinAgainWhileItsOldRunStops() throws InterruptedException {
+    void supersededInstanceMayJoinAgainWhileItsOldIncarnationStops() throws InterruptedException {
         node.script = grant(7, 100_000);
         Semaphore mayStop = new Semaphore(0);
         try (Coordinator coordinator = client.connect(node.endpoint())) {

@@ -43,8 +43,8 @@ final class DefaultMembershipTest {
         LeaseClock clock = LeaseClock.of(time);
         time.withoutUptime(); // Each reading of the clock fails.
         DefaultMembership membership = new DefaultMembership(
-                new InstanceRun("billing", "billing-1", 5),
-                RecordedRun.unrecorded(new Incarnation(5, List.of())),
+                new InstanceIncarnation("billing", "billing-1", 5),
+                RecordedIncarnation.unrecorded(new Incarnation(5, List.of())),
                 new ReportedState(Member.of("billing", "billing-1"), Optional.empty()),
                 new PrimaryListener() {
                     @Override

@@ -89,7 +89,7 @@ final class FirstNodeTest implements ConnectionManager.MembershipCallbacks, Chec
 
     private void request(ConnectionManager manager) throws Exception {
         int before = responses.get();
-        InstanceRun run = new InstanceRun("billing", "billing-1", 5);
+        InstanceIncarnation run = new InstanceIncarnation("billing", "billing-1", 5);
         onLoop(manager, it -> it.current().send(run, new MembershipRequest.LeaveMessage(1), this));
         await().until(() -> responses.get() > before);
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class IncarnationTest {
 
     @Test
-    void newRunSupersedesNoOtherByDefault() {
+    void newIncarnationSupersedesNoOtherByDefault() {
         Incarnation run = Incarnation.random();
 
         assertThat(run.number()).isNotZero().isNotEqualTo(Incarnation.random().number());
@@ -26,7 +26,7 @@ final class IncarnationTest {
         assertThatThrownBy(() -> new Incarnation(1, tooMany)).hasMessage("supersedes must be at most 16, was 17");
         for (long wrong : new long[] {0, 1, 7}) {
             assertThatThrownBy(() -> new Incarnation(1, List.of(7L, wrong)))
-                    .hasMessage("supersedes must be earlier runs, each named once, was " + wrong);
+                    .hasMessage("supersedes must be earlier incarnations, each named once, was " + wrong);
         }
         assertThat(new Incarnation(1, tooMany.subList(0, 16)).supersedes()).hasSize(16);
     }

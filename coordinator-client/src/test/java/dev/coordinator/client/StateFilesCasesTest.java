@@ -30,7 +30,7 @@ final class StateFilesCasesTest {
     private static Optional<Started> start(Path root, Path bootId, Path mountTable, Consumer<String> warnings) {
         StateStore store = StateFiles.store(new KernelFiles(bootId, mountTable), warnings, new ManualTime());
         try {
-            RecordedRun process = RecordedRun.begin(
+            RecordedIncarnation process = RecordedIncarnation.begin(
                     Member.of("p", "a").stateDirectory(root), Incarnation.random(), store, Runnable::run);
             Incarnation incarnation = process.incarnation();
             return Optional.of(new Started(

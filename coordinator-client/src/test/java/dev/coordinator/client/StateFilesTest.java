@@ -29,7 +29,7 @@ final class StateFilesTest {
     @Test
     void lockWithoutItsGuardStillKeepsASecondMembershipOut() throws IOException {
         StateStore store = store();
-        RecordedRun live = begin(store, root);
+        RecordedIncarnation live = begin(store, root);
 
         Files.delete(root.resolve("billing.d/a@java.guard"));
 
@@ -62,13 +62,13 @@ final class StateFilesTest {
         return StateFiles.store(kernel, warnings::add, time);
     }
 
-    private static RecordedRun begin(StateStore store, Path directory) {
+    private static RecordedIncarnation begin(StateStore store, Path directory) {
         Member member = Member.of("billing", "a").stateDirectory(directory);
-        return RecordedRun.begin(member, Incarnation.random(), store, Runnable::run);
+        return RecordedIncarnation.begin(member, Incarnation.random(), store, Runnable::run);
     }
 
     private static Incarnation endedRun(StateStore store, Path directory) {
-        RecordedRun run = begin(store, directory);
+        RecordedIncarnation run = begin(store, directory);
         run.end().join();
         return run.incarnation();
     }

@@ -155,7 +155,10 @@ final class CheckInProcessor {
         }
     }
 
-    /** Records a duplicate id: a replaced incarnation continues to check in. A late check-in does not count, nor does one from the address of the current incarnation: that is a reload. */
+    /**
+     * Records a duplicate id: a replaced incarnation continues to check in. A late check-in does not count, nor does
+     * one from the address of the current incarnation: that is a reload.
+     */
     private void detectDuplicateId(Pool pool, Instance instance, Command.CheckIn checkIn) {
         if (context.usesRules(RulesVersion.V2)
                 && instance.incarnationHistory().isLate(checkIn.incarnation(), checkIn.seq())) {
@@ -193,7 +196,7 @@ final class CheckInProcessor {
         boolean supersedesHolder = supersedesHolder(instance, checkIn);
         if (supersedesHolder) {
             new LeaseTransitions(context, instance.pool())
-                    .endLeaseOfReplacedRun(instance, Trigger.of(ChangeCause.SUPERSEDED));
+                    .endLeaseOfReplacedIncarnation(instance, Trigger.of(ChangeCause.SUPERSEDED));
         }
         return applyCheckIn(
                 instance,
@@ -282,9 +285,9 @@ final class CheckInProcessor {
     /**
      * Decision whether the sender of a check-in may speak for its instance.
      *
-     * <p>A packet of a dead incarnation may arrive at any time. So an unknown incarnation replaces the current one only in
-     * two cases: it echoes the nonce from the response to its first check-in, which a dead incarnation cannot do, or it
-     * reports the current incarnation as dead.
+     * <p>A packet of a dead incarnation may arrive at any time. So an unknown incarnation replaces the current one only
+     * in two cases: it echoes the nonce from the response to its first check-in, which a dead incarnation cannot do, or
+     * it reports the current incarnation as dead.
      */
     enum SenderCheck {
         /** The sender is the current incarnation. */

@@ -60,7 +60,7 @@ final class CheckpointProcessor {
     private static CheckpointResult notHolder(CheckpointWrite write) {
         return new CheckpointResult(
                 CheckpointResult.WriteOutcome.NOT_HOLDER,
-                "only the primary writes checkpoints, and this run does not hold epoch "
+                "only the primary writes checkpoints, and this process does not hold epoch "
                         + Long.toUnsignedString(write.epoch()));
     }
 

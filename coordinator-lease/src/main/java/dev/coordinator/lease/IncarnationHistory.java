@@ -63,8 +63,8 @@ final class IncarnationHistory {
      * Whether a check-in of a replaced incarnation was sent before its last applied one, and so does not prove that it
      * is alive.
      */
-    boolean isLate(IncarnationId run, long seq) {
-        return replaced.stream().anyMatch(each -> each.incarnation().equals(run) && seq <= each.lastSeq());
+    boolean isLate(IncarnationId incarnation, long seq) {
+        return replaced.stream().anyMatch(each -> each.incarnation().equals(incarnation) && seq <= each.lastSeq());
     }
 
     /**
@@ -72,30 +72,30 @@ final class IncarnationHistory {
      *
      * @return whether it is; false also if the last number of that incarnation is no longer known
      */
-    boolean advanceReplaced(IncarnationId run, long seq) {
-        if (isLate(run, seq)
-                || replaced.stream().noneMatch(each -> each.incarnation().equals(run))) {
+    boolean advanceReplaced(IncarnationId incarnation, long seq) {
+        if (isLate(incarnation, seq)
+                || replaced.stream().noneMatch(each -> each.incarnation().equals(incarnation))) {
             return false;
         }
         replaced = replaced.stream()
-                .map(each -> each.incarnation().equals(run) ? new ReplacedIncarnation(run, seq) : each)
+                .map(each -> each.incarnation().equals(incarnation) ? new ReplacedIncarnation(incarnation, seq) : each)
                 .toList();
         return true;
     }
 
-    boolean isSuperseded(IncarnationId run) {
-        return superseded.contains(run);
+    boolean isSuperseded(IncarnationId incarnation) {
+        return superseded.contains(incarnation);
     }
 
-    /** Whether {@code nonce} is the challenge that {@code run} received. */
-    boolean isProven(IncarnationId run, long nonce) {
-        return challengedIncarnations.contains(new ChallengedIncarnation(run, nonce));
+    /** Whether {@code nonce} is the challenge that {@code incarnation} received. */
+    boolean isProven(IncarnationId incarnation, long nonce) {
+        return challengedIncarnations.contains(new ChallengedIncarnation(incarnation, nonce));
     }
 
-    /** Returns the nonce that {@code run} must echo: that of an earlier challenge, or {@code fresh}. */
-    long challenge(IncarnationId run, long fresh) {
+    /** Returns the nonce that {@code incarnation} must echo: that of an earlier challenge, or {@code fresh}. */
+    long challenge(IncarnationId incarnation, long fresh) {
         for (ChallengedIncarnation challengedIncarnation : challengedIncarnations) {
-            if (challengedIncarnation.incarnation().equals(run)) {
+            if (challengedIncarnation.incarnation().equals(incarnation)) {
                 return challengedIncarnation.nonce();
             }
         }
@@ -103,23 +103,23 @@ final class IncarnationHistory {
         if (next.size() == MAX_CHALLENGED) {
             next.remove(0);
         }
-        next.add(new ChallengedIncarnation(run, fresh));
+        next.add(new ChallengedIncarnation(incarnation, fresh));
         challengedIncarnations = List.copyOf(next);
         return fresh;
     }
 
     /**
-     * Makes {@code run} the current incarnation. Those that are known to be older are superseded. One that was
-     * challenged later may still prove that it is alive, because the proof of {@code run} may have been a delayed
-     * packet of a dead incarnation.
+     * Makes {@code incarnation} the current one. Those that are known to be older are superseded. One that was
+     * challenged later may still prove that it is alive, because the proof of {@code incarnation} may have been a
+     * delayed packet of a dead incarnation.
      */
-    void replaceCurrent(IncarnationId run) {
+    void replaceCurrent(IncarnationId incarnation) {
         List<IncarnationId> older = new ArrayList<>();
         List<ChallengedIncarnation> later = new ArrayList<>();
         older.add(current());
         boolean isLater = false;
         for (ChallengedIncarnation challengedIncarnation : challengedIncarnations) {
-            if (challengedIncarnation.incarnation().equals(run)) {
+            if (challengedIncarnation.incarnation().equals(incarnation)) {
                 isLater = true;
             } else if (isLater) {
                 later.add(challengedIncarnation);
@@ -128,7 +128,7 @@ final class IncarnationHistory {
             }
         }
         challengedIncarnations = List.copyOf(later);
-        currentBits = run.bits();
+        currentBits = incarnation.bits();
         supersede(older);
     }
 
@@ -138,9 +138,9 @@ final class IncarnationHistory {
             return;
         }
         List<IncarnationId> next = new ArrayList<>(superseded);
-        for (IncarnationId run : dead) {
-            if (!run.isBare() && run.bits() != currentBits && !next.contains(run)) {
-                next.add(run);
+        for (IncarnationId incarnation : dead) {
+            if (!incarnation.isBare() && incarnation.bits() != currentBits && !next.contains(incarnation)) {
+                next.add(incarnation);
             }
         }
         int excess = next.size() - MAX_SUPERSEDED;

@@ -1,7 +1,7 @@
 package dev.coordinator.lease;
 
 /**
- * Random id of one run of an instance, which changes with every start of its process.
+ * Random id of an incarnation: one process of an instance, from its start to its end.
  *
  * @param bits any value; 0 stands for a bare client, which has no incarnation and no sequence numbers
  */

@@ -163,10 +163,10 @@ final class Instance {
         return isNew;
     }
 
-    /** Whether {@code run} is reported as a duplicate, and no address shows that it runs in another place. */
-    boolean mayBeReloadOf(IncarnationId run) {
+    /** Whether {@code incarnation} is reported as a duplicate, and no address shows that it runs in another place. */
+    boolean mayBeReloadOf(IncarnationId incarnation) {
         return duplicateId
-                .filter(each -> each.other().incarnation().equals(run)
+                .filter(each -> each.other().incarnation().equals(incarnation)
                         && each.other().address().equals(each.owner().address()))
                 .isPresent();
     }
@@ -369,14 +369,14 @@ final class Instance {
         return eviction.isPresent() && wasEvicted(incarnation());
     }
 
-    /** Whether {@code run} is the incarnation that was evicted last. */
-    boolean wasEvicted(IncarnationId run) {
-        return eviction.isPresent() && eviction.get().incarnation().equals(run);
+    /** Whether {@code incarnation} is the one that was evicted last. */
+    boolean wasEvicted(IncarnationId incarnation) {
+        return eviction.isPresent() && eviction.get().incarnation().equals(incarnation);
     }
 
-    /** Whether {@code run} was evicted or replaced, and so is never accepted again. */
-    boolean isEnded(IncarnationId run) {
-        return wasEvicted(run) || incarnationHistory.isSuperseded(run);
+    /** Whether {@code incarnation} was evicted or replaced, and so is never accepted again. */
+    boolean isEnded(IncarnationId incarnation) {
+        return wasEvicted(incarnation) || incarnationHistory.isSuperseded(incarnation);
     }
 
     /** Eviction of its current incarnation, if any. */

@@ -137,7 +137,7 @@ final class LeaseTransitions {
      * unless that one can't take over or the lease was to move.
      */
     void endLeaseOfPredecessor(Instance instance, Trigger how) {
-        LeaseState.Vacant vacancy = endLeaseOfReplacedRun(instance, how);
+        LeaseState.Vacant vacancy = endLeaseOfReplacedIncarnation(instance, how);
         if (mayTakeOver(instance, vacancy)
                 && instance.isFresh(context.now())
                 && ranking().mayBecomePrimary(instance)) {
@@ -148,7 +148,7 @@ final class LeaseTransitions {
     }
 
     /** Ends the lease of an earlier incarnation of the instance. If the lease was to move, the instance ranks last. */
-    LeaseState.Vacant endLeaseOfReplacedRun(Instance instance, Trigger how) {
+    LeaseState.Vacant endLeaseOfReplacedIncarnation(Instance instance, Trigger how) {
         boolean wasToMove =
                 pool.leaseState() instanceof LeaseState.Draining draining && draining.cause() != DrainCause.UNELECTABLE;
         LeaseState.Vacant vacancy = endLease(how);
@@ -158,7 +158,9 @@ final class LeaseTransitions {
         return vacancy;
     }
 
-    /** Whether a new incarnation may immediately take over the lease of the previous one: not if the lease was to move. */
+    /**
+     * Whether a new incarnation may immediately take over the lease of the previous one: not if the lease was to move.
+     */
     boolean mayTakeOver(Instance instance, LeaseState.Vacant vacancy) {
         return vacancy.target().filter(target -> !target.equals(instance.id())).isEmpty()
                 && !instance.isYielding(context.now());

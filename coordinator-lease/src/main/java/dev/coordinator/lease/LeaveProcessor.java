@@ -6,8 +6,8 @@ import dev.coordinator.lease.CommandResult.RejectionReason;
 import java.util.Optional;
 
 /**
- * Processor of leave requests: ends one run of an instance, and the lease that it holds. The report that a process has
- * died does the same, but counts as a loss of the instance.
+ * Processor of leave requests: ends one incarnation of an instance, and the lease that it holds. The report that a
+ * process has died does the same, but counts as a loss of the instance.
  */
 final class LeaveProcessor {
 

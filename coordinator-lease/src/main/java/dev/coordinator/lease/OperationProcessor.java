@@ -317,11 +317,14 @@ final class OperationProcessor {
                 : evict(known.get(), evict.incarnation()).orElseGet(this::accepted);
     }
 
-    /** Ends the current run, if it is the named one or none is named; returns the rejection if another run is current. */
+    /**
+     * Ends the current incarnation, if it is the named one or none is named; returns the rejection if another one is
+     * current.
+     */
     private Optional<CommandResult> evict(Instance instance, Optional<IncarnationId> requested) {
-        IncarnationId run = requested.orElse(instance.incarnation());
-        if (!run.equals(instance.incarnation())) {
-            return instance.isEnded(run) ? Optional.empty() : Optional.of(wrongIncarnation(run));
+        IncarnationId incarnation = requested.orElse(instance.incarnation());
+        if (!incarnation.equals(instance.incarnation())) {
+            return instance.isEnded(incarnation) ? Optional.empty() : Optional.of(wrongIncarnation(incarnation));
         }
         if (!instance.hasEnded() && !instance.isEvicted()) {
             endIncarnation(instance);
@@ -329,15 +332,18 @@ final class OperationProcessor {
         return Optional.empty();
     }
 
-    private static CommandResult wrongIncarnation(IncarnationId run) {
+    private static CommandResult wrongIncarnation(IncarnationId incarnation) {
         return CommandResult.Rejected.of(
                 RejectionReason.WRONG_INCARNATION,
                 "incarnation",
                 "the current incarnation of the instance",
-                run.toString());
+                incarnation.toString());
     }
 
-    /** The lease of an evicted run ends when it would end anyway, or when the run reports that it has stopped (S5). */
+    /**
+     * The lease of an evicted incarnation ends when it would end anyway, or when the incarnation reports that it has
+     * stopped (S5).
+     */
     private void endIncarnation(Instance instance) {
         instance.evict(
                 context.now(), new Eviction(instance.incarnation(), context.now(), context.wallMillis(), requester));

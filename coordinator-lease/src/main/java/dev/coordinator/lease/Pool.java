@@ -289,10 +289,10 @@ final class Pool {
                 && leaseGrant.primary().equals(instance.id());
     }
 
-    /** Epoch that this run holds, even if another incarnation has replaced it. */
-    Optional<LeaseEpoch> epochHeldBy(InstanceId id, IncarnationId run) {
+    /** Epoch that this incarnation holds, even if another one has replaced it. */
+    Optional<LeaseEpoch> epochHeldBy(InstanceId id, IncarnationId incarnation) {
         return Optional.ofNullable(grant())
-                .filter(held -> held.primary().equals(id) && held.incarnation().equals(run))
+                .filter(held -> held.primary().equals(id) && held.incarnation().equals(incarnation))
                 .map(LeaseGrant::epoch);
     }
 

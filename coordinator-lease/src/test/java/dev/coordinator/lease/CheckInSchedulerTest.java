@@ -74,7 +74,7 @@ final class CheckInSchedulerTest {
     }
 
     @Test
-    void newRunChecksInSoonAndAtTheDeadlineOfItsPredecessor() {
+    void newIncarnationChecksInSoonAndAtTheDeadlineOfItsPredecessor() {
         a.checksIn();
         TestInstance fresh = a.run(0xA2);
         scenario.at(100_000);

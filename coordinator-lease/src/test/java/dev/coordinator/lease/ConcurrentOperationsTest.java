@@ -217,14 +217,14 @@ final class ConcurrentOperationsTest {
     }
 
     @Test
-    void newRunAfterAVoluntaryDrainContinuesAtOnce() {
+    void newIncarnationAfterAVoluntaryDrainContinuesAtOnce() {
         a.holding(1).electable(false).checksIn();
 
         a.run(0xA2).naming(a).checksIn().isPrimary(2);
     }
 
     @Test
-    void newRunAfterAForcedDrainDoesNotContinue() {
+    void newIncarnationAfterAForcedDrainDoesNotContinue() {
         scenario.failsOverTo(b);
         b.leaves();
 

@@ -25,7 +25,7 @@ final class EvictionTest {
     }
 
     @Test
-    void evictedRunIsRememberedForTheRetentionAfterTheEviction() {
+    void evictedIncarnationIsRememberedForTheRetentionAfterTheEviction() {
         c.leaves();
         scenario.at(PoolScenario.RETENTION - 1).tick();
         scenario.evicts(b).isAccepted("-", "-");
@@ -39,7 +39,7 @@ final class EvictionTest {
     }
 
     @Test
-    void evictionIsShownUntilAnotherRunReplacesTheEvictedOne() {
+    void evictionIsShownUntilAnotherIncarnationReplacesTheEvictedOne() {
         scenario.evicts(b);
         assertThat(scenario.instance(b).eviction().orElseThrow().requester()).isEqualTo(PoolScenario.OPERATOR);
 
@@ -59,7 +59,7 @@ final class EvictionTest {
     }
 
     @Test
-    void recoveryEndsAnEvictedRunWhoseLeaseHadNotEnded() {
+    void recoveryEndsAnEvictedIncarnationWhoseLeaseHadNotEnded() {
         scenario.at(10_000);
         scenario.evicts(a);
         Recovery recovery = new Recovery(1_700_000_010_000L, 0, false, PoolScenario.OPERATOR);
@@ -100,7 +100,7 @@ final class EvictionTest {
     }
 
     @Test
-    void evictedInstanceIsAnUnfitTargetAndOnlyTheCurrentRunCanBeEvicted() {
+    void evictedInstanceIsAnUnfitTargetAndOnlyTheCurrentIncarnationCanBeEvicted() {
         scenario.evicts(b);
         scenario.switchesOverTo(b).isRejected(RejectionReason.UNFIT_TARGET, "to");
         scenario.evicts(a);
@@ -110,7 +110,7 @@ final class EvictionTest {
     }
 
     @Test
-    void unsafeFailoverEndsAnEvictedRunAndItsLease() {
+    void unsafeFailoverEndsAnEvictedIncarnationAndItsLease() {
         scenario.evicts(a);
         scenario.operates(new Operation.Failover(Optional.of(b.id()), true));
         b.checksIn().isPrimary(2);
@@ -118,7 +118,7 @@ final class EvictionTest {
     }
 
     @Test
-    void evictionOfANewRunDoesNotEndTheLeaseOfThePreviousRun() {
+    void evictionOfANewIncarnationDoesNotEndTheLeaseOfThePreviousIncarnation() {
         TestInstance next = a.run(0xA2);
         long nonce = next.checksIn().nonce();
         next.echoing(nonce).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);

@@ -43,7 +43,7 @@ final class ForeignClaimTest {
     }
 
     @Test
-    void epochOfThePreviousRunIsNoDualClaim() {
+    void epochOfThePreviousIncarnationIsNoDualClaim() {
         a.checksIn();
         TestInstance fresh = a.run(0xA2);
         long nonce = fresh.checksIn().nonce();

@@ -211,7 +211,7 @@ final class HandoverTest {
     }
 
     @Test
-    void newRunOfThePrimaryDoesNotCancelTheHandover() {
+    void newIncarnationOfThePrimaryDoesNotCancelTheHandover() {
         scenario.switchesOverTo(b);
 
         a.run(0xA2).naming(a).checksIn().isStandby(RoleReason.YIELDED);
@@ -253,7 +253,7 @@ final class HandoverTest {
 
     /** The new run releases the lease, which was to go to b. */
     @Test
-    void newRunOfThePrimaryDoesNotTakeTheLeaseFromTheTarget() {
+    void newIncarnationOfThePrimaryDoesNotTakeTheLeaseFromTheTarget() {
         scenario.at(10_000).switchesOverTo(b);
         a.holding(1).electable(false).checksIn();
 

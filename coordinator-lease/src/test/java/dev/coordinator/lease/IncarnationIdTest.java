@@ -14,7 +14,7 @@ final class IncarnationIdTest {
     private final TestInstance fresh = scenario.a.run(0xA2);
 
     @Test
-    void delayedPacketOfADeadRunNeverReplacesALiveRun() {
+    void delayedPacketOfADeadIncarnationNeverReplacesALiveIncarnation() {
         old.checksIn().isPrimary(1);
 
         fresh.releasing().holding(0).checksIn().nonce();
@@ -26,7 +26,7 @@ final class IncarnationIdTest {
     }
 
     @Test
-    void delayedPacketOfADeadRunNeverReplacesALostRun() {
+    void delayedPacketOfADeadIncarnationNeverReplacesALostIncarnation() {
         old.checksIn();
         scenario.at(PoolScenario.TTL).tick().is("VACANT");
 
@@ -36,7 +36,7 @@ final class IncarnationIdTest {
     }
 
     @Test
-    void newRunThatRepeatsItsNonceReplacesTheOldOneWithoutItsLease() {
+    void newIncarnationThatRepeatsItsNonceReplacesTheOldOneWithoutItsLease() {
         old.checksIn().isPrimary(1);
         scenario.at(1_000);
 
@@ -50,7 +50,7 @@ final class IncarnationIdTest {
     }
 
     @Test
-    void nonceOfAnotherRunProvesNothing() {
+    void nonceOfAnotherIncarnationProvesNothing() {
         old.checksIn();
         long nonce = fresh.checksIn().nonce();
 
@@ -65,7 +65,7 @@ final class IncarnationIdTest {
     }
 
     @Test
-    void newRunThatCertifiesTheHolderDeadIsGrantedANewEpochAtOnce() {
+    void newIncarnationThatCertifiesTheHolderDeadIsGrantedANewEpochAtOnce() {
         old.checksIn().isPrimary(1);
         scenario.b.checksIn();
         scenario.newChanges();
@@ -77,7 +77,7 @@ final class IncarnationIdTest {
     }
 
     @Test
-    void unelectableNewRunThatCertifiesTheHolderDeadEndsTheGrant() {
+    void unelectableNewIncarnationThatCertifiesTheHolderDeadEndsTheGrant() {
         old.checksIn();
         scenario.b.checksIn();
 
@@ -87,7 +87,7 @@ final class IncarnationIdTest {
     }
 
     @Test
-    void newRunThatCertifiesADrainingHolderDeadEndsTheDrain() {
+    void newIncarnationThatCertifiesADrainingHolderDeadEndsTheDrain() {
         old.checksIn();
         old.electable(false).checksIn();
         scenario.is("DRAINING a 1 until 120000");
@@ -96,7 +96,7 @@ final class IncarnationIdTest {
     }
 
     @Test
-    void certifyingAnotherRunThanTheHolderEndsNoGrant() {
+    void certifyingAnotherIncarnationThanTheHolderEndsNoGrant() {
         old.checksIn();
         long nonce = fresh.checksIn().nonce();
         fresh.echoing(nonce).checksIn();
@@ -120,7 +120,7 @@ final class IncarnationIdTest {
     }
 
     @Test
-    void replacedRunStaysSupersededWhileTheInstanceIsRemembered() {
+    void replacedIncarnationStaysSupersededWhileTheInstanceIsRemembered() {
         old.checksIn();
         fresh.naming(old).checksIn();
 
@@ -131,7 +131,7 @@ final class IncarnationIdTest {
     }
 
     @Test
-    void handleOfTheOldRunIsUnknownAfterItWasReplaced() {
+    void handleOfTheOldIncarnationIsUnknownAfterItWasReplaced() {
         old.checksIn();
         fresh.naming(old).checksIn();
 
@@ -164,7 +164,7 @@ final class IncarnationIdTest {
     }
 
     @Test
-    void designationOfARunDoesNotPassToTheNextRun() {
+    void designationOfARunDoesNotPassToTheNextIncarnation() {
         scenario.b.checksIn();
         old.checksIn();
         scenario.c.checksIn();
@@ -188,7 +188,7 @@ final class IncarnationIdTest {
     }
 
     @Test
-    void releaseOfTheNewRunDoesNotEndTheLeaseOfItsPredecessor() {
+    void releaseOfTheNewIncarnationDoesNotEndTheLeaseOfItsPredecessor() {
         old.checksIn();
         long nonce = fresh.checksIn().nonce();
 
@@ -198,7 +198,7 @@ final class IncarnationIdTest {
     }
 
     @Test
-    void currentRunCanCertifyPredecessorsDeadToo() {
+    void currentIncarnationCanCertifyPredecessorsDeadToo() {
         TestInstance dead = scenario.a.run(0xA9);
         old.checksIn().isPrimary(1);
 
@@ -216,7 +216,7 @@ final class IncarnationIdTest {
     }
 
     @Test
-    void newRunIsRankedByItsOwnReport() {
+    void newIncarnationIsRankedByItsOwnReport() {
         scenario.b.checksIn();
         old.priority(9).checksIn();
         scenario.c.checksIn();
@@ -229,7 +229,7 @@ final class IncarnationIdTest {
     }
 
     @Test
-    void delayedProofOfADeadRunDoesNotExcludeTheLaterRun() {
+    void delayedProofOfADeadIncarnationDoesNotExcludeTheLaterIncarnation() {
         old.checksIn();
         TestInstance dead = scenario.a.run(0xA2);
         long proof = dead.checksIn().answer().nonce();

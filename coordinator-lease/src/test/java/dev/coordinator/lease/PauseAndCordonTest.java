@@ -184,7 +184,7 @@ final class PauseAndCordonTest {
     }
 
     @Test
-    void newRunOfACordonedInstanceIsCordoned() {
+    void newIncarnationOfACordonedInstanceIsCordoned() {
         scenario.cordons(a);
         a.run(0xA2).naming(a).checksIn().isUnelectable(RoleReason.CORDONED);
         scenario.is("DESIGNATED b");

@@ -283,7 +283,7 @@ final class PrimaryChoiceTest {
     }
 
     @Test
-    void newRunIsRankedAmongTheCandidatesThatAreOnTime() {
+    void newIncarnationIsRankedAmongTheCandidatesThatAreOnTime() {
         holder.checksIn();
         a.priority(9).checksIn();
         scenario.at(44_000);

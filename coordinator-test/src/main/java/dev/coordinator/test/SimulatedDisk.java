@@ -1,6 +1,6 @@
 package dev.coordinator.test;
 
-import dev.coordinator.client.internal.StateStore.LockedRuns;
+import dev.coordinator.client.internal.StateStore.LockedIncarnations;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -14,13 +14,13 @@ final class SimulatedDisk {
 
     private record RecordName(Path directory, String pool, String instanceId) {}
 
-    synchronized LockedRuns lock(SimulatedProcess process, Path directory, String pool, String instanceId) {
+    synchronized LockedIncarnations lock(SimulatedProcess process, Path directory, String pool, String instanceId) {
         RecordName name = new RecordName(directory, pool, instanceId);
         Lock lock = new Lock(process, name, records.getOrDefault(name, List.of()));
         Lock held = locks.putIfAbsent(name, lock);
         if (held != null) {
-            throw new IllegalStateException("another run of " + instanceId + " of " + pool + " is alive: the client \""
-                    + held.process.name() + "\" has locked " + directory);
+            throw new IllegalStateException("another process of " + instanceId + " of " + pool
+                    + " is alive: the client \"" + held.process.name() + "\" has locked " + directory);
         }
         return lock;
     }
@@ -29,28 +29,28 @@ final class SimulatedDisk {
         locks.values().removeIf(lock -> lock.process.equals(process));
     }
 
-    private final class Lock implements LockedRuns {
+    private final class Lock implements LockedIncarnations {
 
         private final SimulatedProcess process;
         private final RecordName name;
-        private final List<Long> deadRuns;
+        private final List<Long> deadIncarnations;
 
-        Lock(SimulatedProcess process, RecordName name, List<Long> deadRuns) {
+        Lock(SimulatedProcess process, RecordName name, List<Long> deadIncarnations) {
             this.process = process;
             this.name = name;
-            this.deadRuns = deadRuns;
+            this.deadIncarnations = deadIncarnations;
         }
 
         @Override
-        public List<Long> deadRuns() {
-            return deadRuns;
+        public List<Long> deadIncarnations() {
+            return deadIncarnations;
         }
 
         @Override
-        public void record(List<Long> runs) {
+        public void record(List<Long> incarnations) {
             synchronized (SimulatedDisk.this) {
                 if (equals(locks.get(name))) {
-                    records.put(name, runs);
+                    records.put(name, incarnations);
                 }
             }
         }

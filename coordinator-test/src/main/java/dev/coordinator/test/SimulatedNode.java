@@ -102,7 +102,7 @@ final class SimulatedNode {
         }
     }
 
-    /** Plays the agent: ends the runs that have declared that they end with this process. */
+    /** Plays the agent: ends the incarnations that have declared that they end with this process. */
     void processEnded(SimulatedProcess process) {
         undeliveredReports.addAll(exitReports.getOrDefault(process, Map.of()).values());
         exitReports.remove(process);
@@ -212,7 +212,7 @@ final class SimulatedNode {
         InstanceConnection session = new InstanceConnection(process, request.getIncarnation(), stream);
         CommandResult result = apply(List.of(CheckInMapper.command(request))).get(0);
         if (result instanceof CommandResult.CheckInResult checkedIn) {
-            // Before the session of the new run takes the place of the replaced one.
+            // Before the session of the new incarnation takes the place of the replaced one.
             changes.stream()
                     .filter(change -> change.kind() == ChangeKind.SEAT_TAKEN)
                     .forEach(this::nudge);
@@ -233,7 +233,7 @@ final class SimulatedNode {
     private Message leave(LeaveRequest request) {
         CommandResult result = decide(CheckInMapper.command(request));
         if (result instanceof CommandResult.Left left) {
-            // A replaced run doesn't remove the session of its successor.
+            // A replaced incarnation doesn't remove the session of its successor.
             sessions.computeIfPresent(
                     new PoolInstance(new PoolName(request.getPool()), InstanceId.of(request.getInstanceId())),
                     (instance, session) -> session.incarnation() == request.getIncarnation() ? null : session);

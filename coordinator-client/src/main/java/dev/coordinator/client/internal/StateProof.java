@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Facts by which a state directory proves that earlier runs are dead, for the client and for {@code coordctl run}.
+ * Facts by which a state directory proves that earlier incarnations are dead, for the client and for {@code coordctl
+ * run}.
  *
- * <p>A free lock proves that only if it is the very lock that those runs held. A live run has its lock file open, so
- * until the next boot no other file has the same device and inode: not a copy, and not a file that has replaced it.
+ * <p>A free lock proves that only if it is the very lock that those incarnations held. A live incarnation has its lock
+ * file open, so until the next boot no other file has the same device and inode: not a copy, and not a file that has
+ * replaced it.
  */
 public final class StateProof {
 
@@ -25,8 +27,8 @@ public final class StateProof {
     }
 
     /**
-     * Returns as many of these dead runs as one check-in may name: the first, which is the last one that the cluster is
-     * known to have registered, and the latest.
+     * Returns as many of these dead incarnations as one check-in may name: the first, which is the last one that the
+     * cluster is known to have registered, and the latest.
      */
     public static List<Long> toSupersede(List<Long> dead) {
         if (dead.size() <= Incarnation.MAX_SUPERSEDED) {

@@ -3,43 +3,53 @@ package dev.coordinator.client.internal;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Place where a client records the runs of its instances: state directories, or their simulation in the test kit. */
+/**
+ * Place where a client records the incarnations of its instances: state directories, or their simulation in the test
+ * kit.
+ */
 public interface StateStore {
 
-    /** Store that locks nothing and knows no earlier run. */
-    StateStore NONE = (directory, pool, instanceId) -> LockedRuns.NONE;
+    /** Store that locks nothing and knows no earlier incarnation. */
+    StateStore NONE = (directory, pool, instanceId) -> LockedIncarnations.NONE;
 
     /**
-     * Locks the record of an instance. If the directory can't be used, it warns and returns {@link LockedRuns#NONE}.
+     * Locks the record of an instance. If the directory can't be used, it warns and returns {@link
+     * LockedIncarnations#NONE}.
      *
-     * @throws IllegalStateException if a run of that instance is alive and has locked it
+     * @throws IllegalStateException if an incarnation of that instance is alive and has locked it
      */
-    LockedRuns lock(Path directory, String pool, String instanceId);
+    LockedIncarnations lock(Path directory, String pool, String instanceId);
 
-    /** Record of the runs of one instance, which only its holder reads and writes. Thread-safe. */
-    interface LockedRuns {
+    /** Record of the incarnations of one instance, which only its holder reads and writes. Thread-safe. */
+    interface LockedIncarnations {
 
         /** Record that stores nothing. */
-        LockedRuns NONE = new LockedRuns() {
+        LockedIncarnations NONE = new LockedIncarnations() {
             @Override
-            public List<Long> deadRuns() {
+            public List<Long> deadIncarnations() {
                 return List.of();
             }
 
             @Override
-            public void record(List<Long> runs) {}
+            public void record(List<Long> incarnations) {}
 
             @Override
             public void unlock() {}
         };
 
-        /** Returns the runs that were recorded before the lock was taken, oldest first, if their work has certainly ended. */
-        List<Long> deadRuns();
+        /**
+         * Returns the incarnations that were recorded before the lock was taken, oldest first, if their work has
+         * certainly ended.
+         */
+        List<Long> deadIncarnations();
 
-        /** Replaces the recorded runs, or warns if that fails. Does nothing after {@link #unlock}. */
-        void record(List<Long> runs);
+        /** Replaces the recorded incarnations, or warns if that fails. Does nothing after {@link #unlock}. */
+        void record(List<Long> incarnations);
 
-        /** Declares that the work of the recorded runs has ended, so the next holder may supersede them. Safe to repeat. */
+        /**
+         * Declares that the work of the recorded incarnations has ended, so the next holder may supersede them. Safe to
+         * repeat.
+         */
         void unlock();
     }
 }

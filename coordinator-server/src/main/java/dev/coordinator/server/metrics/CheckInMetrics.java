@@ -47,7 +47,7 @@ public final class CheckInMetrics {
 
     /** Why a check-in failed. */
     public enum Unanswered {
-        /** It was rejected: stale, or from another run. */
+        /** It was rejected: stale, or from another incarnation. */
         REFUSED,
         /** There is no known leader. */
         NO_LEADER,

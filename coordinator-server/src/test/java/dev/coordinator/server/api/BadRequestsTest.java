@@ -125,7 +125,7 @@ final class BadRequestsTest {
     }
 
     @Test
-    void supersedesNamesEachDeadRunOnceAndNotTheSender() {
+    void supersedesNamesEachDeadIncarnationOnceAndNotTheSender() {
         assertThat(violated(request -> request.addAllSupersedes(List.of(0L, 11L, 7L, 7L))))
                 .containsExactly(
                         "supersedes[0]: an earlier incarnation, named once and different from incarnation, not \"0\"",

@@ -144,13 +144,13 @@ record AppliedCommand(
             ReportedEpoch reportedEpoch,
             boolean release) {
 
-        Run run() {
-            return new Run(pool, instance, incarnationId);
+        InstanceIncarnation run() {
+            return new InstanceIncarnation(pool, instance, incarnationId);
         }
     }
 
     /** One run of one instance of one pool. */
-    record Run(PoolName pool, InstanceId instance, IncarnationId incarnationId) {}
+    record InstanceIncarnation(PoolName pool, InstanceId instance, IncarnationId incarnationId) {}
 
     static Optional<PoolSnapshot> pool(StateSnapshot snapshot, PoolName name) {
         for (PoolSnapshot pool : snapshot.pools()) {

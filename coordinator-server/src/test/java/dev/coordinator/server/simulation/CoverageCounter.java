@@ -25,7 +25,7 @@ final class CoverageCounter {
 
     private final CoverageReport coverageReport;
     private final LocalLeases localLeases;
-    private final Map<AppliedCommand.Run, Long> lastDeadlines = new HashMap<>();
+    private final Map<AppliedCommand.InstanceIncarnation, Long> lastDeadlines = new HashMap<>();
 
     CoverageCounter(CoverageReport coverageReport, LocalLeases localLeases) {
         this.coverageReport = coverageReport;
@@ -76,8 +76,9 @@ final class CoverageCounter {
                 });
     }
 
-    private static AppliedCommand.Run holder(PoolName pool, LeaseState.Held held) {
-        return new AppliedCommand.Run(pool, held.grant().primary(), held.grant().incarnation());
+    private static AppliedCommand.InstanceIncarnation holder(PoolName pool, LeaseState.Held held) {
+        return new AppliedCommand.InstanceIncarnation(
+                pool, held.grant().primary(), held.grant().incarnation());
     }
 
     private static long instances(List<PoolSnapshot> pools) {

@@ -73,7 +73,7 @@ enum CoverageItem {
     EVICTIONS("runs evicted"),
     EVICTIONS_NAMED("of those, named by the operator"),
     EVICTIONS_REPEATED("evictions of a run that had ended already"),
-    EVICTIONS_REJECTED("evictions rejected because another run is current"),
+    EVICTIONS_REJECTED("evictions rejected because another incarnation is current"),
     PRIMARIES_EVICTED("runs evicted that were primary"),
     DELETIONS("pools deleted"),
     DUPLICATES("duplicate ids diagnosed"),

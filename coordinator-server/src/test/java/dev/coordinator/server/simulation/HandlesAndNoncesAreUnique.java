@@ -11,10 +11,10 @@ import java.util.Map;
 final class HandlesAndNoncesAreUnique implements LogInvariant {
 
     private final Map<Long, HandleOwner> handles = new HashMap<>();
-    private final Map<Long, AppliedCommand.Run> nonces = new HashMap<>();
+    private final Map<Long, AppliedCommand.InstanceIncarnation> nonces = new HashMap<>();
     private int cluster;
 
-    private record HandleOwner(AppliedCommand.Run to, int cluster) {}
+    private record HandleOwner(AppliedCommand.InstanceIncarnation to, int cluster) {}
 
     @Override
     public void recovered(RestoredCluster restored) {
@@ -29,7 +29,7 @@ final class HandlesAndNoncesAreUnique implements LogInvariant {
                         check(appliedCommand.sender().orElseThrow().run(), checkInResult));
     }
 
-    private void check(AppliedCommand.Run run, CommandResult.CheckInResult checkInResult) {
+    private void check(AppliedCommand.InstanceIncarnation run, CommandResult.CheckInResult checkInResult) {
         if (!checkInResult.renewalHandle().isNone()) {
             HandleOwner owner = new HandleOwner(run, cluster);
             HandleOwner before =
@@ -41,7 +41,7 @@ final class HandlesAndNoncesAreUnique implements LogInvariant {
                             + ", and belonged to " + before);
         }
         if (checkInResult.nonce() != 0) {
-            AppliedCommand.Run before = nonces.putIfAbsent(checkInResult.nonce(), run);
+            AppliedCommand.InstanceIncarnation before = nonces.putIfAbsent(checkInResult.nonce(), run);
             require(
                     before == null || before.equals(run),
                     run.pool(),

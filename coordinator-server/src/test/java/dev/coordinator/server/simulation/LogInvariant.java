@@ -21,7 +21,7 @@ interface LogInvariant extends Rule {
                 new EpochsOnlyRise(),
                 new HandlesAndNoncesAreUnique(),
                 new NothingIsGrantedAfterARestore(),
-                new EvictedRunsStayEnded(),
+                new EvictedIncarnationsStayEnded(),
                 new DualClaimsAreTrue(),
                 new ForeignClaimsAreRecorded());
     }
@@ -41,8 +41,8 @@ interface LogInvariant extends Rule {
                 new RejectionsChangeNothing(),
                 new EndingALeaseMakesNoPrimary(),
                 new YieldingInstancesRankLast(begins),
-                new RunsProveThemselves(),
-                new EndedRunsStayEnded(),
+                new IncarnationsProveThemselves(),
+                new EndedIncarnationsStayEnded(),
                 new NoDesignationWhileHeld(),
                 new OnlyCandidatesOnTimeAreChosen(),
                 new NoFreshCandidateIsOverlooked(),

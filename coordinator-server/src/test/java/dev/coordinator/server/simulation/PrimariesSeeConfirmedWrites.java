@@ -25,7 +25,7 @@ import java.util.Set;
 final class PrimariesSeeConfirmedWrites implements LogInvariant {
 
     private final Map<PoolName, Map<String, String>> expected = new HashMap<>();
-    private final Map<AppliedCommand.Run, Long> lastSeqs = new HashMap<>();
+    private final Map<AppliedCommand.InstanceIncarnation, Long> lastSeqs = new HashMap<>();
     private final Set<CheckpointWrite> applied = new HashSet<>();
     private final Set<PoolName> written = new HashSet<>();
     private final boolean isRestored;
@@ -67,7 +67,7 @@ final class PrimariesSeeConfirmedWrites implements LogInvariant {
 
     private void checkWrite(AppliedCommand step, Command.CheckIn checkIn, CommandResult.CheckInResult result) {
         CheckpointWrite write = checkIn.write().orElseThrow();
-        AppliedCommand.Run run = step.sender().orElseThrow().run();
+        AppliedCommand.InstanceIncarnation run = step.sender().orElseThrow().run();
         boolean isConfirmed = result.extras().write().orElseThrow().equals(CheckpointResult.CONFIRMED);
         boolean holds = AppliedCommand.held(step.before(), checkIn.pool())
                 .map(LeaseState.Held::grant)

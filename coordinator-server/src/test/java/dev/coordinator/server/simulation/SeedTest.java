@@ -29,7 +29,7 @@ final class SeedTest {
     }
 
     @Test
-    void instanceMayBeForgottenWhenItsReplacedRunReleasesTheLease() {
+    void instanceMayBeForgottenWhenItsReplacedIncarnationReleasesTheLease() {
         assertThat(Simulation.run(225).events()).isPositive();
     }
 }

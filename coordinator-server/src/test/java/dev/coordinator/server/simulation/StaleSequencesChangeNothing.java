@@ -9,7 +9,7 @@ import java.util.Map;
 /** A sequence number that isn't above the last applied one is never applied, as long as the instance is remembered†. */
 final class StaleSequencesChangeNothing implements LogInvariant {
 
-    private final Map<AppliedCommand.Run, Long> applied = new HashMap<>();
+    private final Map<AppliedCommand.InstanceIncarnation, Long> applied = new HashMap<>();
 
     @Override
     public void check(AppliedCommand appliedCommand) {
@@ -23,7 +23,7 @@ final class StaleSequencesChangeNothing implements LogInvariant {
                 .sender()
                 .filter(sender -> !sender.incarnationId().isBare())
                 .ifPresent(sender -> {
-                    AppliedCommand.Run run = sender.run();
+                    AppliedCommand.InstanceIncarnation run = sender.run();
                     if (isApplied(appliedCommand)) {
                         long last = applied.getOrDefault(run, 0L);
                         require(

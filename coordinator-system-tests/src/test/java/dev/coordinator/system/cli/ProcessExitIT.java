@@ -62,7 +62,7 @@ class ProcessExitIT {
         Program standby = new Program(sockets, "killed", "c");
         assertThat(standby.ask("check-in")).contains("ROLE_STANDBY", WATCHING);
         deadStandby.kill();
-        awaitLog("instance b of pool killed has exited: ended its run, which held no lease");
+        awaitLog("instance b of pool killed has exited: ended its incarnation, which held no lease");
 
         primary.kill();
 

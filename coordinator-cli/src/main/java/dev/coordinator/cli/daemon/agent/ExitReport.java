@@ -16,8 +16,9 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /**
- * Report that the process of a run has exited: a leave in its name, repeated until the cluster has answered. The leave
- * names the incarnation, so it can't affect a later run, however late it is. Confined to the agent's event loop.
+ * Report that the process of an incarnation has exited: a leave in its name, repeated until the cluster has answered.
+ * The leave names the incarnation, so it can't affect a later one, however late it is. Confined to the agent's event
+ * loop.
  */
 final class ExitReport {
 
@@ -32,18 +33,19 @@ final class ExitReport {
     private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
     /**
-     * Run whose process has exited.
+     * Incarnation whose process has exited.
      *
      * @param credential the Authorization header of its check-ins; empty: they had the agent's permissions
      * @param wasAccepted whether the cluster is known to have accepted one of its check-ins
      * @param wasLeaving whether it had sent a leave of its own, so that its exit is no crash
      */
-    record EndedRun(RunId id, int pid, Optional<String> credential, boolean wasAccepted, boolean wasLeaving) {}
+    record EndedIncarnation(
+            IncarnationKey id, int pid, Optional<String> credential, boolean wasAccepted, boolean wasLeaving) {}
 
     private final EventLoopTimer timer;
     private final UpstreamConnection upstream;
     private final Consumer<String> reporter;
-    private final EndedRun run;
+    private final EndedIncarnation ended;
     private final Runnable onDone;
     private final long exitNanos;
     private Optional<String> credential;
@@ -56,14 +58,14 @@ final class ExitReport {
             EventLoopTimer timer,
             UpstreamConnection upstream,
             Consumer<String> reporter,
-            EndedRun run,
+            EndedIncarnation ended,
             Runnable onDone) {
         this.timer = timer;
         this.upstream = upstream;
         this.reporter = reporter;
-        this.run = run;
+        this.ended = ended;
         this.onDone = onDone;
-        this.credential = run.credential();
+        this.credential = ended.credential();
         this.exitNanos = timer.time().nanoTime();
     }
 
@@ -79,14 +81,17 @@ final class ExitReport {
         cancelled = true;
     }
 
-    /** The run may have sent later check-ins to a node directly, so only the highest seq is certainly above them. */
+    /**
+     * The incarnation may have sent later check-ins to a node directly, so only the highest seq is certainly above
+     * them.
+     */
     private LeaveRequest request() {
         return LeaveRequest.newBuilder()
-                .setPool(run.id().pool())
-                .setInstanceId(run.id().instance())
-                .setIncarnation(run.id().incarnation())
+                .setPool(ended.id().pool())
+                .setInstanceId(ended.id().instance())
+                .setIncarnation(ended.id().incarnation())
                 .setSeq(Long.MAX_VALUE)
-                .setProcessDied(!run.wasLeaving())
+                .setProcessDied(!ended.wasLeaving())
                 .build();
     }
 
@@ -112,19 +117,22 @@ final class ExitReport {
         String error = status.getCode() + ": " + status.getDescription();
         switch (status.getCode()) {
             case OK ->
-                finish(endedEpoch == 0 ? "ended its run, which held no lease" : "ended its lease, epoch " + endedEpoch);
+                finish(
+                        endedEpoch == 0
+                                ? "ended its incarnation, which held no lease"
+                                : "ended its lease, epoch " + endedEpoch);
             case NOT_FOUND, FAILED_PRECONDITION -> {
-                if (run.wasAccepted() || hasPassed(CHECK_IN_DELAY)) {
-                    finish("its run has already ended");
+                if (ended.wasAccepted() || hasPassed(CHECK_IN_DELAY)) {
+                    finish("its incarnation has already ended");
                 } else {
                     sendAfterPause();
                 }
             }
             case UNAUTHENTICATED, PERMISSION_DENIED -> {
-                // The run's token may have expired. The agent's own gives a caller nothing that it doesn't have anyway.
-                // If that is refused too, the operator may still renew it, or correct the access rules.
+                // The incarnation's token may have expired. The agent's own gives a caller nothing that it doesn't have
+                // anyway. If that is refused too, the operator may still renew it, or correct the access rules.
                 boolean hasTriedBoth = credential.isEmpty();
-                credential = hasTriedBoth ? run.credential() : Optional.empty();
+                credential = hasTriedBoth ? ended.credential() : Optional.empty();
                 if (hasTriedBoth) {
                     retry(error);
                 } else {
@@ -164,7 +172,7 @@ final class ExitReport {
     }
 
     private void log(String outcome) {
-        reporter.accept("process " + run.pid() + " of " + run.id() + " has exited: " + outcome);
+        reporter.accept("process " + ended.pid() + " of " + ended.id() + " has exited: " + outcome);
     }
 
     private final class LeaveAttempt extends ClientCall.Listener<LeaveResponse> {

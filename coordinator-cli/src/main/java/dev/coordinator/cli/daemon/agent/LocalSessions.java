@@ -29,7 +29,7 @@ final class LocalSessions implements SharedSession.SessionEventListener {
 
     private final EventLoop loop;
     private final Set<LocalSession> open = new HashSet<>();
-    /** During a reload, two runs of an instance need its nudges. */
+    /** During a reload, two incarnations of an instance need its nudges. */
     private final SetMultimap<InstanceRef, LocalSession> sessionByInstance = HashMultimap.create();
 
     LocalSessions(EventLoop loop) {

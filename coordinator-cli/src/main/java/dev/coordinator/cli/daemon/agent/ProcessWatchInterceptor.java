@@ -51,7 +51,7 @@ record ProcessWatchInterceptor(ProcessWatches watches) implements ServerIntercep
     }
 
     /** Check-in or leave whose response is pending. */
-    private record Pending(RunId run, boolean isLeave, Optional<ProcessWatch> processWatch) {}
+    private record Pending(IncarnationKey key, boolean isLeave, Optional<ProcessWatch> processWatch) {}
 
     private static final class ObservedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
@@ -107,13 +107,13 @@ record ProcessWatchInterceptor(ProcessWatches watches) implements ServerIntercep
             if (admission.processWatch().isEmpty()) {
                 return Optional.of(request);
             }
-            pending.putIfAbsent(id, new Pending(RunId.of(request), false, admission.processWatch()));
+            pending.putIfAbsent(id, new Pending(IncarnationKey.of(request), false, admission.processWatch()));
             return Optional.of(request.toBuilder().clearEndsWithProcess().build());
         }
 
         private void leaving(long id, LeaveRequest request) {
-            watches.leaving(RunId.of(request), sender);
-            pending.putIfAbsent(id, new Pending(RunId.of(request), true, Optional.empty()));
+            watches.leaving(IncarnationKey.of(request), sender);
+            pending.putIfAbsent(id, new Pending(IncarnationKey.of(request), true, Optional.empty()));
         }
 
         @Override
@@ -153,7 +153,7 @@ record ProcessWatchInterceptor(ProcessWatches watches) implements ServerIntercep
             if (request == null || request.processWatch().isEmpty()) {
                 return response;
             }
-            watches.checkedIn(request.run(), sender, response);
+            watches.checkedIn(request.key(), sender, response);
             return response.toBuilder()
                     .setProcessWatch(request.processWatch().get())
                     .build();
@@ -166,14 +166,14 @@ record ProcessWatchInterceptor(ProcessWatches watches) implements ServerIntercep
                 return;
             }
             if (request.isLeave()) {
-                // A replaced run that holds no lease gets FAILED_PRECONDITION.
+                // A replaced incarnation that holds no lease gets FAILED_PRECONDITION.
                 if (code == Status.Code.OK
                         || code == Status.Code.NOT_FOUND
                         || code == Status.Code.FAILED_PRECONDITION) {
-                    watches.left(request.run());
+                    watches.left(request.key());
                 }
             } else if (isRefusal(code)) {
-                watches.refused(request.run());
+                watches.refused(request.key());
             }
         }
 

@@ -2,7 +2,7 @@ package dev.coordinator.cli.daemon.agent;
 
 import com.google.protobuf.UnknownFieldSet;
 import dev.coordinator.cli.connection.EventLoopTimer;
-import dev.coordinator.cli.daemon.agent.ExitReport.EndedRun;
+import dev.coordinator.cli.daemon.agent.ExitReport.EndedIncarnation;
 import dev.coordinator.cli.daemon.agent.ProcessMonitor.ExitSubscription;
 import dev.coordinator.cli.daemon.agent.ProcessMonitor.UnwatchableException;
 import dev.coordinator.common.net.PeerProcess;
@@ -22,18 +22,20 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /**
- * Runs that have declared that they end with their process. When the kernel confirms the exit of such a process, an
- * {@link ExitReport} ends its run. Nothing else does: a watch doesn't depend on any connection. Thread-safe.
+ * Incarnations that have declared that they end with their process. When the kernel confirms the exit of such a
+ * process, an {@link ExitReport} ends its incarnation. Nothing else does: a watch doesn't depend on any connection.
+ * Thread-safe.
  */
 final class ProcessWatches implements AutoCloseable {
 
-    /** Limit of runs that are watched, or whose report is pending. Each needs a file descriptor. */
+    /** Limit of incarnations that are watched, or whose report is pending. Each needs a file descriptor. */
     static final int MAX_WATCHES = 4096;
 
     private static final int MAX_UNWATCHED = 10_000;
 
-    private static final String SHARED_RUN = "more than one process has checked in with this incarnation, so the exit"
-            + " of one doesn't end it. After a fork, join again with a new incarnation";
+    private static final String SHARED_INCARNATION =
+            "more than one process has checked in with this incarnation, so the exit"
+                    + " of one doesn't end it. After a fork, join again with a new incarnation";
 
     /**
      * Origin of a request.
@@ -66,14 +68,14 @@ final class ProcessWatches implements AutoCloseable {
     private final EventLoopTimer timer;
     private final UpstreamConnection upstream;
     private final Consumer<String> reporter;
-    private final Map<RunId, WatchedRun> watches = new HashMap<>();
-    private final Map<Long, WatchedRun> byHandle = new HashMap<>();
+    private final Map<IncarnationKey, WatchedIncarnation> watches = new HashMap<>();
+    private final Map<Long, WatchedIncarnation> byHandle = new HashMap<>();
 
     /**
-     * Runs that have declared a process and aren't watched, with that process; empty if there were several. The least
-     * recently used one comes first.
+     * Incarnations that have declared a process and aren't watched, with that process; empty if there were several. The
+     * least recently used one comes first.
      */
-    private final Map<RunId, Optional<ProcessIdentity>> unwatched = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<IncarnationKey, Optional<ProcessIdentity>> unwatched = new LinkedHashMap<>(16, 0.75f, true);
 
     ProcessWatches(
             ProcessMonitor monitor, EventLoopTimer timer, UpstreamConnection upstream, Consumer<String> reporter) {
@@ -90,14 +92,14 @@ final class ProcessWatches implements AutoCloseable {
 
     /** Handles a complete check-in before it is forwarded, so that a process that dies meanwhile is already watched. */
     synchronized Admission checkingIn(CheckInRequest request, RequestSender sender) {
-        RunId run = RunId.of(request);
-        WatchedRun watch = watches.get(run);
+        IncarnationKey key = IncarnationKey.of(request);
+        WatchedIncarnation watch = watches.get(key);
         if (!request.hasEndsWithProcess()) {
             if (watch != null && watch.isConnectedBy(sender)) {
                 drop(watch);
-                rememberUnwatched(run, Optional.of(watch.identity));
+                rememberUnwatched(key, Optional.of(watch.identity));
             } else if (watch != null) {
-                markShared(run);
+                markShared(key);
             }
             return Admission.UNDECLARED;
         }
@@ -105,70 +107,70 @@ final class ProcessWatches implements AutoCloseable {
         ProcessIdentity stated = request.getEndsWithProcess().toBuilder()
                 .setUnknownFields(UnknownFieldSet.getDefaultInstance())
                 .build();
-        if (run.incarnation() == 0 || !run.hasPlainNames()) {
+        if (key.incarnation() == 0 || !key.hasPlainNames()) {
             return Admission.unwatched("ends_with_process needs an incarnation, and valid names", false);
         }
         Optional<ProcessIdentity> known =
-                watch != null ? Optional.of(watch.identity) : unwatched.getOrDefault(run, Optional.of(stated));
+                watch != null ? Optional.of(watch.identity) : unwatched.getOrDefault(key, Optional.of(stated));
         boolean isOtherPeer = watch != null && sender.pid().isPresent() && !watch.isConnectedBy(sender);
         if (isOtherPeer || known.filter(stated::equals).isEmpty()) {
-            markShared(run);
-            return Admission.unwatched(SHARED_RUN, false);
+            markShared(key);
+            return Admission.unwatched(SHARED_INCARNATION, false);
         }
-        return watch != null ? Admission.WATCHED : startWatch(run, stated, sender);
+        return watch != null ? Admission.WATCHED : startWatch(key, stated, sender);
     }
 
-    private Admission startWatch(RunId run, ProcessIdentity identity, RequestSender sender) {
+    private Admission startWatch(IncarnationKey key, ProcessIdentity identity, RequestSender sender) {
         try {
             int pid = sender.pid()
                     .orElseThrow(() -> new UnwatchableException("a TCP connection doesn't tell which process has"
                             + " opened it. Connect to the agent's Unix domain socket"));
             requireRoom();
-            WatchedRun watch = new WatchedRun(run, pid, identity, sender.credential());
+            WatchedIncarnation watch = new WatchedIncarnation(key, pid, identity, sender.credential());
             watch.subscription = monitor.watch(pid, identity, () -> exited(watch));
-            watches.put(run, watch);
-            unwatched.remove(run);
+            watches.put(key, watch);
+            unwatched.remove(key);
             return Admission.WATCHED;
         } catch (UnwatchableException e) {
-            boolean isFirst = rememberUnwatched(run, Optional.of(identity));
+            boolean isFirst = rememberUnwatched(key, Optional.of(identity));
             if (isFirst) {
-                reporter.accept("not watching " + run + ": " + e.problem());
+                reporter.accept("not watching " + key + ": " + e.problem());
             }
             // A sender that tries again is alive: it has inherited the connection.
             return Admission.unwatched(e.problem(), isFirst && e.isPeerGone());
         }
     }
 
-    /** A process may outlive many runs that it has ended without this agent. Their watches make room. */
+    /** A process may outlive many incarnations that it has ended without this agent. Their watches make room. */
     private void requireRoom() throws UnwatchableException {
         if (watches.size() >= MAX_WATCHES) {
             List.copyOf(watches.values()).stream()
-                    .filter(WatchedRun::isForgotten)
+                    .filter(WatchedIncarnation::isForgotten)
                     .forEach(this::drop);
         }
         if (watches.size() >= MAX_WATCHES) {
-            throw new UnwatchableException(
-                    "the agent already watches " + MAX_WATCHES + " runs, which is its limit. Start a second agent");
+            throw new UnwatchableException("the agent already watches " + MAX_WATCHES
+                    + " incarnations, which is its limit. Start a second agent");
         }
     }
 
     /** Handles a renewal of a session before it is forwarded. */
     synchronized void renewing(long handle, RequestSender sender) {
-        WatchedRun watch = byHandle.get(handle);
+        WatchedIncarnation watch = byHandle.get(handle);
         if (watch != null && watch.isConnectedBy(sender)) {
             watch.lastSeenNanos = timer.time().nanoTime();
         } else if (watch != null) {
-            markShared(watch.run);
+            markShared(watch.key);
         }
     }
 
     /** Handles the response to a complete check-in. */
-    synchronized void checkedIn(RunId run, RequestSender sender, CheckInResponse response) {
-        WatchedRun watch = watches.get(run);
+    synchronized void checkedIn(IncarnationKey key, RequestSender sender, CheckInResponse response) {
+        WatchedIncarnation watch = watches.get(key);
         if (watch == null) {
             return;
         }
-        // A replaced run may still hold the lease.
+        // A replaced incarnation may still hold the lease.
         if (response.getRole() == Role.ROLE_SUPERSEDED && response.getReason() != RoleReason.ROLE_REASON_REPLACED) {
             drop(watch);
             return;
@@ -185,61 +187,62 @@ final class ProcessWatches implements AutoCloseable {
         }
         if (!watch.wasAccepted && response.getReason() != RoleReason.ROLE_REASON_PROVE_INCARNATION) {
             watch.wasAccepted = true;
-            reporter.accept("watching process " + watch.pid + " of " + run);
+            reporter.accept("watching process " + watch.pid + " of " + key);
         }
     }
 
-    /** The cluster has refused a check-in for good. A run that it has never accepted needs no watch. */
-    synchronized void refused(RunId run) {
-        WatchedRun watch = watches.get(run);
+    /** The cluster has refused a check-in for good. An incarnation that it has never accepted needs no watch. */
+    synchronized void refused(IncarnationKey key) {
+        WatchedIncarnation watch = watches.get(key);
         if (watch != null && !watch.wasAccepted) {
             drop(watch);
         }
     }
 
     /** Handles a leave before it is forwarded. The watch stays, because the leave may get lost. */
-    synchronized void leaving(RunId run, RequestSender sender) {
-        WatchedRun watch = watches.get(run);
+    synchronized void leaving(IncarnationKey key, RequestSender sender) {
+        WatchedIncarnation watch = watches.get(key);
         if (watch != null && watch.isConnectedBy(sender)) {
             watch.isLeaving = true;
         }
     }
 
-    /** The cluster has confirmed that a run has ended. */
-    synchronized void left(RunId run) {
-        Optional.ofNullable(watches.get(run)).ifPresent(this::drop);
+    /** The cluster has confirmed that an incarnation has ended. */
+    synchronized void left(IncarnationKey key) {
+        Optional.ofNullable(watches.get(key)).ifPresent(this::drop);
     }
 
-    private synchronized void exited(WatchedRun watch) {
-        if (watches.get(watch.run) == watch && watch.report.isEmpty()) {
-            EndedRun ended = new EndedRun(watch.run, watch.pid, watch.credential, watch.wasAccepted, watch.isLeaving);
+    private synchronized void exited(WatchedIncarnation watch) {
+        if (watches.get(watch.key) == watch && watch.report.isEmpty()) {
+            EndedIncarnation ended =
+                    new EndedIncarnation(watch.key, watch.pid, watch.credential, watch.wasAccepted, watch.isLeaving);
             ExitReport report = new ExitReport(timer, upstream, reporter, ended, () -> drop(watch));
             watch.report = Optional.of(report);
             report.send();
         }
     }
 
-    /** The work of this run may continue in another process, so it is never watched again. */
-    private void markShared(RunId run) {
-        Optional.ofNullable(watches.get(run)).ifPresent(this::drop);
-        if (!unwatched.containsKey(run) || unwatched.get(run).isPresent()) {
-            rememberUnwatched(run, Optional.empty());
-            reporter.accept("not watching " + run + ": " + SHARED_RUN);
+    /** The work of this incarnation may continue in another process, so it is never watched again. */
+    private void markShared(IncarnationKey key) {
+        Optional.ofNullable(watches.get(key)).ifPresent(this::drop);
+        if (!unwatched.containsKey(key) || unwatched.get(key).isPresent()) {
+            rememberUnwatched(key, Optional.empty());
+            reporter.accept("not watching " + key + ": " + SHARED_INCARNATION);
         }
     }
 
-    /** Returns whether the run is new among the unwatched ones. */
-    private boolean rememberUnwatched(RunId run, Optional<ProcessIdentity> process) {
-        boolean isNew = !unwatched.containsKey(run);
-        unwatched.put(run, process);
+    /** Returns whether the incarnation is new among the unwatched ones. */
+    private boolean rememberUnwatched(IncarnationKey key, Optional<ProcessIdentity> process) {
+        boolean isNew = !unwatched.containsKey(key);
+        unwatched.put(key, process);
         if (unwatched.size() > MAX_UNWATCHED) {
             unwatched.remove(unwatched.keySet().iterator().next());
         }
         return isNew;
     }
 
-    private synchronized void drop(WatchedRun watch) {
-        watches.remove(watch.run, watch);
+    private synchronized void drop(WatchedIncarnation watch) {
+        watches.remove(watch.key, watch);
         byHandle.remove(watch.handle, watch);
         watch.subscription.cancel();
         watch.report.ifPresent(ExitReport::cancel);
@@ -252,10 +255,10 @@ final class ProcessWatches implements AutoCloseable {
         monitor.close();
     }
 
-    /** Watch of one run. Guarded by the lock of its owner. */
-    private final class WatchedRun {
+    /** Watch of one incarnation. Guarded by the lock of its owner. */
+    private final class WatchedIncarnation {
 
-        private final RunId run;
+        private final IncarnationKey key;
         private final int pid;
         private final ProcessIdentity identity;
 
@@ -269,8 +272,8 @@ final class ProcessWatches implements AutoCloseable {
         private boolean wasAccepted;
         private boolean isLeaving;
 
-        WatchedRun(RunId run, int pid, ProcessIdentity identity, Optional<String> credential) {
-            this.run = run;
+        WatchedIncarnation(IncarnationKey key, int pid, ProcessIdentity identity, Optional<String> credential) {
+            this.key = key;
             this.pid = pid;
             this.identity = identity;
             this.credential = credential;

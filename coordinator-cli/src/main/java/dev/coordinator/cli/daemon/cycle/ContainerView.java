@@ -15,7 +15,7 @@ import java.util.Optional;
  * A pool in the form of Cycle's container and its instances.
  *
  * @param caller empty if it belongs to another pool
- * @param isCallerPrimary by its own check-ins. The pool also shows its id while an earlier run holds the lease
+ * @param isCallerPrimary by its own check-ins. The pool also shows its id while an earlier incarnation holds the lease
  */
 record ContainerView(
         Pool pool, List<Instance> members, Optional<CycleIdentity> caller, boolean isCallerPrimary, Instant now) {

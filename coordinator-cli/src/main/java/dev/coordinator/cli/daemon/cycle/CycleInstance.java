@@ -84,7 +84,7 @@ final class CycleInstance {
     /** The latest response of the cluster, and when its next check-in is due. */
     private CheckInResponse latest = CheckInResponse.getDefaultInstance();
 
-    /** Since when this run is replaced and the pool has no primary. */
+    /** Since when this incarnation is replaced and the pool has no primary. */
     private long neededSince;
 
     private long nextCheckInAt;
@@ -156,7 +156,8 @@ final class CycleInstance {
         if (response.getRole() == Role.ROLE_SUPERSEDED && mayJoinAgain(report, response)) {
             incarnation = newIncarnation();
             seq = 0;
-            throw CycleException.notReady("the run of " + identity.instanceId() + " has ended; retry to join again");
+            throw CycleException.notReady(
+                    "the incarnation of " + identity.instanceId() + " has ended; retry to join again");
         }
         // The monotonic clock stops while the machine is suspended.
         long tookMillis = Math.max(nowMillis() - sentAt, time.millis() - sentWallMillis);
@@ -227,7 +228,7 @@ final class CycleInstance {
 
     /** Until when the program may be working under the lease that this incarnation holds. */
     private long workingUntil() {
-        // A replaced run keeps its lease, although its responses name no epoch.
+        // A replaced incarnation keeps its lease, although its responses name no epoch.
         if (namedEpoch == 0 || (latest.getEpoch() != namedEpoch && latest.getRole() != Role.ROLE_SUPERSEDED)) {
             return 0;
         }
@@ -260,7 +261,7 @@ final class CycleInstance {
         }
         CheckInResponse response = cluster.checkIn(report.token(), request.build());
         if (response.getReason() == RoleReason.ROLE_REASON_REPLACED && latest.getReason() != response.getReason()) {
-            report("another run has replaced this one. Give each instance an id of its own");
+            report("another process has replaced this one. Give each instance an id of its own");
         }
         latest = response;
         if (response.getRole() != Role.ROLE_SUPERSEDED

@@ -42,8 +42,8 @@ final class HealthChecker {
     /**
      * Waits for the first success.
      *
-     * @param ends waits this long, and returns true if the run is to end
-     * @return false if the run is to end
+     * @param ends waits this long, and returns true if the incarnation is to end
+     * @return false if the incarnation is to end
      */
     boolean awaitFirstSuccess(Predicate<Duration> ends) throws InterruptedException {
         boolean reported = false;

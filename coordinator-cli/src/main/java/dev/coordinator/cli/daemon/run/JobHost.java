@@ -34,11 +34,11 @@ public final class JobHost implements AutoCloseable {
         this.context = context;
         this.root = root;
         this.directory = directory;
-        Incarnation run = directory.recordNewRun();
+        Incarnation incarnation = directory.recordNewIncarnation();
         this.coordinator = context.membershipClientBuilder()
                 .closeTimeout(RunExecution.LEAVE_TIMEOUT)
                 .connect();
-        this.membership = coordinator.join(member, run, new IdleListener());
+        this.membership = coordinator.join(member, incarnation, new IdleListener());
     }
 
     /**

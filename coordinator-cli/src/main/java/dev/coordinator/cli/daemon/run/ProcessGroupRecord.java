@@ -188,13 +188,14 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
             return endsWithCoordctl
                     ? Optional.empty()
                     : Optional.of(
-                            "The program of an earlier run was started in another container, and may still run there");
+                            "The program of an earlier coordctl process was started in another container, and may still run there");
         }
         return processes()
                 .filter(entry -> entry.isAlive() && entry.started >= started && isStartedFor(entry, pool, instance))
                 .findFirst()
-                .map(entry -> "Process " + entry.process
-                        + ", started by the program of an earlier run, still runs outside of its process group");
+                .map(
+                        entry -> "Process " + entry.process
+                                + ", started by the program of an earlier coordctl process, still runs outside of its process group");
     }
 
     /**

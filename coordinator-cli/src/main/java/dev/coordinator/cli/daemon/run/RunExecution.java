@@ -22,13 +22,16 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Execution of one run: waits for earlier programs, joins the pool, supervises the program and leaves the pool. */
+/**
+ * Execution of one incarnation: waits for earlier programs, joins the pool, supervises the program and leaves the pool.
+ */
 final class RunExecution {
 
     static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
 
     /**
-     * Time that the watchdog of an earlier run may need, in addition to the stop time, to notice that it has to act.
+     * Time that the watchdog of an earlier incarnation may need, in addition to the stop time, to notice that it has to
+     * act.
      */
     private static final Duration WATCHDOG_TIMEOUT = Duration.ofSeconds(10);
 
@@ -61,31 +64,31 @@ final class RunExecution {
         this.reporter = reporter;
     }
 
-    /** Executes the run and returns the exit status. */
+    /** Executes the command and returns the exit status. */
     int execute(RunConfig runConfig) throws InterruptedException {
         Supervisor supervisor = new Supervisor(runConfig, reporter, time);
         Signals.handle(runConfig.program().stopSignal(), supervisor::onSignal);
         if (!mayBegin(supervisor, runConfig)) {
             return supervisor.signalExitStatus();
         }
-        Incarnation run = directory.recordNewRun();
+        Incarnation incarnation = directory.recordNewIncarnation();
         try (Coordinator coordinator =
                 context.membershipClientBuilder().closeTimeout(LEAVE_TIMEOUT).connect()) {
-            Membership membership = join(coordinator, run, supervisor);
-            return supervise(supervisor, membership, new StandbyMonitor(membership, run, true));
+            Membership membership = join(coordinator, incarnation, supervisor);
+            return supervise(supervisor, membership, new StandbyMonitor(membership, incarnation, true));
         }
     }
 
-    /** Executes one of several runs of this process. The caller owns the connection and the signals. */
+    /** Executes one of several incarnations of this process. The caller owns the connection and the signals. */
     int executeBesideOthers(Supervisor supervisor, RunConfig runConfig, Coordinator coordinator)
             throws InterruptedException {
         if (!mayBegin(supervisor, runConfig)) {
             return supervisor.signalExitStatus();
         }
-        Incarnation run = directory.recordNewRun();
-        try (Membership membership = join(coordinator, run, supervisor)) {
+        Incarnation incarnation = directory.recordNewIncarnation();
+        try (Membership membership = join(coordinator, incarnation, supervisor)) {
             try {
-                return supervise(supervisor, membership, new StandbyMonitor(membership, run, false));
+                return supervise(supervisor, membership, new StandbyMonitor(membership, incarnation, false));
             } finally {
                 forgetMembership();
             }
@@ -98,8 +101,8 @@ final class RunExecution {
         joined.ifPresent(membership -> membership.update(changed));
     }
 
-    private synchronized Membership join(Coordinator coordinator, Incarnation run, Supervisor supervisor) {
-        joined = Optional.of(coordinator.join(member, run, supervisor));
+    private synchronized Membership join(Coordinator coordinator, Incarnation incarnation, Supervisor supervisor) {
+        joined = Optional.of(coordinator.join(member, incarnation, supervisor));
         return joined.get();
     }
 
@@ -140,7 +143,7 @@ final class RunExecution {
     private final class StandbyMonitor implements Runnable {
 
         private final Membership membership;
-        private final Incarnation run;
+        private final Incarnation incarnation;
         private final CheckInFailureReporter failures =
                 new CheckInFailureReporter(MIN_FAILURE_DURATION, reporter, time);
         private final long noteAt = time.nanoTime() + context.timeout().toNanos();
@@ -149,10 +152,10 @@ final class RunExecution {
         private boolean noticePrinted;
         private Optional<KnownPrimary> reportedPrimary = Optional.empty();
 
-        StandbyMonitor(Membership membership, Incarnation run, boolean printsHint) {
+        StandbyMonitor(Membership membership, Incarnation incarnation, boolean printsHint) {
             this.noticePrinted = !printsHint;
             this.membership = membership;
-            this.run = run;
+            this.incarnation = incarnation;
         }
 
         @Override
@@ -164,7 +167,7 @@ final class RunExecution {
             }
             if (!registered && membership.isRegistered()) {
                 registered = true;
-                directory.recordRegistration(run);
+                directory.recordRegistration(incarnation);
             }
             reportOtherPrimary();
             membership
@@ -235,13 +238,13 @@ final class RunExecution {
     }
 
     /**
-     * Configuration of a run.
+     * Configuration of an execution.
      *
      * @param onPrimary hook to run before the program is started, once per epoch
      * @param onStandby hook to run after the program has ended
      * @param hookTimeout for each of the two
      * @param job starts the program at its due times; empty: the program runs all the time
-     * @param stopsOnHangup whether HUP ends the run, as on a terminal; otherwise it is passed to the program
+     * @param stopsOnHangup whether HUP ends the incarnation, as on a terminal; otherwise it is passed to the program
      */
     record RunConfig(
             ProcessSpec program,

@@ -234,14 +234,14 @@ final class StateDirectory implements AutoCloseable {
         return sibling(".checkpoints");
     }
 
-    /** Whether no earlier run on this host is known. */
+    /** Whether no earlier incarnation on this host is known. */
     boolean isNew() {
         return incarnations.isEmpty();
     }
 
     /**
      * Creates the files again that a cleaner of temporary files has removed. Call it only while no process of the program
-     * lives: new files would hide that process from the next run.
+     * lives: new files would hide that process from the next incarnation.
      */
     void restoreFiles() throws IOException {
         restoreDirectory();
@@ -283,7 +283,7 @@ final class StateDirectory implements AutoCloseable {
         boolean unused = directory().toFile().delete(); // It stays if another instance has files there.
     }
 
-    /** Returns the pools of which this instance has recorded a run below the root. */
+    /** Returns the pools of which this instance has recorded an incarnation below the root. */
     static List<String> poolsOf(Path root, String instance) {
         return Stream.ofNullable(root.toFile().list())
                 .flatMap(Stream::of)
@@ -335,10 +335,10 @@ final class StateDirectory implements AutoCloseable {
     }
 
     /**
-     * Waits until no program of an earlier run is alive: its watchdog may still be stopping it.
+     * Waits until no program of an earlier incarnation is alive: its watchdog may still be stopping it.
      *
-     * @param ends waits this long, and returns true if the run is to end
-     * @return false if the run is to end
+     * @param ends waits this long, and returns true if the incarnation is to end
+     * @return false if the incarnation is to end
      * @throws RunRejectedException when a program is still alive after {@code timeout}
      */
     boolean awaitEndOfEarlierPrograms(Duration timeout, Predicate<Duration> ends, Time time) {
@@ -401,7 +401,7 @@ final class StateDirectory implements AutoCloseable {
     }
 
     /** Records a new incarnation on disk, and then returns it. It supersedes those that are proven to be dead. */
-    Incarnation recordNewRun() {
+    Incarnation recordNewIncarnation() {
         Incarnation incarnation = Incarnation.random();
         List<Long> dead = StateProof.toSupersede(incarnations);
         List<Long> all = new ArrayList<>(dead);
@@ -485,7 +485,7 @@ final class StateDirectory implements AutoCloseable {
         return name.replace('/', '+');
     }
 
-    /** Releases the lock for the next run. */
+    /** Releases the lock for the next incarnation. */
     @Override
     public void close() {
         try {

@@ -12,8 +12,9 @@ public final class StateOptions {
             names = "--state-dir",
             order = 40,
             paramLabel = "DIR",
-            description = "Directory that records earlier runs of this host. Default: 'coordctl' in XDG_STATE_HOME, or "
-                    + "in ~/.local/state. Without a home directory: coordctl-UID in TMPDIR or /tmp.")
+            description =
+                    "Directory that records earlier processes of this host. Default: 'coordctl' in XDG_STATE_HOME, or "
+                            + "in ~/.local/state. Without a home directory: coordctl-UID in TMPDIR or /tmp.")
     @Nullable
     private Path directory;
 

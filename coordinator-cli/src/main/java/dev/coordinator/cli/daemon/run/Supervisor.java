@@ -49,7 +49,7 @@ final class Supervisor implements PrimaryListener {
     /** Delay before another attempt to start what the host could not start. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    /** How long a run that is told to end still waits for the record of its job to be confirmed. */
+    /** How long an incarnation that is told to end still waits for the record of its job to be confirmed. */
     private static final Duration LAST_WRITE_TIMEOUT = Duration.ofSeconds(5);
 
     /**
@@ -114,8 +114,8 @@ final class Supervisor implements PrimaryListener {
     }
 
     /**
-     * Handles a signal. TERM, INT, QUIT and the stop signal end the run; a second one kills the program at once. Other
-     * signals are passed to the program.
+     * Handles a signal. TERM, INT, QUIT and the stop signal end the incarnation; a second one kills the program at
+     * once. Other signals are passed to the program.
      */
     synchronized void onSignal(String name) {
         if (ENDING_SIGNALS.contains(name)
@@ -129,7 +129,7 @@ final class Supervisor implements PrimaryListener {
         notifyAll();
     }
 
-    /** Waits up to this time for a signal that ends the run. Returns whether there was one. */
+    /** Waits up to this time for a signal that ends the incarnation. Returns whether there was one. */
     synchronized boolean awaitEndingSignal(Duration timeout) {
         long end = time.nanoTime() + timeout.toNanos();
         while (endingSignal.isEmpty() && time.nanoTime() - end < 0) {
@@ -139,7 +139,7 @@ final class Supervisor implements PrimaryListener {
     }
 
     /**
-     * Runs until a signal ends the run, the program has ended permanently, or another run has replaced this one.
+     * Runs until a signal ends the incarnation, the program has ended permanently, or another one has replaced it.
      *
      * @param onIdle called periodically while there is nothing to run
      * @return the exit status
@@ -307,7 +307,7 @@ final class Supervisor implements PrimaryListener {
                             reporter.accept("The on-primary hook exited with " + process.exitStatus() + "."));
         }
 
-        /** Runs the program, and restarts it if configured. Returns the exit status if the run is to end. */
+        /** Runs the program, and restarts it if configured. Returns the exit status if the incarnation is to end. */
         OptionalInt run() {
             String cause = "GRANTED";
             while (true) {

@@ -4,7 +4,7 @@ import dev.coordinator.time.Time;
 
 /**
  * Clock that coordctl and its watchdogs share: hundredths of a second of {@code /proc/uptime}, which counts
- * suspensions. A run has one instance, so that all its parts use the same offset.
+ * suspensions. An incarnation has one instance, so that all its parts use the same offset.
  *
  * <p>In some sandboxes the uptime follows the wall clock. If that were set back, a lease would seem to last longer, so
  * this clock never falls behind monotonic time. A watchdog starts with the {@link #offset}, and corrects its clock in

@@ -248,7 +248,7 @@ final class WatchedProcess {
         try {
             ProcessGroupRecord.clear(lock);
         } catch (IOException e) {
-            return byClock.orElse(false); // The next run checks the processes, and finds none.
+            return byClock.orElse(false); // The next incarnation checks the processes, and finds none.
         }
         return byClock.orElse(false);
     }

@@ -3,7 +3,7 @@
  *
  * <p>Invariants: The program and its whole process group are gone before the local lease ends. {@link
  * dev.coordinator.cli.daemon.run.Supervisor} ensures this, and a watchdog process in case coordctl is stopped or killed. An
- * earlier run is reported as dead only when no process that it started is alive: {@link
+ * earlier incarnation is reported as dead only when no process that it started is alive: {@link
  * dev.coordinator.cli.daemon.run.StateDirectory}.
  *
  * <p><b>May import</b> {@code join}, {@code command}, {@code connection}, {@code text} and the client library.

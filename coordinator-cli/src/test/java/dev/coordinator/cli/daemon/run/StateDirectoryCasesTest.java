@@ -36,7 +36,7 @@ final class StateDirectoryCasesTest {
         try {
             StateDirectory directory =
                     StateDirectory.open(usable, "p", "a", new KernelFiles(bootId, mountTable), warnings);
-            Incarnation incarnation = directory.recordNewRun();
+            Incarnation incarnation = directory.recordNewIncarnation();
             return Optional.of(new Started(
                     incarnation.number(),
                     incarnation.supersedes(),

@@ -101,7 +101,7 @@ class StateDirectoryTest {
         Path cleaned = root.resolve("cleaned");
         Incarnation first;
         try (StateDirectory directory = StateDirectory.open(cleaned, "p", "i", kernel, messages::add)) {
-            first = directory.recordNewRun();
+            first = directory.recordNewIncarnation();
             MoreFiles.deleteRecursively(cleaned.resolve(removed), RecursiveDeleteOption.ALLOW_INSECURE);
 
             directory.restoreFiles();
@@ -111,7 +111,7 @@ class StateDirectoryTest {
                     .hasMessageContaining("is running on this host");
         }
         try (StateDirectory next = StateDirectory.open(cleaned, "p", "i", kernel, messages::add)) {
-            assertThat(next.recordNewRun().supersedes()).containsExactly(first.number());
+            assertThat(next.recordNewIncarnation().supersedes()).containsExactly(first.number());
         }
     }
 
@@ -136,7 +136,7 @@ class StateDirectoryTest {
                 StateDirectory other = open("a", "b/c");
                 StateDirectory dots = open(longest, ".".repeat(128))) {
             assertThat(Stream.of(one, other, dots)
-                            .map(each -> each.recordNewRun().supersedes()))
+                            .map(each -> each.recordNewIncarnation().supersedes()))
                     .containsOnly(List.of());
         }
         try (Stream<Path> folders = Files.list(root)) {
@@ -216,7 +216,7 @@ class StateDirectoryTest {
             messages.clear();
             Files.writeString(state(), whole.substring(0, length));
             try (StateDirectory directory = open("orders", "app-1")) {
-                assertThat(directory.recordNewRun().supersedes())
+                assertThat(directory.recordNewIncarnation().supersedes())
                         .as("%d of %s", length, whole)
                         .isEmpty();
             }
@@ -282,12 +282,12 @@ class StateDirectoryTest {
                         .isFalse();
                 assertThat(directory.awaitEndOfEarlierPrograms(Duration.ZERO, timeout -> false, time))
                         .isTrue();
-                Incarnation besideDaemon = directory.recordNewRun();
+                Incarnation besideDaemon = directory.recordNewIncarnation();
                 assertThat(besideDaemon.supersedes()).isEmpty();
 
                 assertThat(directory.awaitEndOfEarlierPrograms(Duration.ofMinutes(1), timeout -> true, time))
                         .isTrue();
-                assertThat(directory.recordNewRun().supersedes()).containsExactly(besideDaemon.number());
+                assertThat(directory.recordNewIncarnation().supersedes()).containsExactly(besideDaemon.number());
             } finally {
                 program.destroyForcibly().waitFor();
             }
@@ -297,7 +297,7 @@ class StateDirectoryTest {
     /** sudo, daemons and the child processes of many languages close inherited files. */
     @Test
     @FullTier("starts flock")
-    void aProgramThatClosedItsLockStillPreventsTheNextRun() throws Exception {
+    void aProgramThatClosedItsLockStillPreventsTheNextIncarnation() throws Exception {
         recordRegisteredRun();
         try (StateDirectory directory = open("orders", "app-1")) {
             Process program = new ProcessBuilder("setsid", "sleep", "600").start();
@@ -316,7 +316,7 @@ class StateDirectoryTest {
             }
             assertThat(directory.awaitEndOfEarlierPrograms(Duration.ZERO, timeout -> false, time))
                     .isTrue();
-            assertThat(directory.recordNewRun().supersedes()).hasSize(1);
+            assertThat(directory.recordNewIncarnation().supersedes()).hasSize(1);
         }
     }
 
@@ -331,7 +331,7 @@ class StateDirectoryTest {
 
             assertThat(directory.awaitEndOfEarlierPrograms(Duration.ZERO, timeout -> false, time))
                     .isTrue();
-            assertThat(directory.recordNewRun().supersedes()).isEmpty();
+            assertThat(directory.recordNewIncarnation().supersedes()).isEmpty();
         }
         assertThat(messages).hasSize(1);
     }
@@ -342,13 +342,13 @@ class StateDirectoryTest {
 
     private Incarnation recordUnregisteredRun() {
         try (StateDirectory directory = open("orders", "app-1")) {
-            return directory.recordNewRun();
+            return directory.recordNewIncarnation();
         }
     }
 
     private Incarnation recordRegisteredRun() {
         try (StateDirectory directory = open("orders", "app-1")) {
-            Incarnation run = directory.recordNewRun();
+            Incarnation run = directory.recordNewIncarnation();
             directory.recordRegistration(run);
             return run;
         }

@@ -57,7 +57,7 @@ public final class NudgeDispatcher {
                 }
                 case EVICTED -> nudge(logIndex, change, change.to(), NudgeReason.NUDGE_REASON_DEPOSED);
                 case POOL_DELETED -> nudge(logIndex, change, change.from(), NudgeReason.NUDGE_REASON_DEPOSED);
-                case SEAT_TAKEN -> nudgePreviousRun(change);
+                case SEAT_TAKEN -> nudgePreviousIncarnation(change);
                 case CHECKPOINTS_CHANGED -> nudge(logIndex, change, change.to(), NudgeReason.NUDGE_REASON_JOB_REQUEST);
                 case GRANTED,
                         DUAL_CLAIM,
@@ -94,7 +94,7 @@ public final class NudgeDispatcher {
      * Nudges only the session of the previous incarnation. Later subscribers must not receive this nudge: they belong
      * to the new one.
      */
-    private void nudgePreviousRun(Change change) {
+    private void nudgePreviousIncarnation(Change change) {
         change.to()
                 .ifPresent(
                         instance -> send(new InstanceKey(change.pool(), instance), NudgeReason.NUDGE_REASON_DEPOSED));

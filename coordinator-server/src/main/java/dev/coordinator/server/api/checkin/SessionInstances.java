@@ -140,18 +140,18 @@ final class SessionInstances {
     }
 
     /** Records which incarnation of the instance has checked in last. */
-    void setIncarnation(InstanceKey key, IncarnationId run) {
+    void setIncarnation(InstanceKey key, IncarnationId incarnation) {
         SessionInstance instance = instances.get(key);
         if (instance != null) {
-            instance.incarnationBits = run.bits();
+            instance.incarnationBits = incarnation.bits();
         }
     }
 
     /**
-     * Removes an instance whose run has ended, unless another run uses this session by now, as in a reload behind an
-     * agent.
+     * Removes an instance whose incarnation has ended, unless another incarnation uses this session by now, as in a
+     * reload behind an agent.
      *
-     * @param ended {@link IncarnationId#BARE}: any run
+     * @param ended {@link IncarnationId#BARE}: any incarnation
      */
     void remove(InstanceKey key, IncarnationId ended) {
         SessionInstance instance = instances.get(key);

@@ -122,7 +122,7 @@ final class CheckInTest {
     }
 
     @Test
-    void newRunMustProveItselfAndTheOldRunIsSupersededByIt() {
+    void newIncarnationMustProveItselfAndTheOldIncarnationIsSupersededByIt() {
         node.leases().checkIn(checkIn("orders", "a", 11, 1).build());
 
         CheckInResponse requested =
@@ -197,7 +197,7 @@ final class CheckInTest {
     }
 
     @Test
-    void leaveOfAnotherRunIsAFailedPrecondition() {
+    void leaveOfAnotherIncarnationIsAFailedPrecondition() {
         node.leases().checkIn(checkIn("orders", "a", 11, 7).build());
 
         Status status = statusOf(() -> node.leases().leave(leave("orders", "a", 12, 1)));

@@ -87,7 +87,7 @@ final class ProcessDiedTest {
         assertThat(findings()).contains("flapping");
     }
 
-    /** A new run gets the lease, and then dies or leaves, which must end that lease. */
+    /** A new incarnation gets the lease, and then dies or leaves, which must end that lease. */
     private void runAsPrimary(long incarnation, boolean dies) {
         CheckInRequest checkIn = CheckInRequest.newBuilder()
                 .setPool(POOL)

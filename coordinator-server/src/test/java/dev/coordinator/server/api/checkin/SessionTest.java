@@ -285,7 +285,7 @@ final class SessionTest {
     }
 
     @Test
-    void oldRunIsNudgedWhenItIsSuperseded() {
+    void oldIncarnationIsNudgedWhenItIsSuperseded() {
         Client old = new Client();
         old.checkIn(1, checkIn("orders", "a", 11, 1));
         Client newRun = new Client();
@@ -297,7 +297,7 @@ final class SessionTest {
     }
 
     @Test
-    void rejectedNewRunDoesNotReceiveTheNudges() {
+    void rejectedNewIncarnationDoesNotReceiveTheNudges() {
         Client a = new Client();
         a.checkIn(1, checkIn("orders", "a", 11, 1));
         Client unknownRun = new Client();

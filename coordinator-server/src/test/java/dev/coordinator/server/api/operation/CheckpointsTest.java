@@ -293,7 +293,7 @@ final class CheckpointsTest {
 
     /** As behind an agent, where the old and the new process of a reload share a session. */
     @Test
-    void theNewRunIsNudgedWhenItsPredecessorLeavesOnTheSameSession() throws Exception {
+    void theNewIncarnationIsNudgedWhenItsPredecessorLeavesOnTheSameSession() throws Exception {
         node.log.finalizeUpgrade();
         RecordingStreamObserver<SessionRequest, SessionResponse> responses = RecordingStreamObserver.thatIsRead();
         StreamObserver<SessionRequest> session =

@@ -79,7 +79,7 @@ final class EvictTest {
     }
 
     @Test
-    void repeatThatNamesTheRunEvictsNoOtherRun() {
+    void repeatThatNamesTheRunEvictsNoOtherIncarnation() {
         evict("b", B);
         assertThat(checksIn("b", B, CheckInRequest.newBuilder()).getReason()).isEqualTo(RoleReason.ROLE_REASON_EVICTED);
         assertThat(checksIn("b", B + 1, CheckInRequest.newBuilder()).getRole()).isEqualTo(Role.ROLE_STANDBY);
@@ -93,7 +93,7 @@ final class EvictTest {
     }
 
     @Test
-    void evictionOfAnotherRunOrAnUnknownInstanceIsRejected() {
+    void evictionOfAnotherIncarnationOrAnUnknownInstanceIsRejected() {
         Status another = statusOf(() -> evict("b", 99));
         Status unknownInstance = statusOf(() -> evict("z", 0));
 
@@ -104,7 +104,7 @@ final class EvictTest {
     }
 
     @Test
-    void unknownOutcomeIsSafeToRepeatOnlyWithANamedRun() {
+    void unknownOutcomeIsSafeToRepeatOnlyWithANamedIncarnation() {
         node.log.fail(CommandFailure.OUTCOME_UNKNOWN);
 
         assertThat(statusOf(() -> evict("b", B)).getMessage()).contains("safe to repeat");

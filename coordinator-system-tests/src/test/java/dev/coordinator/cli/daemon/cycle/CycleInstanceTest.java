@@ -137,7 +137,7 @@ final class CycleInstanceTest {
 
         runUntil(3 * TTL, twin::isWorking);
         runWhile(3 * TTL, twin::isWorking);
-        assertThat(messages).singleElement().asString().contains("another run has replaced this one");
+        assertThat(messages).singleElement().asString().contains("another process has replaced this one");
 
         twin.kill();
         runUntil(3 * TTL, a::isWorking);

@@ -1,9 +1,9 @@
 package dev.coordinator.client;
 
-/** One run of one instance of a pool. */
-record InstanceRun(String pool, String instanceId, long incarnation) {
+/** One incarnation of one instance of a pool. */
+record InstanceIncarnation(String pool, String instanceId, long incarnation) {
 
-    public InstanceRun {
+    public InstanceIncarnation {
         if (incarnation == 0) {
             throw new IllegalArgumentException("an incarnation must not be 0");
         }

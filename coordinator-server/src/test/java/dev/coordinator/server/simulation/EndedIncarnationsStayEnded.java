@@ -8,10 +8,10 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** A run that has left or was replaced stays SUPERSEDED as long as its instance is remembered. */
-final class EndedRunsStayEnded implements LogInvariant {
+/** An incarnation that has left or was replaced stays SUPERSEDED as long as its instance is remembered. */
+final class EndedIncarnationsStayEnded implements LogInvariant {
 
-    private final Set<AppliedCommand.Run> gone = new HashSet<>();
+    private final Set<AppliedCommand.InstanceIncarnation> gone = new HashSet<>();
 
     @Override
     public void check(AppliedCommand appliedCommand) {
@@ -51,8 +51,8 @@ final class EndedRunsStayEnded implements LogInvariant {
                             .filter(before -> !instance(appliedCommand.after(), sender)
                                     .map(InstanceSnapshot::incarnation)
                                     .equals(Optional.of(before.incarnation())))
-                            .ifPresent(before -> gone.add(
-                                    new AppliedCommand.Run(sender.pool(), sender.instance(), before.incarnation())));
+                            .ifPresent(before -> gone.add(new AppliedCommand.InstanceIncarnation(
+                                    sender.pool(), sender.instance(), before.incarnation())));
                 });
     }
 

@@ -13,19 +13,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An evicted run stays SUPERSEDED as long as its instance is remembered, also across a recovery from a state that
- * contains the eviction. While the lease lasts that it held at the eviction, which is not renewed, it is asked to stop.
- * It is never designated again. An eviction that names a run ends no other run, and is safe to repeat.
+ * An evicted incarnation stays SUPERSEDED as long as its instance is remembered, also across a recovery from a state
+ * that contains the eviction. While the lease lasts that it held at the eviction, which is not renewed, it is asked to
+ * stop. It is never designated again. An eviction that names an incarnation ends no other incarnation, and is safe to
+ * repeat.
  */
-final class EvictedRunsStayEnded implements LogInvariant {
+final class EvictedIncarnationsStayEnded implements LogInvariant {
 
-    private final Map<AppliedCommand.Run, EvictionRecord> evicted = new HashMap<>();
+    private final Map<AppliedCommand.InstanceIncarnation, EvictionRecord> evicted = new HashMap<>();
 
     /**
      * Eviction by an operator.
      *
      * @param index its log entry in the current cluster
-     * @param lease the lease that the run held then, if any
+     * @param lease the lease that the incarnation held then, if any
      */
     private record EvictionRecord(long index, Optional<LeaseState.Held> lease) {
 
@@ -66,7 +67,7 @@ final class EvictedRunsStayEnded implements LogInvariant {
                         processed(appliedCommand, (Command.Operate) processed.command(), processed.commandResult()));
     }
 
-    private Optional<LeaseState.Held> lease(AppliedCommand.Run run) {
+    private Optional<LeaseState.Held> lease(AppliedCommand.InstanceIncarnation run) {
         return Optional.ofNullable(evicted.get(run)).flatMap(EvictionRecord::lease);
     }
 
@@ -76,7 +77,8 @@ final class EvictedRunsStayEnded implements LogInvariant {
                         .equals(checkInResult.validity().epoch());
     }
 
-    private void check(AppliedCommand appliedCommand, AppliedCommand.Run run, Optional<LeaseState.Held> lease) {
+    private void check(
+            AppliedCommand appliedCommand, AppliedCommand.InstanceIncarnation run, Optional<LeaseState.Held> lease) {
         AppliedCommand.pool(appliedCommand.after(), run.pool()).ifPresent(pool -> {
             require(
                     !(pool.leaseState() instanceof LeaseState.Designated designated)
@@ -95,7 +97,7 @@ final class EvictedRunsStayEnded implements LogInvariant {
         });
     }
 
-    private static boolean isHeldBy(LeaseState.Held held, AppliedCommand.Run run) {
+    private static boolean isHeldBy(LeaseState.Held held, AppliedCommand.InstanceIncarnation run) {
         return held.grant().primary().equals(run.instance())
                 && held.grant().incarnation().equals(run.incarnationId());
     }
@@ -113,20 +115,21 @@ final class EvictedRunsStayEnded implements LogInvariant {
         require(
                 !(commandResult instanceof CommandResult.Rejected rejected)
                         || rejected.reason() != RejectionReason.WRONG_INCARNATION
-                        || !evicted.containsKey(new AppliedCommand.Run(
+                        || !evicted.containsKey(new AppliedCommand.InstanceIncarnation(
                                 operate.pool(),
                                 evict.instance(),
                                 evict.incarnation().orElseThrow())),
                 operate.pool(),
                 "run " + evict.incarnation() + " was evicted, and repeating it is rejected");
         if (commandResult instanceof CommandResult.OperationAccepted && !another) {
-            instance.ifPresent(each ->
-                    remember(appliedCommand, new AppliedCommand.Run(operate.pool(), each.id(), each.incarnation())));
+            instance.ifPresent(each -> remember(
+                    appliedCommand,
+                    new AppliedCommand.InstanceIncarnation(operate.pool(), each.id(), each.incarnation())));
         }
     }
 
-    /** The next run of a bare client can't be told apart. */
-    private void remember(AppliedCommand appliedCommand, AppliedCommand.Run run) {
+    /** The next incarnation of a bare client can't be told apart. */
+    private void remember(AppliedCommand appliedCommand, AppliedCommand.InstanceIncarnation run) {
         if (!run.incarnationId().isBare()) {
             Optional<LeaseState.Held> lease =
                     AppliedCommand.held(appliedCommand.before(), run.pool()).filter(held -> isHeldBy(held, run));

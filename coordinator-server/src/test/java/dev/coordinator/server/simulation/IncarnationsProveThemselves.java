@@ -7,10 +7,10 @@ import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 
 /**
- * A registered instance is taken over by another run only if that run repeats its nonce or certifies the current run
- * dead. It doesn't inherit the lease.
+ * A registered instance is taken over by another incarnation only if that run repeats its nonce or certifies the
+ * current incarnation dead. It doesn't inherit the lease.
  */
-final class RunsProveThemselves implements LogInvariant {
+final class IncarnationsProveThemselves implements LogInvariant {
 
     @Override
     public void check(AppliedCommand appliedCommand) {

@@ -4,17 +4,17 @@ import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.LeaveRequest;
 import java.util.regex.Pattern;
 
-/** One run of an instance, as a key. */
-record RunId(String pool, String instance, long incarnation) {
+/** One incarnation of an instance, as a key. */
+record IncarnationKey(String pool, String instance, long incarnation) {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:/-]{1,253}");
 
-    static RunId of(CheckInRequest request) {
-        return new RunId(request.getPool(), request.getInstanceId(), request.getIncarnation());
+    static IncarnationKey of(CheckInRequest request) {
+        return new IncarnationKey(request.getPool(), request.getInstanceId(), request.getIncarnation());
     }
 
-    static RunId of(LeaveRequest request) {
-        return new RunId(request.getPool(), request.getInstanceId(), request.getIncarnation());
+    static IncarnationKey of(LeaveRequest request) {
+        return new IncarnationKey(request.getPool(), request.getInstanceId(), request.getIncarnation());
     }
 
     /** Whether the names are safe to store and to log. The cluster rejects all others. */
