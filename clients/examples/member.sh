@@ -247,6 +247,6 @@ for ((until = now + 5000; now < until; )); do
     read_clock 200
 done
 if [[ $leaving == superseded ]]; then
-    echo "another run has replaced this instance" >&2
+    echo "another process has replaced this instance" >&2
     exit 1
 fi

@@ -20,7 +20,7 @@ const check = time.Second
 
 // ErrSuperseded means that another run has replaced this instance, or an operator has evicted it. This run must not join
 // again.
-var ErrSuperseded = errors.New("another run has replaced this instance, or an operator has evicted it")
+var ErrSuperseded = errors.New("another process has replaced this instance, or an operator has evicted it")
 
 // ErrRejected means that the cluster can never accept a value, such as the name of the pool. Test for it with errors.Is.
 var ErrRejected = errors.New("invalid member")

@@ -170,5 +170,5 @@ export const STOPPED: unique symbol;
 /** The cluster can never accept the check-ins of this instance, because a value is invalid. */
 export class RejectedError extends Error {}
 
-/** Another run has replaced this instance, or an operator has evicted it. This run must not join again. */
+/** Another process has replaced this instance, or an operator has evicted it. This process must not join again. */
 export class SupersededError extends Error {}

@@ -14,7 +14,7 @@ class Grant {
   checkpoints = checkpointsOf({});
   writes = new CheckpointQueue();
   releases = false; // the work has ended without having been asked to
-  replacedEnd = 0; // `end` before another run replaced this one; the cluster still accepts its writes
+  replacedEnd = 0; // `end` before another process replaced this one; the cluster still accepts its writes
   /** @type {StopReason | null} */
   #reason = null;
   #progressDeadline;

@@ -35,7 +35,7 @@ class SupersededError extends Error {
   name = 'SupersededError';
 
   constructor() {
-    super('another run has replaced this instance, or an operator has evicted it');
+    super('another process has replaced this instance, or an operator has evicted it');
   }
 }
 
@@ -99,7 +99,7 @@ class Member {
     this.#hasDeadline = progressDeadlineMs < Infinity;
     // The text 'false' would make every instance primary.
     check(typeof standalone === 'boolean', 'standalone', 'a boolean', standalone);
-    const incarnation = (randomBytes(8).readBigUInt64BE() >> 1n) | 1n; // identifies this run
+    const incarnation = (randomBytes(8).readBigUInt64BE() >> 1n) | 1n; // identifies this process
     const { endsWithProcess = false } = options;
     check(typeof endsWithProcess === 'boolean', 'endsWithProcess', 'a boolean', endsWithProcess);
     const methods = /** @type {Record<string, (...line: unknown[]) => unknown>} */ (logger ?? {});
@@ -426,7 +426,7 @@ class Member {
       clearTimeout(timeout);
       this.#call = null;
       if (answer) this.#machine.answered(this.#clock(), request, answer[0], answer[1], answer[2]);
-      if (this.#machine.registered && this.#machine.supersedes.splice(0).length) this.#state?.forgetEarlierRuns();
+      if (this.#machine.registered && this.#machine.supersedes.splice(0).length) this.#state?.forgetEarlierIncarnations();
       this.#wake();
     }
     this.#eventLoop.stop();

@@ -77,7 +77,7 @@ class StateDirectory {
   }
 
   /** Call it once, when the cluster has registered this incarnation. */
-  forgetEarlierRuns() {
+  forgetEarlierIncarnations() {
     if (this.#server) this.#written = this.#write([this.#incarnation]).catch(() => {}); // the longer record is right too
   }
 

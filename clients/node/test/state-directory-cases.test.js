@@ -44,7 +44,7 @@ function stepsOfNewHost(t) {
         (error) => (/another process/.test(error.message) ? 'fails' : error),
       );
     },
-    register: (number) => processes[number].forgetEarlierRuns(),
+    register: (number) => processes[number].forgetEarlierIncarnations(),
     end: (number) => processes[number].close(),
     copy() {
       execFileSync('cp', ['-a', root, `${folder}/copy`]);

@@ -22,7 +22,7 @@ class Grant:
         self.checkpoints = Checkpoints()
         self.writes = CheckpointQueue()
         self.releases = False  # the work has ended without having been asked to
-        self.replaced_end = 0.0  # `end` before another run replaced this one; the cluster still accepts its writes
+        self.replaced_end = 0.0  # `end` before another process replaced this one; the cluster still accepts its writes
         self._progress_deadline = progress_deadline
         self._reason: Optional[StopReason] = None
 

@@ -590,7 +590,7 @@ class Member:
         """Returns the lease if its work may begin now."""
         with self._lock:
             if self._machine.over == "superseded":
-                raise Superseded("another run has replaced this instance, or an operator has evicted it")
+                raise Superseded("another process has replaced this instance, or an operator has evicted it")
             if self._machine.over == "rejected":
                 raise Rejected(self._machine.failure)
             grant = self._running_grant()

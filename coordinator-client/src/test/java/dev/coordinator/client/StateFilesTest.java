@@ -33,7 +33,7 @@ final class StateFilesTest {
 
         Files.delete(root.resolve("billing.d/a@java.guard"));
 
-        assertThatIllegalStateException().isThrownBy(() -> begin(store, root)).withMessageContaining("another run");
+        assertThatIllegalStateException().isThrownBy(() -> begin(store, root)).withMessageContaining("another process");
         live.end().join();
     }
 

@@ -32,7 +32,7 @@ final class TestInstance {
         return id;
     }
 
-    /** Another run of the same instance. */
+    /** Another incarnation of the same instance. */
     TestInstance run(long other) {
         return new TestInstance(scenario, id.value(), other);
     }

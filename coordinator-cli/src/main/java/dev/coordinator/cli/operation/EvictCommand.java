@@ -56,7 +56,7 @@ public final class EvictCommand extends PoolOperation {
         Pool before;
         try (ClusterClient cluster = context.clusterClient()) {
             before = PoolQueries.fetch(cluster, pool);
-            long run = incarnation != 0
+            long evicted = incarnation != 0
                     ? incarnation
                     : PoolQueries.findInstance(cluster, pool, instance)
                             .map(Instance::getIncarnation)
@@ -65,7 +65,7 @@ public final class EvictCommand extends PoolOperation {
             if (isPrimary && !yes && !context.confirm(warning(before), instance)) {
                 return ExitStatus.FAILED.code();
             }
-            response = request(cluster, run);
+            response = request(cluster, evicted);
         }
         context.printResult(response, text(response.getOutlook(), before));
         if (!context.json()) {
@@ -76,15 +76,15 @@ public final class EvictCommand extends PoolOperation {
     }
 
     /** If the result is unknown, only a request that names the incarnation can be repeated safely. */
-    private EvictResponse request(ClusterClient cluster, long run) {
+    private EvictResponse request(ClusterClient cluster, long evicted) {
         EvictRequest request = EvictRequest.newBuilder()
                 .setPool(pool)
                 .setInstanceId(instance)
-                .setIncarnation(run)
+                .setIncarnation(evicted)
                 .setRequestedBy(requester.requestedBy(context))
                 .setComment(requester.comment())
                 .build();
-        return run == 0
+        return evicted == 0
                 ? cluster.writeOnce(PoolOperationsServiceGrpc.getEvictMethod(), request)
                 : cluster.write(PoolOperationsServiceGrpc.getEvictMethod(), request);
     }

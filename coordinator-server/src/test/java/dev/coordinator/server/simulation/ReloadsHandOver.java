@@ -26,7 +26,7 @@ final class ReloadsHandOver implements LogInvariant {
         }
     }
 
-    /** Whether the sender holds the lease, and another run has replaced it. */
+    /** Whether the sender holds the lease, and another process has replaced it. */
     static boolean isFromReplacedHolder(AppliedCommand step) {
         return step.sender()
                 .filter(sender -> !sender.incarnationId().isBare())

@@ -88,7 +88,7 @@ final class ExampleClientsIT {
         await().atMost(PATIENCE).until(() -> !second.isAlive());
         assertThat(second.exitValue()).isEqualTo(1);
         assertThat(second.last()).isEqualTo("standby");
-        assertThat(second.output()).contains("another run has replaced this instance");
+        assertThat(second.output()).contains("another process has replaced this instance");
         assertThat(node.rest().read(path("")).getAsJsonObject("pool").getAsJsonArray("alarms"))
                 .isEmpty();
     }

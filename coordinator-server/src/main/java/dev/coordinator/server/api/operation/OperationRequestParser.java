@@ -106,7 +106,7 @@ public final class OperationRequestParser {
         parser.violations.requireInstance(request.getInstanceId());
         return parser.toCommand(() -> new Operation.Evict(
                 InstanceId.of(request.getInstanceId()),
-                Optional.of(new IncarnationId(request.getIncarnation())).filter(run -> !run.isBare())));
+                Optional.of(new IncarnationId(request.getIncarnation())).filter(id -> !id.isBare())));
     }
 
     static Validated<Command.Operate> parse(DeletePoolRequest request) {
