@@ -585,6 +585,10 @@
                 <exclude>dev.coordinator.client.MembershipRequest$CheckInMessage</exclude>
                 <exclude>dev.coordinator.client.RequestFailure$PermanentRejection</exclude>
               </excludes>
+              <!-- The released jars refer to internal classes that may have other names now. -->
+              <ignoreMissingClassesByRegularExpressions>
+                <ignoreMissingClassesByRegularExpression>dev\.coordinator\..*\.internal\..*</ignoreMissingClassesByRegularExpression>
+              </ignoreMissingClassesByRegularExpressions>
               <onlyModified>true</onlyModified>
               <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
               <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
