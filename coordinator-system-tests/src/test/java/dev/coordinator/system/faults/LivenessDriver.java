@@ -107,24 +107,13 @@ public final class LivenessDriver {
         LivenessResult result = measure(tested, serving);
         if (result.hasPassed()) {
             assertThat(stage.epoch(serving.get(0))).as("epoch of the primary").isEqualTo(epoch);
-            for (int at = 0; at < effects.size(); at++) {
-                int victim = roles.victims().get(at);
-                if (tested.failure() != LastingFailure.HUNG_DISK || mustWrite(victim, tested, situation)) {
-                    Threads.waitFor("an effect of the failure of n" + victim, effects.get(at)::getAsBoolean);
-                }
+            // During a change of voters, a victim may be blocked, removed or out of reach before it uses its disk.
+            if (tested.failure() != LastingFailure.HUNG_DISK || !tested.state().changesVoters()) {
+                effects.forEach(effect -> Threads.waitFor("an effect of the failure", effect::getAsBoolean));
             }
             stage.repair();
         }
         return result;
-    }
-
-    /**
-     * Whether a node's disk is sure to be used. With four or six voters, the leader has lost its quorum while the logs were
-     * made to differ, and the next leader may not reach it.
-     */
-    private static boolean mustWrite(int node, LivenessCase tested, Situation situation) {
-        boolean hasEvenSplit = tested.state().changesVoters() && tested.longestLog() != LivenessCase.LongestLog.ANY;
-        return situation.storesEntries(node) && !hasEvenSplit;
     }
 
     /**

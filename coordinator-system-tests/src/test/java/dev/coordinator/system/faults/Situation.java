@@ -103,17 +103,7 @@ interface Situation {
         stage.require(
                 stage.standing(roles.subject(), roles.leader()) == NodeStanding.NODE_STANDING_JOINING,
                 "the subject is not joining");
-        return new Situation() {
-            @Override
-            public boolean storesEntries(int node) {
-                return node != roles.subject();
-            }
-
-            @Override
-            public void afterFailure() {
-                releaseIfHealthy(writes, roles.subject(), roles);
-            }
-        };
+        return endedAfterFailure(() -> releaseIfHealthy(writes, roles.subject(), roles));
     }
 
     private static Situation joined(LivenessStage stage, LivenessRoles roles) throws Exception {
