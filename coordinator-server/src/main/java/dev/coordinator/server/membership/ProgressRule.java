@@ -47,6 +47,9 @@ public final class ProgressRule {
 
     private static final long MAX_PROMPT_NANOS = TimeUnit.DAYS.toNanos(1);
 
+    private static final Comparator<NodeInfo> LONGEST_LOG_FIRST =
+            Comparator.comparingLong(NodeInfo::lastLogIndex).reversed().thenComparing(NodeInfo::node);
+
     private final long limitNanos;
     private final long yieldNanos;
     private final Map<StallCause, StallMeter> meters = new EnumMap<>(StallCause.class);
@@ -89,7 +92,7 @@ public final class ProgressRule {
      * @param work by cause, a number for the work in progress; the same number again means that it has not ended
      * @param leading also while a hand-over is in progress
      * @param otherVoters number of voters besides this node
-     * @param peers those of them that have reported lately and have the log
+     * @param peers those of them that have reported lately and have the log, or any log if {@link #isUnreachable}
      */
     public record ProgressSample(
             long elapsedNanos,
@@ -163,7 +166,7 @@ public final class ProgressRule {
 
     /** Even a slow leader is better than one that its followers can't reach. */
     private long promptNanosOfABetterNode() {
-        if (meter(StallCause.NETWORK).isSlow()) {
+        if (isUnreachable()) {
             return 0;
         }
         return stalledBy.isPresent() || hangs() ? limitNanos : LIMITS_REMEMBERED * limitNanos;
@@ -179,7 +182,7 @@ public final class ProgressRule {
         boolean allDrain = healthy.stream().allMatch(NodeInfo::draining);
         List<NodeInfo> successors = healthy.stream()
                 .filter(peer -> allDrain || !peer.draining())
-                .sorted(Comparator.comparing(NodeInfo::node))
+                .sorted(isUnreachable() ? LONGEST_LOG_FIRST : Comparator.comparing(NodeInfo::node))
                 .toList();
         // The second half of the time is for another successor.
         return new ProgressVerdict.HandOver(
@@ -272,6 +275,11 @@ public final class ProgressRule {
     /** Whether some work has lasted from the previous check to the last one, or was slow lately. */
     public boolean isWaiting() {
         return meters.values().stream().anyMatch(meter -> meter.waitNanos() > 0 || meter.totalNanos() > 0);
+    }
+
+    /** Whether the followers don't reach this leader. Then peers that lag count as well. */
+    public boolean isUnreachable() {
+        return meter(StallCause.NETWORK).isSlow();
     }
 
     /** Whether the next checks need reports of the peers. */

@@ -212,7 +212,7 @@ final class ProgressMonitor {
         return probeRound;
     }
 
-    /** The voters that have reported lately and have the log. */
+    /** The voters that have reported lately and have the log. One that can't reach this leader can't fetch its snapshot. */
     private List<NodeInfo> currentPeers(List<ClusterMember> voters) {
         appliedLately.add(subject.appliedIndex());
         long needed = appliedLately.size() > CHECKS_OF_LAG ? appliedLately.removeFirst() : appliedLately.getFirst();
@@ -223,7 +223,7 @@ final class ProgressMonitor {
                         .filter(info -> info.node().equals(voter.id())
                                 && info.storageId().equals(voter.storageId()))
                         .stream())
-                .filter(info -> info.lastLogIndex() >= needed)
+                .filter(info -> info.lastLogIndex() >= needed || rule.isUnreachable())
                 .toList();
     }
 

@@ -16,10 +16,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -71,6 +73,23 @@ final class ProgressMonitorTest {
         monitor.close();
     }
 
+    /** The first follower needs a snapshot, which it can't fetch from this leader. */
+    @Test
+    void unreachableLeaderHandsOverToTheFollowerThatHasTheLogAlthoughTheOtherLags() {
+        Leader leader = new Leader(2);
+        leader.lagging.add(leader.otherVoters().get(0).id());
+        ProgressMonitor monitor = new ProgressMonitor(
+                Duration.ofMillis(600), leader, Map.of(StallCause.NETWORK, () -> 1), new Pace(time), time);
+        monitor.start();
+
+        check(25);
+
+        assertThat(monitor.progress().stalled()).isTrue();
+        assertThat(leader.firstSuccessor.join())
+                .isEqualTo(leader.otherVoters().get(1).id());
+        monitor.close();
+    }
+
     private void check(int times) {
         for (int i = 0; i < times; i++) {
             time.advance(ProgressRule.PERIOD);
@@ -81,6 +100,8 @@ final class ProgressMonitorTest {
     private static final class Leader implements ProgressMonitor.Subject {
 
         final Set<NodeId> ended = ConcurrentHashMap.newKeySet();
+        final Set<NodeId> lagging = ConcurrentHashMap.newKeySet();
+        final CompletableFuture<NodeId> firstSuccessor = new CompletableFuture<>();
         volatile boolean halted;
         private final List<ClusterMember> followers;
 
@@ -110,13 +131,15 @@ final class ProgressMonitorTest {
         @Override
         public void poll(ClusterMember peer, Duration timeout, Consumer<NodeInfo> callback) {
             if (!ended.contains(peer.id())) {
-                callback.accept(new NodeInfo(peer.id(), peer.storageId(), 1, false)
+                callback.accept(new NodeInfo(peer.id(), peer.storageId(), lagging.contains(peer.id()) ? 0 : 1, false)
                         .with(new NodeInfo.NodeProgress(Duration.ofHours(1), false)));
             }
         }
 
         @Override
-        public void transferTo(NodeInfo successor) {}
+        public void transferTo(NodeInfo successor) {
+            firstSuccessor.complete(successor.node());
+        }
 
         @Override
         public void halt(String why) {
