@@ -167,14 +167,16 @@ signature() {
 
 # Id of the recorded process if it still runs. Removes a stale record.
 pid_of() {
-  local file=$dir/run/$1.pid pid='' began=''
+  local file=$dir/run/$1.pid pid='' began='' words
   [[ -f $file ]] || return 1
   read -r pid began <"$file" || true
   if [[ ! $pid =~ ^[0-9]+$ || $(start_time "$pid") != "$began" ]]; then
     rm -f -- "$file"
     return 1
   fi
-  [[ $(command_line "$pid") == *"$(signature "$1")"* ]] && printf '%s' "$pid"
+  # The command line is empty for a moment, while a launch script replaces itself with Java.
+  words=$(command_line "$pid")
+  [[ -z $words || $words == *"$(signature "$1")"* ]] && printf '%s' "$pid"
 }
 
 runs() {
