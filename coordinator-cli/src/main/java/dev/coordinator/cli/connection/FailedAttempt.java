@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -36,7 +37,14 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
         return code == Status.Code.UNAVAILABLE
                 || code == Status.Code.DEADLINE_EXCEEDED
                 || wasCancelledByNode()
+                || wasClosedWhileSending()
                 || isOtherProtocol();
+    }
+
+    /** gRPC reports a connection that ends in the middle of a write as {@code UNKNOWN}, not as {@code UNAVAILABLE}. */
+    private boolean wasClosedWhileSending() {
+        return failure.getStatus().getCode() == Status.Code.UNKNOWN
+                && hasCause(ClosedChannelException.class::isInstance);
     }
 
     /** A node has its own timer for the deadline of a call, and may cancel the call a moment before this side does. */
@@ -127,6 +135,9 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
         }
         if (status.getCode() == Status.Code.UNAVAILABLE
                 && (description.isEmpty() || description.equals("io exception"))) {
+            return "connection lost";
+        }
+        if (wasClosedWhileSending()) {
             return "connection lost";
         }
         return description.isEmpty() ? status.getCode().toString() : description;
