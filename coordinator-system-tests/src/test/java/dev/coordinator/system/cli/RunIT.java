@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.google.gson.JsonElement;
 import dev.coordinator.system.harness.ClusterCli;
 import dev.coordinator.system.harness.ClusterFixture;
-import dev.coordinator.system.harness.ProgramRun;
+import dev.coordinator.system.harness.SupervisedProgram;
 import dev.coordinator.testing.ShellSetting;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ class RunIT {
     /** Quoted for bash. */
     private static final String COORDCTL = "'" + ClusterFixture.BIN.resolve("coordctl") + "'";
 
-    /** A stubborn program uses all of this time, and a second run waits as long for the program of the first. */
+    /** A stubborn program uses all of this time, and a second process waits as long for the program of the first. */
     private static final String SHORT_STOP = "--stop-timeout=1s";
 
     @TempDir
@@ -80,11 +80,11 @@ class RunIT {
     @Test
     void aKilledCoordctlTakesItsProgramAlongAndItsNextRunFollowsAtOnce() throws Exception {
         Process first = runStubborn();
-        ProgramRun before = cluster.awaitProgram(pool, 0);
+        SupervisedProgram before = cluster.awaitProgram(pool, 0);
 
         first.destroyForcibly().waitFor();
         Process second = run("a");
-        ProgramRun after = cluster.awaitProgram(pool, 1);
+        SupervisedProgram after = cluster.awaitProgram(pool, 1);
 
         assertThat(before.isAlive()).isFalse();
         assertThat(after.epoch()).isGreaterThan(before.epoch());
@@ -93,7 +93,7 @@ class RunIT {
     }
 
     /** Cause of the end of the lease under which a program ran. */
-    private String causeOfEnd(ProgramRun program) throws Exception {
+    private String causeOfEnd(SupervisedProgram program) throws Exception {
         assertThat(cluster.run("history", pool, "-o", "json")).isZero();
         return ClusterCli.parseJson(cluster.output()).getAsJsonArray("changes").asList().stream()
                 .map(JsonElement::getAsJsonObject)
@@ -107,18 +107,18 @@ class RunIT {
     void aSuspendedCoordctlLosesItsProgramBeforeItsLease() throws Exception {
         cluster.pool(pool, SHORT_TTL);
         Process frozen = runStubborn();
-        ProgramRun before = cluster.awaitProgram(pool, 0);
+        SupervisedProgram before = cluster.awaitProgram(pool, 0);
         Process rival = run("b");
         awaitSuccessor();
 
         ClusterFixture.signal("STOP", frozen.pid());
-        ProgramRun after = cluster.awaitProgram(pool, 1);
+        SupervisedProgram after = cluster.awaitProgram(pool, 1);
         assertThat(after.instance()).isEqualTo("b");
         assertThat(before.isAlive()).isFalse();
         ClusterFixture.signal("CONT", frozen.pid());
         stop(rival, 3);
 
-        ProgramRun again = cluster.awaitProgram(pool, 2);
+        SupervisedProgram again = cluster.awaitProgram(pool, 2);
         assertThat(again.instance()).isEqualTo("a");
         frozen.destroy();
         assertThat(frozen.waitFor()).isEqualTo(137); // Exit status of the program that ignores TERM.
@@ -126,14 +126,14 @@ class RunIT {
 
     @Test
     void aProgramThatEndsReleasesTheLeaseAndItsStatusIsReturned() throws Exception {
-        Process run = run("a");
-        ProgramRun before = cluster.awaitProgram(pool, 0);
+        Process coordctl = run("a");
+        SupervisedProgram before = cluster.awaitProgram(pool, 0);
         Process rival = run("b");
         awaitSuccessor();
 
         ClusterFixture.signal("KILL", before.process());
 
-        assertThat(run.waitFor()).isEqualTo(137);
+        assertThat(coordctl.waitFor()).isEqualTo(137);
         assertThat(cluster.awaitProgram(pool, 1).instance()).isEqualTo("b");
         assertThat(causeOfEnd(before)).isEqualTo("CHANGE_CAUSE_LEFT");
         stop(rival, 3);
@@ -141,42 +141,42 @@ class RunIT {
 
     @Test
     void aProgramThatFailsIsRestartedInTheSameEpoch() throws Exception {
-        Process run = cluster.startRun(pool, "a", List.of("--restart", "on-failure", "--restart-delay", "100ms"));
-        ProgramRun before = cluster.awaitProgram(pool, 0);
+        Process coordctl = cluster.startRun(pool, "a", List.of("--restart", "on-failure", "--restart-delay", "100ms"));
+        SupervisedProgram before = cluster.awaitProgram(pool, 0);
 
         ClusterFixture.signal("KILL", before.process());
-        ProgramRun after = cluster.awaitProgram(pool, 1);
+        SupervisedProgram after = cluster.awaitProgram(pool, 1);
 
         assertThat(before.reason()).isEqualTo("GRANTED");
         assertThat(after.reason()).isEqualTo("RESTARTED");
         assertThat(after.epoch()).isEqualTo(before.epoch());
-        stop(run, 3);
+        stop(coordctl, 3);
     }
 
     @Test
     void withoutNodesTheProgramRunsUntilTheLocalLeaseEnds() throws Exception {
         cluster.pool(pool, SHORT_TTL);
-        Process run = runStubborn();
+        Process coordctl = runStubborn();
         cluster.awaitProgram(pool, 0);
 
         double beforeKill = uptime();
         cluster.nodes().kill(0);
         double killed = uptime();
         cluster.awaitEnd(cluster.programs(pool).get(0));
-        ProgramRun before = cluster.programs(pool).get(0);
+        SupervisedProgram before = cluster.programs(pool).get(0);
         assertThat(before.last()).isBetween(beforeKill, killed + LEASE);
-        assertThat(run.isAlive()).isTrue();
+        assertThat(coordctl.isAlive()).isTrue();
         cluster.nodes().launchMissing();
 
         assertThat(cluster.awaitProgram(pool, 1).epoch()).isGreaterThan(before.epoch());
-        run.destroy();
-        assertThat(run.waitFor()).isEqualTo(137);
+        coordctl.destroy();
+        assertThat(coordctl.waitFor()).isEqualTo(137);
     }
 
     @Test
     void aKilledWatchdogIsReplaced() throws Exception {
-        Process run = run("a");
-        ProgramRun program = cluster.awaitProgram(pool, 0);
+        Process coordctl = run("a");
+        SupervisedProgram program = cluster.awaitProgram(pool, 0);
         ProcessHandle watchdog = watchdogOf(pool);
         assertThat(watchdog.info().commandLine().orElse(""))
                 .as("what pkill -f coordctl looks at")
@@ -187,15 +187,15 @@ class RunIT {
                 .until(() -> cluster.watchdogs().stream()
                         .anyMatch(each -> each.pid() != watchdog.pid() && isOf(each, pool) && holdsItsLock(each)));
         assertThat(program.isAlive()).isTrue();
-        run.destroyForcibly().waitFor();
+        coordctl.destroyForcibly().waitFor();
 
         cluster.awaitEnd(program);
     }
 
     @Test
     void aSecondRunIsRejectedWhileAProgramOfTheFirstLives() throws Exception {
-        Process run = runStubborn();
-        ProgramRun orphan = cluster.awaitProgram(pool, 0);
+        Process coordctl = runStubborn();
+        SupervisedProgram orphan = cluster.awaitProgram(pool, 0);
         String[] again = {
             "run",
             "--pool",
@@ -209,10 +209,10 @@ class RunIT {
         };
 
         assertThat(cluster.runProcess(again)).isEqualTo(5);
-        assertThat(cluster.output()).contains(pool, Long.toString(run.pid()));
+        assertThat(cluster.output()).contains(pool, Long.toString(coordctl.pid()));
 
         ClusterFixture.signal("STOP", watchdogOf(pool).pid());
-        run.destroyForcibly().waitFor();
+        coordctl.destroyForcibly().waitFor();
         assertThat(cluster.runProcess(again)).isEqualTo(5);
         assertThat(cluster.output()).contains(pool);
 
@@ -226,7 +226,7 @@ class RunIT {
         Path hookLog = cluster.file(pool);
         String logVariables =
                 " $COORDINATOR_POOL $COORDINATOR_INSTANCE $COORDINATOR_EPOCH $COORDINATOR_REASON >>" + hookLog;
-        Process run = cluster.startRun(
+        Process coordctl = cluster.startRun(
                 pool,
                 "a",
                 List.of(
@@ -239,9 +239,9 @@ class RunIT {
         String whose = pool + " a " + cluster.awaitProgram(pool, 0).epoch();
         assertThat(hookLog).hasContent("up " + whose + " GRANTED");
 
-        ClusterFixture.signal("USR1", run.pid());
+        ClusterFixture.signal("USR1", coordctl.pid());
         await().atMost(ClusterFixture.PATIENCE).until(() -> Files.exists(cluster.signals()));
-        stop(run, 3);
+        stop(coordctl, 3);
 
         assertThat(hookLog).hasContent("up " + whose + " GRANTED\ndown " + whose + " CLOSED");
         assertThat(cluster.signals()).hasContent("a got USR1");
@@ -250,7 +250,7 @@ class RunIT {
     @Test
     void anUnhealthyPrimaryStopsItsProgramAndReleasesTheLease() throws Exception {
         Path healthy = Files.createFile(cluster.file("healthy"));
-        Process run = cluster.startRun(
+        Process coordctl = cluster.startRun(
                 pool,
                 "a",
                 List.of(
@@ -260,7 +260,7 @@ class RunIT {
                         "100ms",
                         "--health-failures",
                         "2"));
-        ProgramRun before = cluster.awaitProgram(pool, 0);
+        SupervisedProgram before = cluster.awaitProgram(pool, 0);
         Process rival = run("b");
         awaitSuccessor();
 
@@ -274,7 +274,7 @@ class RunIT {
         awaitSuccessor();
         stop(rival, 3);
         assertThat(cluster.awaitProgram(pool, 2).instance()).isEqualTo("a");
-        stop(run, 3);
+        stop(coordctl, 3);
     }
 
     /** Arguments, environment, limits, signals, working directory and input, byte for byte. */
@@ -350,7 +350,7 @@ class RunIT {
     /** Most containers and cron jobs have no locale. */
     @Test
     void withoutALocaleTextIsStoredAsTyped() throws Exception {
-        Process run = run("a");
+        Process coordctl = run("a");
         cluster.awaitProgram(pool, 0);
 
         String pause = " pause " + pool + " --comment @$'Z\\xc3\\xbcrich'";
@@ -358,7 +358,7 @@ class RunIT {
 
         assertThat(cluster.run("history", pool)).isZero();
         assertThat(cluster.output()).contains("@Z\u00fcrich");
-        stop(run, 3);
+        stop(coordctl, 3);
     }
 
     private static int inBash(String line) throws Exception {
@@ -372,12 +372,12 @@ class RunIT {
     /** QUIT is the stop signal of the container images of nginx and php-fpm. */
     @Test
     void quitStopsTheProgramGracefullyWithoutAThreadDump() throws Exception {
-        Process run = cluster.startRun(pool, "a", List.of("--stop-signal", "TERM"));
-        ProgramRun program = cluster.awaitProgram(pool, 0);
+        Process coordctl = cluster.startRun(pool, "a", List.of("--stop-signal", "TERM"));
+        SupervisedProgram program = cluster.awaitProgram(pool, 0);
 
-        ClusterFixture.signal("QUIT", run.pid());
+        ClusterFixture.signal("QUIT", coordctl.pid());
 
-        assertThat(run.waitFor()).isEqualTo(3);
+        assertThat(coordctl.waitFor()).isEqualTo(3);
         assertThat(program.isAlive()).isFalse();
         assertThat(Files.readString(cluster.file("run-a.log"))).doesNotContain("thread dump");
     }
@@ -388,11 +388,11 @@ class RunIT {
      */
     @Test
     void aProgramThatClosedItsLockPreventsASecondOne() throws Exception {
-        Process run = cluster.startRun(pool, "a", List.of(SHORT_STOP), STUBBORN, "closed");
-        ProgramRun orphan = cluster.awaitProgram(pool, 0);
+        Process coordctl = cluster.startRun(pool, "a", List.of(SHORT_STOP), STUBBORN, "closed");
+        SupervisedProgram orphan = cluster.awaitProgram(pool, 0);
         ProcessHandle watchdog = watchdogOf(pool);
         ClusterFixture.signal("STOP", watchdog.pid());
-        run.destroyForcibly().waitFor();
+        coordctl.destroyForcibly().waitFor();
         watchdog.destroyForcibly();
         await().atMost(ClusterFixture.PATIENCE).until(() -> !watchdog.isAlive());
 
@@ -420,9 +420,9 @@ class RunIT {
         return cluster.startRun(pool, "a", List.of(SHORT_STOP), STUBBORN);
     }
 
-    private static void stop(Process run, int status) throws InterruptedException {
-        run.destroy();
-        assertThat(run.waitFor()).isEqualTo(status);
+    private static void stop(Process coordctl, int status) throws InterruptedException {
+        coordctl.destroy();
+        assertThat(coordctl.waitFor()).isEqualTo(status);
     }
 
     private void awaitSuccessor() {

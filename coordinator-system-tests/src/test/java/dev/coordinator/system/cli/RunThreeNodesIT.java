@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.coordinator.system.harness.ClusterFixture;
-import dev.coordinator.system.harness.ProgramRun;
+import dev.coordinator.system.harness.SupervisedProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,8 +68,8 @@ class RunThreeNodesIT {
     @Test
     void aProgramSurvivesTheLossOfTheLeader() throws Exception {
         cluster.pool(pool, "60s");
-        Process run = run("a");
-        ProgramRun before = cluster.awaitProgram(pool, 0);
+        Process coordctl = run("a");
+        SupervisedProgram before = cluster.awaitProgram(pool, 0);
         Process rival = run("b");
         awaitSuccessor();
         int old = cluster.nodes().awaitLeader();
@@ -81,7 +81,7 @@ class RunThreeNodesIT {
 
         assertThat(cluster.programs(pool)).hasSize(1);
         assertThat(before.isAlive()).isTrue();
-        stop(run, 3);
+        stop(coordctl, 3);
         assertThat(cluster.awaitProgram(pool, 1).instance()).isEqualTo("b");
         stop(rival, 3);
     }
@@ -89,8 +89,8 @@ class RunThreeNodesIT {
     @Test
     void aProgramSurvivesARestartOfAllNodesWithinItsLease() throws Exception {
         cluster.pool(pool, "60s");
-        Process run = run("a");
-        ProgramRun before = cluster.awaitProgram(pool, 0);
+        Process coordctl = run("a");
+        SupervisedProgram before = cluster.awaitProgram(pool, 0);
 
         cluster.nodes().killAll();
         cluster.nodes().launchMissing();
@@ -98,7 +98,7 @@ class RunThreeNodesIT {
 
         assertThat(cluster.programs(pool)).hasSize(1);
         assertThat(before.isAlive()).isTrue();
-        stop(run, 3);
+        stop(coordctl, 3);
     }
 
     /**
@@ -109,12 +109,12 @@ class RunThreeNodesIT {
     void withoutNodesTheProgramRunsForItsLeaseAndNoLonger() throws Exception {
         cluster.pool(pool, "18s");
         double lease = 18 * 0.9;
-        Process run = runStubborn("a");
-        ProgramRun before = cluster.awaitProgram(pool, 0);
+        Process coordctl = runStubborn("a");
+        SupervisedProgram before = cluster.awaitProgram(pool, 0);
         String other = pool + "-too";
         cluster.pool(other, "18s");
         Process obedient = cluster.startRun(other, "b", List.of());
-        ProgramRun obeying = cluster.awaitProgram(other, 0);
+        SupervisedProgram obeying = cluster.awaitProgram(other, 0);
         await().atMost(ClusterFixture.PATIENCE)
                 .until(() -> remainingMillis(pool) > 16_900 && remainingMillis(other) > 16_900);
         double beforeKill = uptime();
@@ -130,8 +130,8 @@ class RunThreeNodesIT {
         obedient.destroy();
         cluster.nodes().launchMissing();
         assertThat(cluster.awaitProgram(pool, 1).epoch()).isGreaterThan(before.epoch());
-        run.destroy();
-        assertThat(run.waitFor()).isEqualTo(137); // Exit status of the program that ignores TERM.
+        coordctl.destroy();
+        assertThat(coordctl.waitFor()).isEqualTo(137); // Exit status of the program that ignores TERM.
     }
 
     /** The lease is long enough for delayed check-ins on a busy machine. */
@@ -139,13 +139,13 @@ class RunThreeNodesIT {
     void aSuspendedRunLosesItsProgramEvenWhenTheLeaderIsLost() throws Exception {
         cluster.pool(pool, "12s");
         Process frozen = runStubborn("a");
-        ProgramRun before = cluster.awaitProgram(pool, 0);
+        SupervisedProgram before = cluster.awaitProgram(pool, 0);
         Process rival = run("b");
         awaitSuccessor();
 
         ClusterFixture.signal("STOP", frozen.pid());
         cluster.nodes().kill(cluster.nodes().awaitLeader());
-        ProgramRun after = cluster.awaitProgramOf("b", pool, before);
+        SupervisedProgram after = cluster.awaitProgramOf("b", pool, before);
 
         assertThat(after.epoch()).isGreaterThan(before.epoch());
         assertThat(before.isAlive()).isFalse();
@@ -164,7 +164,7 @@ class RunThreeNodesIT {
         Path watched = cluster.file("watch.log");
         await().atMost(ClusterFixture.PATIENCE)
                 .until(() -> Files.readString(watched).contains(pool));
-        Process run = run("a");
+        Process coordctl = run("a");
         cluster.awaitProgram(pool, 0);
         await().atMost(ClusterFixture.PATIENCE)
                 .until(() -> Files.readString(watched).contains("CHANGE_KIND_GRANTED"));
@@ -174,7 +174,7 @@ class RunThreeNodesIT {
             await().atMost(ClusterFixture.PATIENCE)
                     .until(() -> Files.readString(watched)
                             .contains("coordctl: " + cluster.nodes().api(0)));
-            stop(run, 3);
+            stop(coordctl, 3);
             await().atMost(ClusterFixture.PATIENCE)
                     .until(() -> Files.readString(watched).contains("CHANGE_KIND_VACATED"));
         } finally {
@@ -194,9 +194,9 @@ class RunThreeNodesIT {
         return cluster.startRun(pool, instance, List.of("--stop-timeout=1s"), "stubborn");
     }
 
-    private static void stop(Process run, int status) throws InterruptedException {
-        run.destroy();
-        assertThat(run.waitFor()).isEqualTo(status);
+    private static void stop(Process coordctl, int status) throws InterruptedException {
+        coordctl.destroy();
+        assertThat(coordctl.waitFor()).isEqualTo(status);
     }
 
     private void awaitSuccessor() {

@@ -176,13 +176,13 @@ public final class ClusterFixture implements AutoCloseable {
     }
 
     /** The programs of a pool, by the time of their start. */
-    public List<ProgramRun> programs(String pool) throws IOException {
-        return ProgramRun.all(Files.readAllLines(written()), pool);
+    public List<SupervisedProgram> programs(String pool) throws IOException {
+        return SupervisedProgram.all(Files.readAllLines(written()), pool);
     }
 
     /** Asserts that the programs of a pool never ran at the same time; there must be some. */
     public void requireNeverTwoAtOnce(String pool) throws IOException {
-        List<ProgramRun> programs = programs(pool);
+        List<SupervisedProgram> programs = programs(pool);
         assertThat(programs).isNotEmpty();
         for (int i = 1; i < programs.size(); i++) {
             assertThat(programs.get(i).first())
@@ -194,7 +194,7 @@ public final class ClusterFixture implements AutoCloseable {
     }
 
     /** Waits until more programs than the known ones have started, and returns the next one. */
-    public ProgramRun awaitProgram(String pool, int known) {
+    public SupervisedProgram awaitProgram(String pool, int known) {
         return await("program " + known + " of " + pool)
                 .atMost(PATIENCE)
                 .until(() -> programs(pool), programs -> programs.size() > known)
@@ -202,7 +202,7 @@ public final class ClusterFixture implements AutoCloseable {
     }
 
     /** Waits for a program of this instance that started after another one. */
-    public ProgramRun awaitProgramOf(String instance, String pool, ProgramRun other) {
+    public SupervisedProgram awaitProgramOf(String instance, String pool, SupervisedProgram other) {
         return await("a program of " + instance + " after " + other)
                 .atMost(PATIENCE)
                 .until(
@@ -214,7 +214,7 @@ public final class ClusterFixture implements AutoCloseable {
                 .orElseThrow();
     }
 
-    public void awaitEnd(ProgramRun program) {
+    public void awaitEnd(SupervisedProgram program) {
         await("the end of " + program).atMost(PATIENCE).until(() -> !program.isAlive());
     }
 

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** One node as operators run it: the launch script and the built jars, in a process of its own. */
-public final class ServerProcess implements NodeRun {
+public final class ServerProcess implements NodeIncarnation {
 
     /** Checkout of the release that is tested. */
     public static final Path THIS_RELEASE = Path.of("..").toAbsolutePath().normalize();

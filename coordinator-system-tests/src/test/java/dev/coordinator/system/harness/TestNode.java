@@ -27,7 +27,7 @@ public final class TestNode implements AutoCloseable {
     private final ClusterFiles files;
     private final int number;
     private Path release;
-    private volatile Optional<NodeRun> run = Optional.empty();
+    private volatile Optional<NodeIncarnation> incarnation = Optional.empty();
     private volatile Optional<ManagedChannel> channel = Optional.empty();
 
     TestNode(ClusterSpec spec, ClusterFiles files, int number) {
@@ -55,7 +55,7 @@ public final class TestNode implements AutoCloseable {
 
     /** Starts it while it doesn't run, and doesn't wait for it. */
     public void start() throws IOException {
-        run = Optional.of(newRun());
+        incarnation = Optional.of(newIncarnation());
         if (channel.filter(open -> !open.isShutdown()).isEmpty()) {
             channel = Optional.of(Grpc.newChannelBuilder(
                             api(),
@@ -64,7 +64,7 @@ public final class TestNode implements AutoCloseable {
         }
     }
 
-    private NodeRun newRun() throws IOException {
+    private NodeIncarnation newIncarnation() throws IOException {
         if (spec.starter.isPresent()) {
             return spec.starter.get().start(number, configuration(), log());
         }
@@ -77,7 +77,7 @@ public final class TestNode implements AutoCloseable {
                         "--api-port=" + addresses().apiPort(),
                         "--http-port=" + addresses().httpPort(),
                         "--raft-port=" + addresses().raftPort());
-            case EMBEDDED -> new EmbeddedRun(data(), addresses(), files.clusterId());
+            case EMBEDDED -> new EmbeddedNode(data(), addresses(), files.clusterId());
         };
     }
 
@@ -102,8 +102,8 @@ public final class TestNode implements AutoCloseable {
     }
 
     public void kill() throws InterruptedException {
-        if (run.isPresent()) {
-            run.get().kill();
+        if (incarnation.isPresent()) {
+            incarnation.get().kill();
         }
     }
 
@@ -119,12 +119,12 @@ public final class TestNode implements AutoCloseable {
     }
 
     public boolean isAlive() {
-        return run.filter(NodeRun::isAlive).isPresent();
+        return incarnation.filter(NodeIncarnation::isAlive).isPresent();
     }
 
     /** Its current or last process. An embedded node has none. */
     public ServerProcess process() {
-        return (ServerProcess) run.orElseThrow();
+        return (ServerProcess) incarnation.orElseThrow();
     }
 
     public Path configuration() {

@@ -1,7 +1,7 @@
 package dev.coordinator.system.harness;
 
 /** A node from one start to its end. */
-sealed interface NodeRun permits ServerProcess, EmbeddedRun {
+sealed interface NodeIncarnation permits ServerProcess, EmbeddedNode {
 
     boolean isAlive();
 

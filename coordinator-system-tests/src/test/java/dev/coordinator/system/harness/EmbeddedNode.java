@@ -11,12 +11,12 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A cluster of one node in this process. It can only be stopped in order. */
-final class EmbeddedRun implements NodeRun {
+final class EmbeddedNode implements NodeIncarnation {
 
     private final CoordinatorNode node;
     private final AtomicBoolean alive = new AtomicBoolean(true);
 
-    EmbeddedRun(Path data, NodeAddresses at, String clusterId) throws IOException {
+    EmbeddedNode(Path data, NodeAddresses at, String clusterId) throws IOException {
         NodeConfiguration configuration = ConfigurationLoader.development(
                 data, at.apiPort(), at.httpPort(), at.raftPort(), at.dnsPort(), clusterId);
         if (!DataDirectory.hasData(data)) {
