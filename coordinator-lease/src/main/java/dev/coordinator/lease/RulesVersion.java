@@ -27,7 +27,9 @@ public enum RulesVersion {
      * drain reaches the deadline has missed no check-in. After a restore, checkpoints may still be old when an operator
      * has corrected one. The change for an operator's request for a job names the primary.
      */
-    V4(4);
+    V4(4),
+    /** Not released yet. Until it is, a changed rule or a new stored field extends this version. */
+    V5(5);
 
     private final int number;
 
@@ -41,7 +43,7 @@ public enum RulesVersion {
     }
 
     static RulesVersion latest() {
-        return V4;
+        return V5;
     }
 
     /**

@@ -117,7 +117,7 @@ final class FirstFormatIT {
                     .doesNotContain("PROCESS_DIED");
 
             assertThat(post("/v1/cluster:finalizeUpgrade", "{}"))
-                    .contains("\"rulesVersion\":4", "\"previousRulesVersion\":" + release);
+                    .contains("\"rulesVersion\":5", "\"previousRulesVersion\":" + release);
 
             assertThat(historyAfterDeath("after")).contains("CHANGE_CAUSE_PROCESS_DIED");
         }
