@@ -164,7 +164,7 @@ check_in() { # sets $after, the milliseconds until the next check-in
     [[ $answered == "$role" ]] || log "${answered#ROLE_} (${reason#ROLE_REASON_})"
     role=$answered
     if [[ $role == ROLE_SUPERSEDED ]]; then
-        leaving=superseded after=0 # so that the next run needn't wait for the end of this run's lease
+        leaving=superseded after=0 # so that the next process needn't wait for the end of this lease
     elif [[ $reason == ROLE_REASON_PROVE_INCARNATION ]]; then
         after=0
     elif [[ $role == ROLE_PRIMARY ]]; then

@@ -13,7 +13,7 @@ import (
 	"testing"
 )
 
-func TestStateDirSupersedesOnlyDeadRuns(t *testing.T) {
+func TestStateDirSupersedesOnlyDeadProcesses(t *testing.T) {
 	member, warnings := Member{Pool: "p", Instance: "a", StateDir: t.TempDir()}, 0
 	lock := func(incarnation uint64, expected string) *stateDir {
 		state, err := lockStateDir(member, incarnation, func(string) { warnings++ })

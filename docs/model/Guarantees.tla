@@ -38,7 +38,7 @@ S5 == [][BlocksGrants(pool) => \/ Stays
 (* instance.                                                               *)
 \* In a stable phase nothing fails, and each live process checks in once per tick. Only the stable
 \* configurations have one. S7 fails in stable-restart without ProveAlive, and in the other four without
-\* ReplaceDesignated. No stable phase follows two simultaneous processes of one instance: the replaced run is
+\* ReplaceDesignated. No stable phase follows two simultaneous processes of one instance: the replaced process is
 \* no candidate, even if it is the only one alive.
 DeadInstances == {i \in Instances : \A p \in Processes : p[1] = i => ~Alive(p)}
 S7 == idle <= 1 + Cardinality(Restartable) + 2 * Cardinality(DeadInstances)
@@ -63,7 +63,7 @@ View ==
     [pool EXCEPT !.deadline = IF BlocksGrants(pool) THEN @ - applied ELSE 0,
                  !.epoch = IF HasLease(pool) THEN Lag(@) ELSE 0],
     [i \in Instances |-> [members[i] EXCEPT
-      !.seq = AgeIf(\E m \in InTransit("checkIn", members[i].run) : m.at <= members[i].seq, @),
+      !.seq = AgeIf(\E m \in InTransit("checkIn", members[i].current) : m.at <= members[i].seq, @),
       !.seen = IF Has("timely") THEN Min(applied - @, Interval + Grace + 1) ELSE 0,
       !.electable = Has("timely") /\ @]],
     [p \in Processes |-> [procs[p] EXCEPT
@@ -95,10 +95,10 @@ NoStaleCheckIn == [][~\E m \in net \ net' : m.kind = "checkIn" /\ SenderCheck(m)
 NoSupersededGrant ==
   [][~(HasLease(pool) /\ grant'.epoch > grant.epoch /\ pool.holder \in Predecessors(grant'.to)
        /\ applied' < pool.deadline)]_vars
-\* A second run proves itself and replaces the one that holds the lease (10 steps).
-NoRivalRun == [][~\E i \in Instances : /\ members[i].run # None /\ Holds(members[i].run)
-                                      /\ members'[i].run \notin {None, members[i].run}]_vars
-\* A replaced run ends its lease before the deadline (13 steps).
+\* A second process proves itself and replaces the one that holds the lease (10 steps).
+NoRivalProcess == [][~\E i \in Instances : /\ members[i].current # None /\ Holds(members[i].current)
+                                           /\ members'[i].current \notin {None, members[i].current}]_vars
+\* A replaced process ends its lease before the deadline (13 steps).
 NoReload == [][~(HasLease(pool) /\ pool.holder \in members[pool.holder[1]].dead /\ ~HasLease(pool')
                  /\ applied' < pool.deadline /\ procs[pool.holder].life = "alive")]_vars
 \* A deleted pool grants again, after its deadline (10 steps).

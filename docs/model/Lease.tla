@@ -36,14 +36,14 @@
 \*   QuietAfterRestore: a restored pool grants at once (S1 in 7 steps)
 \*   NudgeIsNoGrant: an instance treats a nudge ("check in now") as a grant (S3 in 10 steps, S1 in 15 steps)
 \*   DesignatedHoldsNothing: the lease is granted without a check-in (S3 in 10 steps)
-\*   InheritNothing: a new run inherits its predecessor's lease (S1 in 11 steps, S5 in 10 steps)
-\*   TrueSupersedes: a run certifies a live one dead (S1 in 7 steps)
-\*   ProveAlive: an unknown run replaces the current one at once, even by a delayed packet of a dead run (S7
+\*   InheritNothing: a new process inherits its predecessor's lease (S1 in 11 steps, S5 in 10 steps)
+\*   TrueSupersedes: a process certifies a live one dead (S1 in 7 steps)
+\*   ProveAlive: an unknown process replaces the current one at once, even by a delayed packet of a dead process (S7
 \*       in 21 steps)
 \*   Replacement: only the last primary may follow (S7 in 21 steps)
 \*   ReplaceDesignated: a designated instance is never replaced (S7 in 22 steps)
 \*   ChooseFresh: a stale instance may be designated again and again (S7 in 21 steps)
-\*   LateStopEndsNothing: a delayed check-in of a replaced run, from before its grant, ends its lease (S5 in
+\*   LateStopEndsNothing: a delayed check-in of a replaced process, from before its grant, ends its lease (S5 in
 \*       12 steps, S1 in 16 steps)
 \*   OnlyHolderWrites: a write of checkpoints is applied although its epoch has ended (S9 in 11 steps)
 \*   SentUntilReported: only the response that grants the lease contains the checkpoints (S9 in 8 steps)
@@ -69,7 +69,7 @@
 \*     that checks in may get a free lease. That allows more than the service does, so it is the harder test
 \*     of safety. Only S7 depends on the choice.
 \*   - Pause, cordon, failback, bootstrap and flap damping only affect that choice. An eviction is a forced
-\*     drain of a run that never returns. A scheduled switchover is a switchover.
+\*     drain of a process that never returns. A scheduled switchover is a switchover.
 \*   - Dual claims, duplicate ids, history and reasons decide nothing. Versions 1 and 2 of the rules differ
 \*     only in these and in failback, so the model holds for both. The features "reload" and "checkpoints"
 \*     add version 3. A stated lease is a change of the TTL, and a leave is a release.
@@ -117,7 +117,7 @@ VARIABLES
   members,     \* what the pool remembers of each instance
   procs,       \* each process of an instance: the lease that it holds
   net,         \* messages in transit
-  replacedSeq, \* with "reload": the last applied seq of the run that was replaced
+  replacedSeq, \* with "reload": the last applied seq of the process that was replaced
   upToDate,    \* with "checkpoints": the processes, and the responses, that have the latest checkpoints
   grant,       \* for the guarantees only: the last grant ever made, and its check-in
   stable,      \* for S7 only: the stable phase: from now on nothing fails
@@ -137,7 +137,7 @@ Alive(p) == procs[p].life = "alive"
 Holds(p) == procs[p].until > now                           \* by its own clock, as true time sees it
 
 Never == -1 - MaxDelay
-Empty == [run |-> None, dead |-> {}, challenged |-> None, seq |-> Never, seen |-> 0, electable |-> FALSE]
+Empty == [current |-> None, dead |-> {}, challenged |-> None, seq |-> Never, seen |-> 0, electable |-> FALSE]
 Process(life) == [life |-> life, epoch |-> 0, until |-> 0, sent |-> Never, ignoreBefore |-> Never, proves |-> FALSE]
 
 Init ==
@@ -248,11 +248,11 @@ Expired(pl, s) == /\ BlocksGrants(pl)
                      \/ Breaks("UnansweredCounts") /\ Unanswered(pl) /\ s > pl.deadline - ttl
 AfterExpiry(s) == IF Expired(pool, s) THEN (IF pool.state = "quiet" THEN Vacant ELSE Ended(pool)) ELSE pool
 
-Fresh(st, s) == {i \in Instances : /\ st[i].run # None /\ st[i].electable
+Fresh(st, s) == {i \in Instances : /\ st[i].current # None /\ st[i].electable
                                    /\ s <= st[i].seen + Interval + Grace \/ Breaks("ChooseFresh")}
 Best(F) == IF First \in F THEN First ELSE CHOOSE i \in F : TRUE
-Choice(st, s) == IF Fresh(st, s) = {} \/ Breaks("Replacement") THEN Vacant ELSE Designated(st[Best(Fresh(st, s))].run)
-KeepsDesignation(pl, st, s) == /\ pl.state = "designated" /\ st[pl.holder[1]].run = pl.holder
+Choice(st, s) == IF Fresh(st, s) = {} \/ Breaks("Replacement") THEN Vacant ELSE Designated(st[Best(Fresh(st, s))].current)
+KeepsDesignation(pl, st, s) == /\ pl.state = "designated" /\ st[pl.holder[1]].current = pl.holder
                                /\ pl.holder[1] \in Fresh(st, s) \/ Breaks("ReplaceDesignated")
 Chosen(pl, st, s) ==                                       \* the pool after a new choice
   IF BlocksGrants(pl) \/ ~Has("timely") \/ KeepsDesignation(pl, st, s) THEN pl ELSE Choice(st, s)
@@ -262,8 +262,8 @@ MayTake(pl, p, st, s) ==
     [] Breaks("Replacement") -> grant.to \in {None, p}
     [] OTHER -> Fresh(st, s) = {} \/ p[1] = Best(Fresh(st, s))
 
-(* Result of a check-in by the current run of an instance: the pool after  *)
-(* it, whether it is a new grant, and how long the response is valid.      *)
+(* Result of a check-in by the current process of an instance: the pool    *)
+(* after it, whether it is a new grant, and how long the response is valid.*)
 Result(pl, granted, valid) == [pool |-> pl, granted |-> granted, valid |-> valid]
 Granted(p, again, s) ==
   LET epoch == IF again /\ Breaks("NewGrantNewEpoch") THEN epochs ELSE epochs + 1
@@ -288,31 +288,31 @@ Outcome(pl, m, st, s) ==
        [] ~BlocksGrants(pl) /\ m.report \in {"nothing", "omitted"} /\ MayTake(pl, p, st, s) -> Granted(p, FALSE, s)
        [] OTHER -> Result(pl, FALSE, 0)
 
-(* Which run is the current one. A delayed check-in of a dead process must *)
-(* not replace it, so an unknown run first proves that it is alive.        *)
+(* Which process is the current one. A delayed check-in of a dead process  *)
+(* must not replace it, so an unknown one first proves that it is alive.   *)
 SenderCheck(m) ==
   LET p == m.from
       member == members[p[1]]
-  IN CASE member.run = p -> IF \/ m.at > member.seq
-                               \/ m.at < member.seq /\ Breaks("LowerSeqIsStale")
-                               \/ m.at = member.seq /\ Breaks("EqualSeqIsStale")
-                            THEN "current" ELSE "stale"
+  IN CASE member.current = p -> IF \/ m.at > member.seq
+                                   \/ m.at < member.seq /\ Breaks("LowerSeqIsStale")
+                                   \/ m.at = member.seq /\ Breaks("EqualSeqIsStale")
+                                THEN "current" ELSE "stale"
        [] p \in member.dead -> "replaced"
-       [] member.run = None \/ (m.supersedes /\ member.run \in Predecessors(p)) -> "takesOver"
+       [] member.current = None \/ (m.supersedes /\ member.current \in Predecessors(p)) -> "takesOver"
        [] (m.proves /\ member.challenged = p) \/ Breaks("ProveAlive") -> "takesOver"
        [] OTHER -> "prove"
 Registered(m, s) ==
   LET p == m.from
       member == members[p[1]]
-      others == IF member.run = p \/ member.run = None THEN {} ELSE {member.run}
+      others == IF member.current = p \/ member.current = None THEN {} ELSE {member.current}
       takesOver == SenderCheck(m) = "takesOver"
   IN [members EXCEPT ![p[1]] =
-       [run |-> p, seq |-> m.at, seen |-> s, electable |-> m.report \notin {"release", "unelectable"},
+       [current |-> p, seq |-> m.at, seen |-> s, electable |-> m.report \notin {"release", "unelectable"},
         challenged |-> IF takesOver THEN None ELSE member.challenged,
         dead |-> member.dead \cup (IF takesOver THEN others ELSE {})
                              \cup (IF m.supersedes THEN Predecessors(p) ELSE {})]]
 
-(* A replaced run holds its lease until it reports that it has stopped.    *)
+(* A replaced process holds its lease until it reports that it has stopped.*)
 IsFromPredecessor(m, pl) ==
   /\ Has("reload") /\ SenderCheck(m) = "replaced" /\ HasLease(pl) /\ pl.holder = m.from
   /\ m.at > replacedSeq \/ Breaks("LateStopEndsNothing")
@@ -387,7 +387,7 @@ Operate == /\ ~stable
            /\ UNCHANGED <<clocks, applied, procs, net, ghosts>>
 Drain(kind) ==                                             \* switchover, failover; to another instance
   /\ Has("drain") /\ pool.state = "held"
-  /\ \E to \in {members[i].run : i \in Instances \ {pool.holder[1]}} :
+  /\ \E to \in {members[i].current : i \in Instances \ {pool.holder[1]}} :
        LET draining == [pool EXCEPT !.state = "draining", !.drain = kind, !.successor = to]
        IN pool' = IF Breaks("DrainFirst") THEN Ended(draining) ELSE draining
   /\ Operate /\ UNCHANGED <<ttl, epochs, members>>

@@ -1,4 +1,4 @@
-// Which earlier runs a state directory proves to be dead.
+// Which earlier processes a state directory proves to be dead.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import test from 'node:test';
 import { StateDirectory } from '../lib/state-directory.js';
 
-test('only a run that has ended is superseded', async (t) => {
+test('only a process that has ended is superseded', async (t) => {
   const root = mkdtempSync(`${tmpdir()}/${'long'.repeat(30)}`);
   t.after(() => rmSync(root, { recursive: true }));
   const state = (/** @type {string} */ run, folder = 'x') => new StateDirectory(`${root}/${folder}`, 'p', 'a', run, () => {});

@@ -30,7 +30,7 @@ with Member("p", "a", sys.argv[1], state_dir=sys.argv[2], ends_with_process=True
 
 
 class Agent(ThreadingUnixStreamServer):
-    """Grants a lease to each run."""
+    """Grants a lease to each process."""
 
     daemon_threads = True
     lease_ms, role = 100_000, "ROLE_PRIMARY"

@@ -76,7 +76,7 @@ final class CheckInSchedulerTest {
     @Test
     void newIncarnationChecksInSoonAndAtTheDeadlineOfItsPredecessor() {
         a.checksIn();
-        TestInstance fresh = a.run(0xA2);
+        TestInstance fresh = a.incarnation(0xA2);
         scenario.at(100_000);
 
         long nonce = fresh.checksIn().nonce();
@@ -110,9 +110,9 @@ final class CheckInSchedulerTest {
     }
 
     @Test
-    void supersededRunKeepsTheInterval() {
+    void supersededProcessKeepsTheInterval() {
         a.checksIn();
-        a.run(0xA2).naming(a).checksIn();
+        a.incarnation(0xA2).naming(a).checksIn();
 
         a.checksIn().isSuperseded(RoleReason.REPLACED).checksInIn(30_000);
     }

@@ -89,7 +89,7 @@ final class ClientWithoutIncarnationTest {
     }
 
     @Test
-    void bareRequestNeverActsForAnIdentifiedRun() {
+    void bareRequestNeverActsForAnIdentifiedProcess() {
         scenario.a.checksIn().isPrimary(1);
 
         bareA.releasing().checksIn().isRejected(RejectionReason.INCARNATION_REQUIRED, "incarnation");
@@ -99,7 +99,7 @@ final class ClientWithoutIncarnationTest {
     }
 
     @Test
-    void bareClientTakesTheInstanceOfARunThatLeft() {
+    void bareClientTakesTheInstanceOfAProcessThatLeft() {
         scenario.a.checksIn();
         scenario.a.leaves();
 
@@ -109,7 +109,7 @@ final class ClientWithoutIncarnationTest {
     }
 
     @Test
-    void identifiedRunReplacesALiveBareClientOnlyAfterProofAndDoesNotInheritItsLease() {
+    void identifiedProcessReplacesALiveBareClientOnlyAfterProofAndDoesNotInheritItsLease() {
         bareA.checksIn().isPrimary(1);
 
         long nonce = scenario.a.checksIn().nonce();
@@ -120,7 +120,7 @@ final class ClientWithoutIncarnationTest {
     }
 
     @Test
-    void identifiedRunReplacesALostBareClient() {
+    void identifiedProcessReplacesALostBareClient() {
         bareA.electable(false).checksIn();
         scenario.at(PoolScenario.TTL - 1);
         scenario.a.checksIn().nonce();
@@ -151,7 +151,7 @@ final class ClientWithoutIncarnationTest {
     }
 
     @Test
-    void bareClientThatReplacesAnIdentifiedRunGetsNoHandle() {
+    void bareClientThatReplacesAnIdentifiedProcessGetsNoHandle() {
         scenario.a.checksIn();
         scenario.a.leaves();
 

@@ -204,7 +204,7 @@ final class ConcurrentOperationsTest {
         b.checksIn();
         scenario.pauses();
         scenario.at(240_000).tick();
-        a.run(0xA2).checksIn();
+        a.incarnation(0xA2).checksIn();
         assertThat(scenario.view().lastChange().orElseThrow().kind()).isEqualTo(ChangeKind.VACATED);
     }
 
@@ -220,7 +220,7 @@ final class ConcurrentOperationsTest {
     void newIncarnationAfterAVoluntaryDrainContinuesAtOnce() {
         a.holding(1).electable(false).checksIn();
 
-        a.run(0xA2).naming(a).checksIn().isPrimary(2);
+        a.incarnation(0xA2).naming(a).checksIn().isPrimary(2);
     }
 
     @Test
@@ -228,7 +228,7 @@ final class ConcurrentOperationsTest {
         scenario.failsOverTo(b);
         b.leaves();
 
-        a.run(0xA2).naming(a).checksIn().isStandby(RoleReason.YIELDED);
+        a.incarnation(0xA2).naming(a).checksIn().isStandby(RoleReason.YIELDED);
 
         scenario.is("DESIGNATED c");
     }

@@ -38,7 +38,7 @@ final class DeletionTest {
         scenario.operates(new Operation.Delete());
         scenario.is("NO POOL");
 
-        a.run(0xA2).checksIn().isPrimary(2);
+        a.incarnation(0xA2).checksIn().isPrimary(2);
     }
 
     @Test

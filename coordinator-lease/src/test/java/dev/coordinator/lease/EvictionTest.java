@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Eviction, an operator's end of a run: cases that the scenarios don't cover. */
+/** Eviction, an operator's end of a process: cases that the scenarios don't cover. */
 final class EvictionTest {
 
     private final PoolScenario scenario = new PoolScenario();
@@ -43,7 +43,7 @@ final class EvictionTest {
         scenario.evicts(b);
         assertThat(scenario.instance(b).eviction().orElseThrow().requester()).isEqualTo(PoolScenario.OPERATOR);
 
-        b.run(0xB2).checksIn();
+        b.incarnation(0xB2).checksIn();
 
         assertThat(scenario.instance(b).eviction()).isEmpty();
     }
@@ -70,7 +70,7 @@ final class EvictionTest {
         after.at(11_000);
         after.a.seq(100).holding(1).checksIn().because(RoleReason.EVICTED);
         after.at(10_000 + ClusterLimits.MAX_LEASE_MILLIS);
-        after.a.run(0xA2).checksIn().isPrimary(1_700_000_010_000_001L);
+        after.a.incarnation(0xA2).checksIn().isPrimary(1_700_000_010_000_001L);
     }
 
     @Test
@@ -119,7 +119,7 @@ final class EvictionTest {
 
     @Test
     void evictionOfANewIncarnationDoesNotEndTheLeaseOfThePreviousIncarnation() {
-        TestInstance next = a.run(0xA2);
+        TestInstance next = a.incarnation(0xA2);
         long nonce = next.checksIn().nonce();
         next.echoing(nonce).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
         scenario.newChanges();

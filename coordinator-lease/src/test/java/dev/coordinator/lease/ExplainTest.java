@@ -217,7 +217,7 @@ final class ExplainTest {
     @Test
     void duplicateIdIsShownWithBothAddresses() {
         a.checksIn().isPrimary(1);
-        TestInstance other = a.run(0xA2);
+        TestInstance other = a.incarnation(0xA2);
         long nonce = other.checksIn().nonce();
         other.echoing(nonce).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
         assertThat(scenario.instance(a).duplicateId()).isEmpty();

@@ -89,7 +89,7 @@ final class FailbackTest {
         givenAHoldsAndABetterOneComes();
         scenario.at(30_000);
         b.leaves();
-        b.run(0xB2).priority(5).checksIn();
+        b.incarnation(0xB2).priority(5).checksIn();
         a.holding(1).checksIn();
 
         scenario.at(70_000).tick().is("HELD a 1 until 150000");

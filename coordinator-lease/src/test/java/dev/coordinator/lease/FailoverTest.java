@@ -74,7 +74,7 @@ final class FailoverTest {
         b.priority(-5).checksIn().isPrimary(2);
         scenario.at(400_000).tick().is("VACANT");
         scenario.at(400_000);
-        a.run(0xA9).checksIn();
+        a.incarnation(0xA9).checksIn();
         scenario.operates(new Operation.Failover(Optional.empty(), false)).isRejected(RejectionReason.NO_SUCCESSOR);
     }
 

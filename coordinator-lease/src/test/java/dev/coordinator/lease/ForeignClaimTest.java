@@ -45,10 +45,10 @@ final class ForeignClaimTest {
     @Test
     void epochOfThePreviousIncarnationIsNoDualClaim() {
         a.checksIn();
-        TestInstance fresh = a.run(0xA2);
+        TestInstance fresh = a.incarnation(0xA2);
         long nonce = fresh.checksIn().nonce();
         fresh.echoing(nonce).holding(1).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
-        TestInstance last = a.run(0xA3);
+        TestInstance last = a.incarnation(0xA3);
         last.naming(a, fresh).holding(1).checksIn();
 
         assertThat(dualClaims()).isEmpty();

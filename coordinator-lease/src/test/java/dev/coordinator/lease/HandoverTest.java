@@ -214,7 +214,7 @@ final class HandoverTest {
     void newIncarnationOfThePrimaryDoesNotCancelTheHandover() {
         scenario.switchesOverTo(b);
 
-        a.run(0xA2).naming(a).checksIn().isStandby(RoleReason.YIELDED);
+        a.incarnation(0xA2).naming(a).checksIn().isStandby(RoleReason.YIELDED);
 
         scenario.is("DESIGNATED b");
     }
@@ -251,13 +251,13 @@ final class HandoverTest {
         scenario.is("DRAINING a 1 until 120000");
     }
 
-    /** The new run releases the lease, which was to go to b. */
+    /** The new process releases the lease, which was to go to b. */
     @Test
     void newIncarnationOfThePrimaryDoesNotTakeTheLeaseFromTheTarget() {
         scenario.at(10_000).switchesOverTo(b);
         a.holding(1).electable(false).checksIn();
 
-        TestInstance next = a.run(0xA2);
+        TestInstance next = a.incarnation(0xA2);
         next.naming(a).checksIn().isStandby(RoleReason.ANOTHER_DESIGNATED);
 
         scenario.is("DESIGNATED b");

@@ -6,12 +6,12 @@ import dev.coordinator.lease.Command.ReportedEpoch;
 import dev.coordinator.lease.CommandResult.RejectionReason;
 import org.junit.jupiter.api.Test;
 
-/** Several runs of one instance: which one is current, and what a new run doesn't inherit. */
+/** Several processes of one instance: which one is current, and what a new process doesn't inherit. */
 final class IncarnationIdTest {
 
     private final PoolScenario scenario = new PoolScenario();
     private final TestInstance old = scenario.a;
-    private final TestInstance fresh = scenario.a.run(0xA2);
+    private final TestInstance fresh = scenario.a.incarnation(0xA2);
 
     @Test
     void delayedPacketOfADeadIncarnationNeverReplacesALiveIncarnation() {
@@ -54,7 +54,7 @@ final class IncarnationIdTest {
         old.checksIn();
         long nonce = fresh.checksIn().nonce();
 
-        scenario.a.run(0xA3).echoing(nonce).checksIn().nonce();
+        scenario.a.incarnation(0xA3).echoing(nonce).checksIn().nonce();
     }
 
     @Test
@@ -100,7 +100,7 @@ final class IncarnationIdTest {
         old.checksIn();
         long nonce = fresh.checksIn().nonce();
         fresh.echoing(nonce).checksIn();
-        TestInstance third = scenario.a.run(0xA3);
+        TestInstance third = scenario.a.incarnation(0xA3);
 
         third.naming(fresh).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
 
@@ -109,7 +109,7 @@ final class IncarnationIdTest {
 
     @Test
     void allCertifiedPredecessorsAreSupersededEvenUnknownOnes() {
-        TestInstance unknown = scenario.a.run(0xA9);
+        TestInstance unknown = scenario.a.incarnation(0xA9);
         old.checksIn();
 
         fresh.naming(old, unknown).checksIn().isPrimary(2);
@@ -139,7 +139,7 @@ final class IncarnationIdTest {
     }
 
     @Test
-    void supersededRunCanNotLeaveForTheNewOne() {
+    void supersededProcessCanNotLeaveForTheNewOne() {
         old.checksIn();
         fresh.naming(old).checksIn().isPrimary(2);
 
@@ -147,14 +147,14 @@ final class IncarnationIdTest {
     }
 
     @Test
-    void sequenceNumbersStartAgainWithEachRun() {
+    void sequenceNumbersStartAgainWithEachProcess() {
         old.seq(1_000).checksIn();
 
         fresh.seq(1).naming(old).checksIn().isPrimary(2);
     }
 
     @Test
-    void runThatLeftIsReplacedWithoutProof() {
+    void processThatLeftIsReplacedWithoutProof() {
         old.checksIn();
         old.leaves();
 
@@ -164,7 +164,7 @@ final class IncarnationIdTest {
     }
 
     @Test
-    void designationOfARunDoesNotPassToTheNextIncarnation() {
+    void designationOfAProcessDoesNotPassToTheNextIncarnation() {
         scenario.b.checksIn();
         old.checksIn();
         scenario.c.checksIn();
@@ -177,11 +177,11 @@ final class IncarnationIdTest {
     }
 
     @Test
-    void onlyTheLatestFourChallengedRunsAreRemembered() {
+    void onlyTheLatestFourChallengedProcessesAreRemembered() {
         old.checksIn();
         long first = fresh.checksIn().nonce();
         for (int i = 0; i < IncarnationHistory.MAX_CHALLENGED; i++) {
-            scenario.a.run(0xB0 + i).checksIn().nonce();
+            scenario.a.incarnation(0xB0 + i).checksIn().nonce();
         }
 
         assertThat(fresh.echoing(first).checksIn().nonce()).isGreaterThan(first);
@@ -199,7 +199,7 @@ final class IncarnationIdTest {
 
     @Test
     void currentIncarnationCanCertifyPredecessorsDeadToo() {
-        TestInstance dead = scenario.a.run(0xA9);
+        TestInstance dead = scenario.a.incarnation(0xA9);
         old.checksIn().isPrimary(1);
 
         old.holding(1).naming(dead).checksIn().isPrimary(1);
@@ -208,7 +208,7 @@ final class IncarnationIdTest {
     }
 
     @Test
-    void runThatCertifiesItselfOrBareClientsDeadIsNotSuperseded() {
+    void processThatCertifiesItselfOrBareClientsDeadIsNotSuperseded() {
         old.checksIn();
 
         fresh.naming(old, fresh, old.bare()).checksIn().isPrimary(2);
@@ -231,9 +231,9 @@ final class IncarnationIdTest {
     @Test
     void delayedProofOfADeadIncarnationDoesNotExcludeTheLaterIncarnation() {
         old.checksIn();
-        TestInstance dead = scenario.a.run(0xA2);
+        TestInstance dead = scenario.a.incarnation(0xA2);
         long proof = dead.checksIn().answer().nonce();
-        TestInstance later = scenario.a.run(0xA3);
+        TestInstance later = scenario.a.incarnation(0xA3);
         long nonce = later.checksIn().answer().nonce();
 
         dead.echoing(proof).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
@@ -251,7 +251,7 @@ final class IncarnationIdTest {
 
         PoolScenario after = new PoolScenario(LeaseStateMachine.from(scenario.machine.snapshot()));
 
-        assertThat(after.a.run(0xA3).checksIn().answer().nonce()).isGreaterThan(first);
+        assertThat(after.a.incarnation(0xA3).checksIn().answer().nonce()).isGreaterThan(first);
         ReceivedResponse late =
                 after.does(new Command.Renewal(new RenewalHandle(handle), 9, ReportedEpoch.UNSPECIFIED));
         late.isRejected(RejectionReason.UNKNOWN_HANDLE);

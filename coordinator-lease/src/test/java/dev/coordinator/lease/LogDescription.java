@@ -9,7 +9,8 @@ final class LogDescription {
 
     static String line(Command command) {
         if (command instanceof Command.CheckIn in) {
-            return in.pool() + " " + in.instance() + " run " + in.incarnation() + " seq " + in.seq() + " checks in"
+            return in.pool() + " " + in.instance() + " incarnation " + in.incarnation() + " seq " + in.seq()
+                    + " checks in"
                     + (in.attributes().electable() ? "" : ", unelectable")
                     + (in.reportedEpoch() instanceof ReportedEpoch.Unspecified ? "" : ", " + in.reportedEpoch())
                     + (in.release() ? ", releases" : "")

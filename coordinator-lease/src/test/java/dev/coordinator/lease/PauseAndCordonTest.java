@@ -35,7 +35,7 @@ final class PauseAndCordonTest {
         scenario.is("VACANT").recorded("PAUSED REQUESTED ->-", "VACATED EXPIRED a>- 1");
         assertThat(b.checksIn().answer().paused()).isTrue();
 
-        a.run(0xA2).checksIn().nonce();
+        a.incarnation(0xA2).checksIn().nonce();
         a.holding(0).checksIn().isPrimary(2);
     }
 
@@ -186,7 +186,7 @@ final class PauseAndCordonTest {
     @Test
     void newIncarnationOfACordonedInstanceIsCordoned() {
         scenario.cordons(a);
-        a.run(0xA2).naming(a).checksIn().isUnelectable(RoleReason.CORDONED);
+        a.incarnation(0xA2).naming(a).checksIn().isUnelectable(RoleReason.CORDONED);
         scenario.is("DESIGNATED b");
     }
 

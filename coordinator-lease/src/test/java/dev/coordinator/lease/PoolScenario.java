@@ -117,8 +117,8 @@ final class PoolScenario {
         return operates(new Operation.Evict(testInstance.id(), Optional.empty()));
     }
 
-    ReceivedResponse evicts(TestInstance testInstance, long run) {
-        return operates(new Operation.Evict(testInstance.id(), Optional.of(new IncarnationId(run))));
+    ReceivedResponse evicts(TestInstance testInstance, long incarnation) {
+        return operates(new Operation.Evict(testInstance.id(), Optional.of(new IncarnationId(incarnation))));
     }
 
     PoolView view() {

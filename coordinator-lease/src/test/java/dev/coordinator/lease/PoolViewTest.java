@@ -206,11 +206,11 @@ final class PoolViewTest {
         return pools.stream().map(pool -> pool.name().value()).toList();
     }
 
-    private static Command.CheckIn checkIn(PoolScenario pool, long run, String address, long seq) {
+    private static Command.CheckIn checkIn(PoolScenario pool, long incarnation, String address, long seq) {
         return new Command.CheckIn(
                 PoolScenario.POOL,
                 pool.a.id(),
-                new IncarnationId(run),
+                new IncarnationId(incarnation),
                 List.of(),
                 0,
                 seq,

@@ -291,7 +291,7 @@ final class PrimaryChoiceTest {
         holder.leaves();
         scenario.is("DESIGNATED a").at(45_000);
 
-        a.run(0xA2).priority(9).naming(a).checksIn().isPrimary(2);
+        a.incarnation(0xA2).priority(9).naming(a).checksIn().isPrimary(2);
     }
 
     @Test

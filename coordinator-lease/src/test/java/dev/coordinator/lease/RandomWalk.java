@@ -94,7 +94,7 @@ final class RandomWalk {
     private void receive(Command command, CommandResult.CheckInResult checkInResult) {
         if (command instanceof Command.CheckIn checkIn) {
             processes.stream()
-                    .filter(process -> process.run.equals(checkIn.incarnation())
+                    .filter(process -> process.incarnation.equals(checkIn.incarnation())
                             && process.id.equals(checkIn.instance())
                             && process.pool.equals(checkIn.pool()))
                     .forEach(process -> process.receive(checkInResult));
@@ -164,7 +164,7 @@ final class RandomWalk {
             case 4 -> new Operation.CallOff();
             case 5 ->
                 new Operation.Failover(maybeAnInstance(), percent(30), percent(30) ? anyEpoch() : OptionalLong.empty());
-            case 6, 7 -> new Operation.Evict(anyInstance(), percent(30) ? anyRun() : Optional.empty());
+            case 6, 7 -> new Operation.Evict(anyInstance(), percent(30) ? anyIncarnation() : Optional.empty());
             case 8, 9 -> new Operation.Schedule(maybeAnInstance(), random.nextLong(0, 200_000));
             case 10 -> percent(50) ? new Operation.Unschedule() : new Operation.Schedule(Optional.empty(), 1L << 40);
             case 11 -> percent(30) ? new Operation.Delete() : new Operation.Resume();
@@ -172,8 +172,9 @@ final class RandomWalk {
         };
     }
 
-    private Optional<IncarnationId> anyRun() {
-        return Optional.of(processes.get(random.nextInt(PROCESSES)).run).filter(run -> !run.isBare());
+    private Optional<IncarnationId> anyIncarnation() {
+        return Optional.of(processes.get(random.nextInt(PROCESSES)).incarnation)
+                .filter(incarnation -> !incarnation.isBare());
     }
 
     private OptionalLong maybeDuration() {
@@ -207,7 +208,7 @@ final class RandomWalk {
         private final InstanceId id;
         private final boolean bare;
         private final List<IncarnationId> earlier = new ArrayList<>();
-        private IncarnationId run = IncarnationId.BARE;
+        private IncarnationId incarnation = IncarnationId.BARE;
         private RenewalHandle renewalHandle = RenewalHandle.NONE;
         private long seq;
         private long nonce;
@@ -223,8 +224,8 @@ final class RandomWalk {
         }
 
         private void restarts() {
-            earlier.add(run);
-            run = bare ? IncarnationId.BARE : new IncarnationId(random.nextLong(1, 1_000_000));
+            earlier.add(incarnation);
+            incarnation = bare ? IncarnationId.BARE : new IncarnationId(random.nextLong(1, 1_000_000));
             seq = 0;
             epoch = 0;
             statedMillis = percent(85) ? 0 : List.of(4_000, 20_000, 200_000).get(random.nextInt(3));
@@ -240,7 +241,7 @@ final class RandomWalk {
                         percent(95) ? renewalHandle : new RenewalHandle(random.nextInt(20)), seq, holding());
             }
             if (percent(6)) {
-                return new Command.Leave(pool, id, run, seq, percent(40));
+                return new Command.Leave(pool, id, incarnation, seq, percent(40));
             }
             InstanceAttributes instanceAttributes = InstanceAttributes.DEFAULT
                     .withElectable(!percent(12), "")
@@ -249,7 +250,7 @@ final class RandomWalk {
             return new Command.CheckIn(
                     pool,
                     id,
-                    run,
+                    incarnation,
                     named(),
                     nonce,
                     seq,

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * Comparison of a recovered state with the stored one. They are equal except for what the contract changes: nothing is
  * granted for the longest possible lease; epochs, handles and nonces continue above the wall clock's microseconds; the
  * epochs that may be lost are noted; handles are void; the history records the recovery; scheduled switchovers are
- * dropped; evicted runs have ended; deleted names are unknown.
+ * dropped; evicted processes have ended; deleted names are unknown.
  */
 public final class RecoveryComparison {
 

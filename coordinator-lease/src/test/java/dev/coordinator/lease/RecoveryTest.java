@@ -188,7 +188,7 @@ final class RecoveryTest {
                 snapshot(new Recovery(WALL, 0, false, OPERATOR).recover(before.machine.snapshot()))));
 
         after.is("NO POOL").at(150_000);
-        after.a.run(0xA2).checksIn().isStandby(RoleReason.QUIET);
+        after.a.incarnation(0xA2).checksIn().isStandby(RoleReason.QUIET);
         after.is("QUIET until " + QUIET_UNTIL);
     }
 
@@ -248,7 +248,7 @@ final class RecoveryTest {
     @Test
     void comparisonFindsWhatARecoveryLoses() {
         PoolScenario scenario = held();
-        scenario.a.run(0xA2).checksIn();
+        scenario.a.incarnation(0xA2).checksIn();
         scenario.operates(new Operation.Pause(OptionalLong.of(90_000)));
         StateSnapshot stored = scenario.machine.snapshot();
         PoolSnapshot pool = stored.pools().get(0);

@@ -138,7 +138,7 @@ final class ReleaseTest {
         a.leaves().isRejected(RejectionReason.UNKNOWN_POOL, "pool");
         b.checksIn();
         a.leaves().isRejected(RejectionReason.UNKNOWN_INSTANCE, "instance_id");
-        b.run(7).leaves().isRejected(RejectionReason.WRONG_INCARNATION, "incarnation");
+        b.incarnation(7).leaves().isRejected(RejectionReason.WRONG_INCARNATION, "incarnation");
         b.bare().leaves().isRejected(RejectionReason.INCARNATION_REQUIRED, "incarnation");
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class RenewalListenerTest {
 
     private static final PoolName POOL = new PoolName("p");
-    private static final IncarnationId RUN = new IncarnationId(1);
+    private static final IncarnationId INCARNATION = new IncarnationId(1);
 
     private final LeaseStateMachine machine = new LeaseStateMachine();
     private final List<String> renewals = new ArrayList<>();
@@ -51,7 +51,7 @@ final class RenewalListenerTest {
         return new Command.CheckIn(
                 POOL,
                 instance,
-                RUN,
+                INCARNATION,
                 List.of(),
                 0,
                 ++seq,

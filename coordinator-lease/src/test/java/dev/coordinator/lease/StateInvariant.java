@@ -158,10 +158,11 @@ interface StateInvariant {
 
         private static boolean mayEnd(LeaseState.Held held, Command command) {
             if (command instanceof Command.CheckIn checkIn) {
-                boolean itsRun = checkIn.incarnation().equals(held.grant().incarnation());
+                boolean itsIncarnation =
+                        checkIn.incarnation().equals(held.grant().incarnation());
                 boolean notTheLease = !checkIn.attributes().electable()
                         && checkIn.incarnation().isBare();
-                return (itsRun
+                return (itsIncarnation
                                 && (checkIn.release()
                                         || checkIn.reportedEpoch() instanceof ReportedEpoch.None
                                         || notTheLease))

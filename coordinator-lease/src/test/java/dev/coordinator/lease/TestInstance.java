@@ -5,14 +5,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Test client of one run of an instance. Its attributes stay until they are changed; release, nonce and predecessors
+ * Test client of one process of an instance. Its attributes stay until they are changed; release, nonce and predecessors
  * are sent once.
  */
 final class TestInstance {
 
     private final PoolScenario scenario;
     private final InstanceId id;
-    private final IncarnationId run;
+    private final IncarnationId incarnation;
     private InstanceAttributes instanceAttributes = InstanceAttributes.DEFAULT;
     private ReportedEpoch reportedEpoch = ReportedEpoch.UNSPECIFIED;
     private List<IncarnationId> supersedes = List.of();
@@ -22,10 +22,10 @@ final class TestInstance {
     private long nonce;
     private long seq;
 
-    TestInstance(PoolScenario scenario, String id, long run) {
+    TestInstance(PoolScenario scenario, String id, long incarnation) {
         this.scenario = scenario;
         this.id = new InstanceId(id);
-        this.run = new IncarnationId(run);
+        this.incarnation = new IncarnationId(incarnation);
     }
 
     InstanceId id() {
@@ -33,13 +33,13 @@ final class TestInstance {
     }
 
     /** Another incarnation of the same instance. */
-    TestInstance run(long other) {
+    TestInstance incarnation(long other) {
         return new TestInstance(scenario, id.value(), other);
     }
 
     /** Client of the same instance that sends no incarnation. */
     TestInstance bare() {
-        return run(0);
+        return incarnation(0);
     }
 
     TestInstance electable(boolean electable) {
@@ -63,7 +63,7 @@ final class TestInstance {
     }
 
     TestInstance naming(TestInstance... predecessors) {
-        supersedes = Arrays.stream(predecessors).map(each -> each.run).toList();
+        supersedes = Arrays.stream(predecessors).map(each -> each.incarnation).toList();
         return this;
     }
 
@@ -99,14 +99,14 @@ final class TestInstance {
     }
 
     ReceivedResponse leaves() {
-        return scenario.does(new Command.Leave(PoolScenario.POOL, id, run, nextSeq()));
+        return scenario.does(new Command.Leave(PoolScenario.POOL, id, incarnation, nextSeq()));
     }
 
     Command.CheckIn checkIn() {
         Command.CheckIn checkIn = new Command.CheckIn(
                 PoolScenario.POOL,
                 id,
-                run,
+                incarnation,
                 supersedes,
                 nonce,
                 nextSeq(),
@@ -122,7 +122,7 @@ final class TestInstance {
     }
 
     private long nextSeq() {
-        seq = run.isBare() ? 0 : seq + 1;
+        seq = incarnation.isBare() ? 0 : seq + 1;
         return seq;
     }
 }

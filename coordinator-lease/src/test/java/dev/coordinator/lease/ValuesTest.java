@@ -99,15 +99,15 @@ final class ValuesTest {
         assertThatIllegalArgumentException().isThrownBy(() -> leave(0, 1));
     }
 
-    private static Command.Leave leave(long run, long seq) {
-        return new Command.Leave(PoolScenario.POOL, new InstanceId("a"), new IncarnationId(run), seq);
+    private static Command.Leave leave(long incarnation, long seq) {
+        return new Command.Leave(PoolScenario.POOL, new InstanceId("a"), new IncarnationId(incarnation), seq);
     }
 
-    private static Command.CheckIn checkIn(long run, long seq) {
+    private static Command.CheckIn checkIn(long incarnation, long seq) {
         return new Command.CheckIn(
                 PoolScenario.POOL,
                 new InstanceId("a"),
-                new IncarnationId(run),
+                new IncarnationId(incarnation),
                 List.of(),
                 0,
                 seq,

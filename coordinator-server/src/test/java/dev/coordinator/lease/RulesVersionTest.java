@@ -77,15 +77,15 @@ final class RulesVersionTest {
      */
     @ParameterizedTest
     @EnumSource
-    void newRunInterruptsTheHoldDownFromVersion2(RulesVersion version) {
+    void newProcessInterruptsTheHoldDownFromVersion2(RulesVersion version) {
         PoolScenario scenario = by(version);
         scenario.set(PoolScenario.failback(50_000));
         scenario.a.checksIn().isPrimary(1);
         TestInstance b = scenario.b.priority(5);
         b.checksIn();
-        for (int run = 1; run <= 3; run++) {
-            scenario.at(run * 15_000L);
-            TestInstance next = b.run(0xB1 + run).priority(5);
+        for (int incarnation = 1; incarnation <= 3; incarnation++) {
+            scenario.at(incarnation * 15_000L);
+            TestInstance next = b.incarnation(0xB1 + incarnation).priority(5);
             next.naming(b).checksIn();
             b = next;
             scenario.a.holding(1).checksIn();
@@ -104,13 +104,13 @@ final class RulesVersionTest {
 
     @ParameterizedTest
     @EnumSource
-    void lateCheckInOfAReplacedRunIsNoDuplicateFromVersion2(RulesVersion version) {
+    void lateCheckInOfAReplacedProcessIsNoDuplicateFromVersion2(RulesVersion version) {
         PoolScenario scenario = by(version);
         TestInstance old = scenario.a;
         old.checksIn();
         Command late = old.checkIn();
         old.checksIn();
-        old.run(0xA2).naming(old).checksIn();
+        old.incarnation(0xA2).naming(old).checksIn();
         scenario.newChanges();
 
         scenario.does(late);
@@ -119,12 +119,12 @@ final class RulesVersionTest {
     }
 
     @Test
-    void replacedRunThatIsAliveIsFoundEvenAfterALateCheckIn() {
+    void replacedProcessThatIsAliveIsFoundEvenAfterALateCheckIn() {
         PoolScenario scenario = new PoolScenario();
         TestInstance old = scenario.a;
         Command late = old.checkIn();
         old.checksIn();
-        old.run(0xA2).naming(old).checksIn();
+        old.incarnation(0xA2).naming(old).checksIn();
         scenario.newChanges();
 
         scenario.does(late);
@@ -134,13 +134,13 @@ final class RulesVersionTest {
     }
 
     @Test
-    void lateCheckInsOfTheLatestSixteenRunsAreRecognized() {
+    void lateCheckInsOfTheLatestSixteenProcessesAreRecognized() {
         PoolScenario scenario = new PoolScenario();
         TestInstance first = scenario.a;
         first.checksIn();
         TestInstance last = first;
-        for (int run = 1; run <= IncarnationHistory.MAX_REPLACED; run++) {
-            TestInstance next = first.run(0xA1 + run);
+        for (int incarnation = 1; incarnation <= IncarnationHistory.MAX_REPLACED; incarnation++) {
+            TestInstance next = first.incarnation(0xA1 + incarnation);
             next.naming(last).checksIn();
             last = next;
         }
@@ -149,7 +149,7 @@ final class RulesVersionTest {
         first.seq(1).checksIn().isSuperseded(RoleReason.REPLACED);
         assertThat(scenario.newChanges()).isEmpty();
 
-        first.run(0xFF).naming(last).checksIn();
+        first.incarnation(0xFF).naming(last).checksIn();
         scenario.newChanges();
         first.seq(1).checksIn().isSuperseded(RoleReason.REPLACED);
         scenario.recorded("DUPLICATE_ID NONE a>a");
@@ -177,13 +177,13 @@ final class RulesVersionTest {
                         tuple(ChangeKind.GRANTED, 73L, 120_073 * known));
     }
 
-    /** Check-ins of a new run are no sign of life of the run that holds the lease. */
+    /** Check-ins of a new process are no sign of life of the process that holds the lease. */
     @Test
-    void silenceOfAPrimaryIsNotEndedByItsNextRun() {
+    void silenceOfAPrimaryIsNotEndedByItsNextProcess() {
         PoolScenario scenario = new PoolScenario();
         scenario.at(1_000).a.checksIn().isPrimary(1);
-        TestInstance next = scenario.a.run(0xA2);
-        long nonce = scenario.at(6_000).a.run(0xA2).checksIn().answer().nonce();
+        TestInstance next = scenario.a.incarnation(0xA2);
+        long nonce = scenario.at(6_000).a.incarnation(0xA2).checksIn().answer().nonce();
         next.seq(2).echoing(nonce).checksIn().isStandby(RoleReason.PREDECESSOR_HOLDS);
 
         scenario.at(6_800);

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Options of a run after all sources are combined: the command line before the environment before the profile before
+ * Options of a command after all sources are combined: the command line before the environment before the profile before
  * the defaults.
  *
  * <p>One exception: if the command line names a profile, its endpoints and TLS settings precede {@code

@@ -109,7 +109,7 @@ final class BrokenModel {
                 ModelCheck.witness("NoExpiry", "leader"),
                 ModelCheck.witness("NoStaleCheckIn", "leader"),
                 ModelCheck.witness("NoSupersededGrant", "restart"),
-                ModelCheck.witness("NoRivalRun", "restart"),
+                ModelCheck.witness("NoRivalProcess", "restart"),
                 ModelCheck.witness("NoReload", "reload"),
                 ModelCheck.witness("NoDeletedLease", "operator"),
                 ModelCheck.witness("NoWaitForDeadDesignated", "stable").with("MaxDelay", "0"));

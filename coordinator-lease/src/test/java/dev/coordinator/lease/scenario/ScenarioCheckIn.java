@@ -70,7 +70,7 @@ final class ScenarioCheckIn {
             sender.instanceAttributes = sender.instanceAttributes.withAddress(clause.take("an address"));
         } else if (clause.accept("superseding")) {
             do {
-                supersedes.add(ScenarioRoles.run(clause, clause.take("a run")));
+                supersedes.add(ScenarioRoles.incarnation(clause, clause.take("an incarnation")));
             } while (!clause.isAtEnd());
         } else if (clause.accept("writing", "as")) {
             write = Optional.of(new CheckpointWrite(clause.number("an epoch"), checkpoints(clause)));
@@ -111,7 +111,7 @@ final class ScenarioCheckIn {
         return new Command.CheckIn(
                 sender.pool,
                 sender.id,
-                sender.run,
+                sender.incarnation,
                 supersedes,
                 nonce,
                 seq < 0 ? sender.nextSeq() : seq,

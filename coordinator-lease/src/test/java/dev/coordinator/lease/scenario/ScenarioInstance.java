@@ -7,26 +7,26 @@ import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.RenewalHandle;
 
-/** One run of an instance: its attributes stay until they are changed, and it remembers its last response. */
+/** One process of an instance: its attributes stay until they are changed, and it remembers its last response. */
 final class ScenarioInstance {
 
     final PoolName pool;
     final InstanceId id;
-    final IncarnationId run;
+    final IncarnationId incarnation;
     InstanceAttributes instanceAttributes = InstanceAttributes.DEFAULT;
     private RenewalHandle renewalHandle = RenewalHandle.NONE;
     private long nonce;
     private long seq;
 
-    ScenarioInstance(PoolName pool, InstanceId id, IncarnationId run) {
+    ScenarioInstance(PoolName pool, InstanceId id, IncarnationId incarnation) {
         this.pool = pool;
         this.id = id;
-        this.run = run;
+        this.incarnation = incarnation;
     }
 
     /** One more than the highest so far; none for a bare client. */
     long nextSeq() {
-        return run.isBare() ? 0 : ++seq;
+        return incarnation.isBare() ? 0 : ++seq;
     }
 
     /** A number given by the scenario; later attempts continue from the highest. */
@@ -52,6 +52,6 @@ final class ScenarioInstance {
 
     @Override
     public String toString() {
-        return ScenarioOutput.name(id, run);
+        return ScenarioOutput.name(id, incarnation);
     }
 }

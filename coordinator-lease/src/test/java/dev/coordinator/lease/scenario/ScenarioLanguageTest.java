@@ -23,12 +23,12 @@ final class ScenarioLanguageTest {
             at 0s a checks in,                  | ends too early
             at 0s a                             | ends too early
             at noon a checks in                 | "noon" is no time
-            at 0s a#0 checks in                 | "#0" is no run
+            at 0s a#0 checks in                 | "#0" is no incarnation
             at 0s A checks in                   | "A" is no instance
-            at 0s bare a#2 checks in            | a bare client has no runs
+            at 0s bare a#2 checks in            | a bare client has no incarnations
             at 0s a renews, releasing           | a renewal says what it holds
             at 0s a leaves, holding 1           | unknown word "holding"
-            at 0s a checks in, superseding b    | "b" is no run
+            at 0s a checks in, superseding b    | "b" is no incarnation
             at 0s operator sets ttl             | ends where a setting is expected
             at 0s operator sets tttl 3s         | unknown word "tttl"
             at 0s operator sings                | unknown word "sings"

@@ -89,8 +89,8 @@ final class ScenarioOperation {
         if (tokenReader.accept("evicts")) {
             return new Operation.Evict(
                     instance(tokenReader),
-                    tokenReader.accept("run")
-                            ? Optional.of(ScenarioRoles.run(tokenReader, tokenReader.take("a run")))
+                    tokenReader.accept("incarnation")
+                            ? Optional.of(ScenarioRoles.incarnation(tokenReader, tokenReader.take("an incarnation")))
                             : Optional.empty());
         }
         if (tokenReader.accept("deletes")) {

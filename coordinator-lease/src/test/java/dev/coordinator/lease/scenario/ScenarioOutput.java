@@ -294,8 +294,10 @@ final class ScenarioOutput {
                 + ScenarioDuration.text(settings.holdDownMillis());
     }
 
-    static String name(InstanceId id, IncarnationId run) {
-        return run.isBare() ? "bare " + id : run.bits() == 1 ? id.value() : id + "#" + run.bits();
+    static String name(InstanceId id, IncarnationId incarnation) {
+        return incarnation.isBare()
+                ? "bare " + id
+                : incarnation.bits() == 1 ? id.value() : id + "#" + incarnation.bits();
     }
 
     private static String names(List<InstanceId> ids) {

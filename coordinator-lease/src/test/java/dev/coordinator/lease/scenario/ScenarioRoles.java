@@ -48,10 +48,10 @@ final class ScenarioRoles {
             if (clauses.size() > 1) {
                 throw clauses.get(1).unknown();
             }
-            long seq = sender.run.isBare() ? 0 : Long.MAX_VALUE;
+            long seq = sender.incarnation.isBare() ? 0 : Long.MAX_VALUE;
             return new Line(
                     sender.toString(),
-                    new Command.Leave(sender.pool, sender.id, sender.run, seq, true),
+                    new Command.Leave(sender.pool, sender.id, sender.incarnation, seq, true),
                     Optional.empty());
         }
         boolean inFull = first.accept("checks", "in");
@@ -71,7 +71,7 @@ final class ScenarioRoles {
 
     private static Command leave(ScenarioInstance sender, TokenReader first, List<TokenReader> clauses) {
         first.end();
-        long seq = sender.run.isBare() ? 0 : -1;
+        long seq = sender.incarnation.isBare() ? 0 : -1;
         for (TokenReader clause : clauses) {
             if (!clause.accept("seq")) {
                 throw clause.unknown();
@@ -79,7 +79,7 @@ final class ScenarioRoles {
             seq = sender.seq(clause.number("a sequence number"));
             clause.end();
         }
-        return new Command.Leave(sender.pool, sender.id, sender.run, seq < 0 ? sender.nextSeq() : seq);
+        return new Command.Leave(sender.pool, sender.id, sender.incarnation, seq < 0 ? sender.nextSeq() : seq);
     }
 
     private ScenarioInstance process(TokenReader tokenReader) {
@@ -87,13 +87,14 @@ final class ScenarioRoles {
         String name = tokenReader.take("an instance");
         int mark = name.indexOf('#');
         if (bare && mark >= 0) {
-            throw tokenReader.complaint("a bare client has no runs: " + name);
+            throw tokenReader.complaint("a bare client has no incarnations: " + name);
         }
         InstanceId id = id(tokenReader, mark < 0 ? name : name.substring(0, mark));
-        IncarnationId run = bare ? IncarnationId.BARE : run(tokenReader, mark < 0 ? "#1" : name.substring(mark));
+        IncarnationId incarnation =
+                bare ? IncarnationId.BARE : incarnation(tokenReader, mark < 0 ? "#1" : name.substring(mark));
         PoolName pool = pool(tokenReader);
         return processes.computeIfAbsent(
-                pool + " " + id + " " + run.bits(), key -> new ScenarioInstance(pool, id, run));
+                pool + " " + id + " " + incarnation.bits(), key -> new ScenarioInstance(pool, id, incarnation));
     }
 
     private static PoolName pool(TokenReader tokenReader) {
@@ -107,9 +108,9 @@ final class ScenarioRoles {
         return new InstanceId(name);
     }
 
-    static IncarnationId run(TokenReader tokenReader, String name) {
+    static IncarnationId incarnation(TokenReader tokenReader, String name) {
         if (!name.matches("#[1-9]\\d*")) {
-            throw tokenReader.complaint("\"" + name + "\" is no run, such as #2");
+            throw tokenReader.complaint("\"" + name + "\" is no incarnation, such as #2");
         }
         return new IncarnationId(Long.parseLong(name.substring(1)));
     }

@@ -139,7 +139,7 @@ public final class MixedLoad {
     }
 
     /**
-     * Sometimes a later run, which must check in twice to replace the old one, or one that claims an epoch it never
+     * Sometimes a later process, which must check in twice to replace the old one, or one that claims an epoch it never
      * had.
      */
     private static CheckInRequest.Builder checkInRequest(String pool, String instance, long turn) {

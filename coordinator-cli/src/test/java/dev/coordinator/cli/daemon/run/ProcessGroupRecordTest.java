@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Records by which a run finds processes of an earlier one, whatever happened to their open files. Real processes. */
+/** Records by which coordctl finds the programs of an earlier process, whatever happened to their open files. Real processes. */
 @Timeout(180)
 @FullTier("starts processes")
 class ProcessGroupRecordTest {

@@ -25,7 +25,7 @@ class TokenFileWriterTest {
 
     @Test
     void theFileHasTheCurrentToken() throws IOException {
-        Path file = Files.writeString(directory.resolve("a.token"), "of an earlier run");
+        Path file = Files.writeString(directory.resolve("a.token"), "of an earlier process");
 
         TokenFileWriter followed = TokenFileWriter.start(file, () -> latest, messages::add, time);
         assertThat(file).doesNotExist();

@@ -106,7 +106,7 @@ class WatchdogTest {
         assertThat(asked.exitStatus()).isEqualTo(9);
     }
 
-    /** Even with the start token in the lock file: it was written just before, or by a later run. */
+    /** Even with the start token in the lock file: it was written just before, or by a later process. */
     @Test
     void aProgramNeverStartsAfterItsCoordctlDied() throws Exception {
         String start = "setsid bash -p -c \"$0\" coordctl-run \"$1\" word $$ '' 0 touch \"$2\" & echo $!; read line";
