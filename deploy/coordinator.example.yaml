@@ -11,6 +11,10 @@ node:
   id: n1
   # Log, snapshots and identity of the node. Never copy it to another node.
   data_dir: /var/lib/coordinator
+  # Data centre or zone of the node.
+#  site: fra
+  # A witness votes, but leads only until another node can.
+#  witness: false
 
 cluster:
   # Create it once with `coordinator-server new-cluster-id`, and use it on every node. It prevents nodes of different

@@ -1,5 +1,6 @@
 package dev.coordinator.server.config;
 
+import dev.coordinator.common.text.SiteName;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
 import dev.coordinator.server.config.NodeConfiguration.LogFormat;
@@ -38,6 +39,11 @@ final class ConfigKeys {
     static final ConfigKey<Path> DATA_DIR = ConfigKey.required("node.data_dir", ValueFormats.directory())
             .declare(
                     "Folder for the log, snapshots, identity and signing keys. On a local disk, never shared or copied.");
+    static final ConfigKey<SiteName> NODE_SITE = ConfigKey.derived("node.site", ValueFormats.site(), "none")
+            .declare(
+                    "Data centre or zone of this node, such as `fra`. `coordctl doctor` checks the loss of each site.");
+    static final ConfigKey<Boolean> NODE_WITNESS = ConfigKey.of("node.witness", ValueFormats.flag(), false)
+            .declare("Whether this node leads only until another one can. It votes and stores the log like any other.");
 
     static final ConfigKey<String> CLUSTER_ID = ConfigKey.required(
                     "cluster.id", new ClusterIdFormat(ValueFormats.id("A-Za-z0-9_-")))

@@ -17,8 +17,7 @@ final class EnvironmentSource {
     static final String PREFIX = "COORDINATOR_";
 
     /**
-     * Variables of the launch script, of programs that {@code coordctl run} starts, and of the example clients in
-     * clients/examples.
+     * Variables of the launch script, of programs that {@code coordctl run} starts, and of clients.
      */
     private static final Set<String> FOREIGN_VARIABLES = Stream.of(
                     "JAVA_OPTS",
@@ -30,6 +29,7 @@ final class EnvironmentSource {
                     "REASON",
                     "TOKEN_FILE",
                     "URLS",
+                    "SITE",
                     "CONNECTION_FILE")
             .map(PREFIX::concat)
             .collect(Collectors.toUnmodifiableSet());

@@ -1,7 +1,9 @@
 package dev.coordinator.server.config;
 
+import dev.coordinator.common.text.SiteName;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.server.cluster.HostPort;
+import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.config.NodeListFormat.NodeList;
 import java.net.URI;
 import java.nio.file.Path;
@@ -43,7 +45,12 @@ public record NodeConfiguration(
      * @param id 1 to 64 characters of {@code [A-Za-z0-9._-]}; one of the cluster's nodes
      * @param dataDir as configured; a relative path is resolved against the working directory
      */
-    public record NodeSettings(String id, Path dataDir) {}
+    public record NodeSettings(String id, Path dataDir, Optional<SiteName> site, boolean witness) {
+
+        public NodePlacement placement() {
+            return new NodePlacement(site, witness);
+        }
+    }
 
     /**
      * Settings of the gRPC API.

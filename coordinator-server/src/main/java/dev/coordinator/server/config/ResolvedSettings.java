@@ -78,7 +78,11 @@ final class ResolvedSettings {
     /** Call it after all errors were ruled out. */
     NodeConfiguration toConfiguration() {
         return new NodeConfiguration(
-                new NodeSettings(get(ConfigKeys.NODE_ID), get(ConfigKeys.DATA_DIR)),
+                new NodeSettings(
+                        get(ConfigKeys.NODE_ID),
+                        get(ConfigKeys.DATA_DIR),
+                        find(ConfigKeys.NODE_SITE),
+                        get(ConfigKeys.NODE_WITNESS)),
                 new ClusterSettings(
                         get(ConfigKeys.CLUSTER_ID),
                         find(ConfigKeys.CLUSTER_NAME),

@@ -2,6 +2,7 @@ package dev.coordinator.server.config;
 
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.common.text.QuotedText;
+import dev.coordinator.common.text.SiteName;
 import dev.coordinator.common.text.SizeText;
 import dev.coordinator.server.cluster.HostPort;
 import java.nio.file.Path;
@@ -142,6 +143,10 @@ final class ValueFormats {
         Pattern shape = Pattern.compile("[" + characters + "]{1,64}");
         return new ScalarFormat<>(
                 wanted, Optional::of, wanted, id -> shape.matcher(id).matches(), QuotedText::of);
+    }
+
+    static ValueFormat<SiteName> site() {
+        return new ScalarFormat<>(SiteName.RULE, SiteName::parse, SiteName.RULE, any -> true, SiteName::value);
     }
 
     /** Short text for people. */

@@ -2,6 +2,7 @@ package dev.coordinator.server.membership;
 
 import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.replication.LogChecksumHistory.LogChecksum;
 import java.time.Duration;
@@ -26,7 +27,8 @@ public record NodeInfo(
         Optional<LogChecksum> applied,
         int newestRules,
         Optional<NodeProgress> progress,
-        String report) {
+        String report,
+        NodePlacement placement) {
 
     /**
      * A node's progress, see {@link ProgressRule}.
@@ -38,7 +40,7 @@ public record NodeInfo(
 
     /** For a node of an older release, which reports no more. */
     public NodeInfo(NodeId node, StorageId storageId, long lastLogIndex, boolean draining) {
-        this(node, storageId, lastLogIndex, draining, Optional.empty(), 1, Optional.empty(), "");
+        this(node, storageId, lastLogIndex, draining, Optional.empty(), 1, Optional.empty(), "", NodePlacement.NONE);
     }
 
     /** For a node of this release. */
@@ -51,16 +53,29 @@ public record NodeInfo(
                 Optional.of(applied),
                 RulesVersion.latestNumber(),
                 Optional.empty(),
-                "");
+                "",
+                NodePlacement.NONE);
     }
 
     public NodeInfo with(NodeProgress reported) {
         return new NodeInfo(
-                node, storageId, lastLogIndex, draining, applied, newestRules, Optional.of(reported), report);
+                node,
+                storageId,
+                lastLogIndex,
+                draining,
+                applied,
+                newestRules,
+                Optional.of(reported),
+                report,
+                placement);
     }
 
     public NodeInfo withReport(String text) {
-        return new NodeInfo(node, storageId, lastLogIndex, draining, applied, newestRules, progress, text);
+        return new NodeInfo(node, storageId, lastLogIndex, draining, applied, newestRules, progress, text, placement);
+    }
+
+    public NodeInfo with(NodePlacement place) {
+        return new NodeInfo(node, storageId, lastLogIndex, draining, applied, newestRules, progress, report, place);
     }
 
     /** Whether it has reported that it is stalled. */

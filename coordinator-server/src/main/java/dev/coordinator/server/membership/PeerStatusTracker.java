@@ -2,6 +2,7 @@ package dev.coordinator.server.membership;
 
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.cluster.Pace;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.replication.LogChecksumHistory;
@@ -57,6 +58,7 @@ public final class PeerStatusTracker {
     private final Time time;
     private final LogDivergenceDetector divergenceDetector;
     private final Map<NodeId, Report> reports = new ConcurrentHashMap<>();
+    private final Map<NodeId, NodePlacement> placements = new ConcurrentHashMap<>();
     private final AtomicLong lastRound;
 
     /**
@@ -139,6 +141,11 @@ public final class PeerStatusTracker {
         return texts;
     }
 
+    /** The place that another node has reported last, however long ago. */
+    public Optional<NodePlacement> placementOf(NodeId node) {
+        return Optional.ofNullable(placements.get(node));
+    }
+
     private Map<NodeId, Report> recent() {
         long now = time.nanoTime();
         Map<NodeId, Report> recent = new TreeMap<>(reports);
@@ -169,6 +176,7 @@ public final class PeerStatusTracker {
             long now = time.nanoTime();
             reports.put(clusterMember.id(), new Report(same, behind, now, now - asked));
             if (same.isPresent()) {
+                placements.put(clusterMember.id(), same.get().placement());
                 divergenceDetector.recordReport(clusterMember.id(), checksum(clusterMember, same));
             } else {
                 divergenceDetector.recordNoResponse(clusterMember.id());

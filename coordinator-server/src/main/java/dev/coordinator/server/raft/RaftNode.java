@@ -14,6 +14,7 @@ import com.google.common.base.Throwables;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.cluster.Pace;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.cluster.StorageId;
@@ -69,6 +70,7 @@ public final class RaftNode implements ReplicatedLog {
     private final PeerAddressResolver peerAddressResolver;
     private final RosterFile rosterFile;
     private final NodeId name;
+    private final NodePlacement placement;
     private final PeerId self;
     private final FatalErrorLatch fatalErrorLatch;
     private final PendingEntries pending;
@@ -114,6 +116,7 @@ public final class RaftNode implements ReplicatedLog {
         options = JRaftConfig.nodeOptions(settings, directory, peerAddressResolver);
         rosterFile = new RosterFile(directory.roster(), rosterHolder);
         name = settings.self();
+        placement = settings.placement();
         self = PeerAddressResolver.peerId(name, directory.storageId());
         fatalErrorLatch = new FatalErrorLatch(failStop);
         pending = new PendingEntries(fatalErrorLatch, time);
@@ -261,6 +264,14 @@ public final class RaftNode implements ReplicatedLog {
         pace.alert();
     }
 
+    public NodeId id() {
+        return name;
+    }
+
+    public NodePlacement placement() {
+        return placement;
+    }
+
     /** Whether this node is being drained. */
     public boolean isDraining() {
         return draining;
@@ -333,6 +344,7 @@ public final class RaftNode implements ReplicatedLog {
                         draining,
                         stateMachine.checksum().latest())
                 .with(progressMonitor.progress())
+                .with(placement)
                 .withReport(report);
     }
 

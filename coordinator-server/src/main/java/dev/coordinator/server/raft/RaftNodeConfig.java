@@ -2,6 +2,7 @@ package dev.coordinator.server.raft;
 
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.tls.ListenerTls;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +38,8 @@ public record RaftNodeConfig(
         Optional<ListenerTls> tls,
         Duration electionTimeout,
         Duration snapshotInterval,
-        long snapshotEntries) {
+        long snapshotEntries,
+        NodePlacement placement) {
 
     private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     private static final Duration MIN_ELECTION = Duration.ofMillis(100);
@@ -59,6 +61,30 @@ public record RaftNodeConfig(
         requireBetween("the election timeout", electionTimeout, MIN_ELECTION, MAX_ELECTION);
         requireBetween("the snapshot interval", snapshotInterval, MIN_SNAPSHOT, MAX_SNAPSHOT);
         require(snapshotEntries >= 1, "snapshots are taken after at least 1 entry, not " + snapshotEntries);
+    }
+
+    /** For a node without a site. */
+    public RaftNodeConfig(
+            String clusterId,
+            NodeId self,
+            Path directory,
+            HostPort bind,
+            Map<NodeId, HostPort> members,
+            Optional<ListenerTls> tls,
+            Duration electionTimeout,
+            Duration snapshotInterval,
+            long snapshotEntries) {
+        this(
+                clusterId,
+                self,
+                directory,
+                bind,
+                members,
+                tls,
+                electionTimeout,
+                snapshotInterval,
+                snapshotEntries,
+                NodePlacement.NONE);
     }
 
     static void requireClusterId(String clusterId) {

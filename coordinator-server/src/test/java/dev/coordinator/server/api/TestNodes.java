@@ -7,6 +7,7 @@ import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.cluster.RosterUpdate;
@@ -52,6 +53,7 @@ public final class TestNodes implements VoterConfiguration, LocalNode {
     public boolean draining;
     public String metrics = "";
     String report = "";
+    public NodePlacement placement = NodePlacement.NONE;
 
     public TestNodes() {
         for (String name : List.of("n1", "n2")) {
@@ -114,6 +116,16 @@ public final class TestNodes implements VoterConfiguration, LocalNode {
     @Override
     public void requestNodeInfo(HostPort raft, Consumer<Optional<NodeInfo>> response) {
         response.accept(Optional.ofNullable(nodeInfos.get(raft)).or(() -> listening));
+    }
+
+    @Override
+    public NodeId id() {
+        return new NodeId("n1");
+    }
+
+    @Override
+    public NodePlacement placement() {
+        return placement;
     }
 
     @Override

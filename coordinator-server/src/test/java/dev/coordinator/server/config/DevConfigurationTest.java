@@ -10,6 +10,7 @@ import dev.coordinator.server.config.NodeConfiguration.NodeSettings;
 import dev.coordinator.server.config.NodeConfiguration.QueueSettings;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,7 @@ final class DevConfigurationTest {
         assertThat(dev.cluster().nodes())
                 .containsExactly(
                         new ClusterNode("dev", new HostPort("127.0.0.1", 7401), new HostPort("127.0.0.1", 7400)));
-        assertThat(dev.node()).isEqualTo(new NodeSettings("dev", Path.of("data")));
+        assertThat(dev.node()).isEqualTo(new NodeSettings("dev", Path.of("data"), Optional.empty(), false));
         assertThat(dev.http().listen()).contains(new HostPort("127.0.0.1", 7402));
         assertThat(dev.insecure()).isFalse();
         assertThat(dev.raft().electionTimeout()).isEqualTo(Duration.ofMillis(600));

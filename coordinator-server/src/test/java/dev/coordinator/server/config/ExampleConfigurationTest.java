@@ -79,6 +79,7 @@ final class ExampleConfigurationTest {
         assertThat(read)
                 .usingRecursiveComparison()
                 .ignoringFields(
+                        "node.site",
                         "cluster.name",
                         "api.tls",
                         "raft.tls",

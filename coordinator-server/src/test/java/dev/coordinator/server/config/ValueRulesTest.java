@@ -32,6 +32,8 @@ final class ValueRulesTest {
         "api.limits.max_sessions, 1",
         "api.limits.max_watches, 1",
         "api.limits.watch_backlog, 16",
+        "node.site, eu-central-1a",
+        "node.witness, true",
         "raft.election_timeout, 200ms",
         "raft.election_timeout, 30s",
         "raft.snapshot_interval, 10s",
@@ -90,6 +92,7 @@ final class ValueRulesTest {
         api.limits.max_watches               | 0       | must be from 1 to 1000000, not 0
         api.limits.watch_backlog             | 15      | must be from 16 to 1000000, not 15
         raft.listen                          | nowhere | must be host:port (IPv6 as "[::1]:7400", in quotes), not "nowhere"
+        node.site                            | a/b     | must be 1 to 63 characters of [A-Za-z0-9._-], not "a/b"
         raft.election_timeout                | 199ms   | must be from 200ms to 30s, not 199ms
         raft.election_timeout                | 31s     | must be from 200ms to 30s, not 31s
         raft.election_timeout                | fast    | must be a duration such as 500ms, 30s, 2m or 1h, not "fast"

@@ -1,6 +1,7 @@
 package dev.coordinator.server.api.cluster;
 
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.membership.ClusterMembershipService;
 import dev.coordinator.server.membership.MembershipReconciler.ChangeProgress;
@@ -34,8 +35,17 @@ public record ClusterContext(
         PeerStatusTracker peerStatusTracker,
         Supplier<List<WebhookStatus>> webhooks) {
 
+    /** Empty for a node that has not reported its place to this one. */
+    public Optional<NodePlacement> placementOf(NodeId node) {
+        return node.equals(self.id()) ? Optional.of(self.placement()) : peerStatusTracker.placementOf(node);
+    }
+
     /** This node, as the API sees it. Safe for use by any thread; never blocks. */
     public interface LocalNode {
+
+        NodeId id();
+
+        NodePlacement placement();
 
         /** Voters that the leader has heard from lately; empty unless this node leads. */
         Optional<Set<NodeId>> reachableVoters();

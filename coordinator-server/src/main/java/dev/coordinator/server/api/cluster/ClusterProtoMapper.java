@@ -1,5 +1,6 @@
 package dev.coordinator.server.api.cluster;
 
+import dev.coordinator.common.text.SiteName;
 import dev.coordinator.server.api.call.StateAccess.SigningContext;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
@@ -47,6 +48,10 @@ final class ClusterProtoMapper {
         return nodes.rosterHolder().current().members().values().stream()
                 .map(member -> {
                     Node.Builder node = node(member);
+                    nodes.placementOf(member.id())
+                            .ifPresent(place -> node.setSite(
+                                            place.site().map(SiteName::value).orElse(""))
+                                    .setWitness(place.witness()));
                     reachable.ifPresent(voters -> node.setWithinReach(voters.contains(member.id())));
                     changeProgress
                             .filter(last -> last.node().equals(member.id()))

@@ -53,7 +53,8 @@ public final class ConfigurationMapper {
                 tls,
                 raft.electionTimeout(),
                 raft.snapshotInterval(),
-                raft.snapshotEntries());
+                raft.snapshotEntries(),
+                configuration.node().placement());
     }
 
     /** The first list of nodes of a new cluster. */

@@ -4,6 +4,7 @@ import dev.coordinator.server.api.cluster.ClusterContext.LocalNode;
 import dev.coordinator.server.api.cluster.ClusterContext.LocalNode.DiskSpace;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.membership.DrainLeadershipTransfer;
 import dev.coordinator.server.raft.RaftNode;
@@ -103,6 +104,16 @@ final class LocalNodeStatus implements LocalNode {
         } catch (IOException failure) {
             return new DiskSpace(0, 0);
         }
+    }
+
+    @Override
+    public NodeId id() {
+        return log.id();
+    }
+
+    @Override
+    public NodePlacement placement() {
+        return log.placement();
     }
 
     @Override

@@ -1,6 +1,8 @@
 package dev.coordinator.server.raft.transport;
 
+import dev.coordinator.common.text.SiteName;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.NodeInfo;
 import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
@@ -30,6 +32,8 @@ public final class NodeInfoProtocol {
     private static final String PROMPT = "prompt_ms=";
     private static final String REPORT = "report=";
     private static final String STALLED = "stalled=yes";
+    private static final String SITE = "site=";
+    private static final String WITNESS = "witness=yes";
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
     private NodeInfoProtocol() {}
@@ -59,6 +63,10 @@ public final class NodeInfoProtocol {
         if (!nodeInfo.report().isEmpty()) {
             fields.add(REPORT + nodeInfo.report());
         }
+        nodeInfo.placement().site().ifPresent(site -> fields.add(SITE + site));
+        if (nodeInfo.placement().witness()) {
+            fields.add(WITNESS);
+        }
         return String.join(" ", fields).getBytes(StandardCharsets.UTF_8);
     }
 
@@ -80,7 +88,8 @@ public final class NodeInfoProtocol {
                             .filter(NUMBER.asMatchPredicate())
                             .map(millis -> new NodeInfo.NodeProgress(
                                     Duration.ofMillis(Long.parseLong(millis)), fields.contains(STALLED))),
-                    value(fields, REPORT).orElse("")));
+                    value(fields, REPORT).orElse(""),
+                    new NodePlacement(value(fields, SITE).flatMap(SiteName::parse), fields.contains(WITNESS))));
         } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
             return Optional.empty();
         }

@@ -1,0 +1,29 @@
+package dev.coordinator.server.raft.transport;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.common.text.SiteName;
+import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.NodePlacement;
+import dev.coordinator.server.cluster.StorageId;
+import dev.coordinator.server.membership.NodeInfo;
+import org.junit.jupiter.api.Test;
+
+class NodeInfoProtocolTest {
+
+    private static final NodeInfo PLAIN = new NodeInfo(new NodeId("n1"), StorageId.FIRST, 7, false);
+
+    @Test
+    void carriesSiteAndWitness() {
+        NodeInfo info = PLAIN.with(new NodePlacement(SiteName.parse("hel"), true));
+
+        assertThat(NodeInfoProtocol.parse(NodeInfoProtocol.encode(info))).contains(info);
+    }
+
+    @Test
+    void aNodeOfAnEarlierReleaseHasNoSite() {
+        assertThat(NodeInfoProtocol.parse(("n1 " + StorageId.FIRST + " 7 ready").getBytes(UTF_8)))
+                .contains(PLAIN);
+    }
+}
