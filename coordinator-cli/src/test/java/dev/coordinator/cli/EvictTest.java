@@ -44,13 +44,13 @@ class EvictTest {
                         .build());
     }
 
-    private static Instance.Builder instance(String id, Role role, long run) {
+    private static Instance.Builder instance(String id, Role role, long incarnation) {
         return Instance.newBuilder()
                 .setInstanceId(id)
                 .setRole(role)
                 .setLive(true)
                 .setFresh(true)
-                .setIncarnation(run);
+                .setIncarnation(incarnation);
     }
 
     @AfterEach

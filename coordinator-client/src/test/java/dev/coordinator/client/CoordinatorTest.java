@@ -120,12 +120,12 @@ final class CoordinatorTest {
     void runNamesItsDeadPredecessorsUntilItIsRegistered() throws InterruptedException {
         node.script = always(Scenario.standby());
         try (Coordinator coordinator = client.connect(node.endpoint())) {
-            Incarnation run = Incarnation.random().superseding(List.of(5L, -6L));
+            Incarnation incarnation = Incarnation.random().superseding(List.of(5L, -6L));
 
-            Membership billing = coordinator.join(MEMBER, run, listener);
+            Membership billing = coordinator.join(MEMBER, incarnation, listener);
 
             CheckInRequest first = node.nextCheckIn();
-            assertThat(first.getIncarnation()).isEqualTo(run.number()).isEqualTo(billing.incarnation());
+            assertThat(first.getIncarnation()).isEqualTo(incarnation.number()).isEqualTo(billing.incarnation());
             assertThat(first.getSupersedesList()).containsExactly(5L, -6L);
             Awaitility.await().until(billing::isRegistered);
             node.nudge("billing", "billing-1");

@@ -89,8 +89,8 @@ final class FirstNodeTest implements ConnectionManager.MembershipCallbacks, Chec
 
     private void request(ConnectionManager manager) throws Exception {
         int before = responses.get();
-        InstanceIncarnation run = new InstanceIncarnation("billing", "billing-1", 5);
-        onLoop(manager, it -> it.current().send(run, new MembershipRequest.LeaveMessage(1), this));
+        InstanceIncarnation incarnation = new InstanceIncarnation("billing", "billing-1", 5);
+        onLoop(manager, it -> it.current().send(incarnation, new MembershipRequest.LeaveMessage(1), this));
         await().until(() -> responses.get() > before);
     }
 

@@ -11,11 +11,14 @@ final class IncarnationTest {
 
     @Test
     void newIncarnationSupersedesNoOtherByDefault() {
-        Incarnation run = Incarnation.random();
+        Incarnation incarnation = Incarnation.random();
 
-        assertThat(run.number()).isNotZero().isNotEqualTo(Incarnation.random().number());
-        assertThat(run.supersedes()).isEmpty();
-        assertThat(run.superseding(List.of(5L, 6L))).isEqualTo(new Incarnation(run.number(), List.of(5L, 6L)));
+        assertThat(incarnation.number())
+                .isNotZero()
+                .isNotEqualTo(Incarnation.random().number());
+        assertThat(incarnation.supersedes()).isEmpty();
+        assertThat(incarnation.superseding(List.of(5L, 6L)))
+                .isEqualTo(new Incarnation(incarnation.number(), List.of(5L, 6L)));
     }
 
     @Test

@@ -68,8 +68,8 @@ final class StateFilesTest {
     }
 
     private static Incarnation endedRun(StateStore store, Path directory) {
-        RecordedIncarnation run = begin(store, directory);
-        run.end().join();
-        return run.incarnation();
+        RecordedIncarnation incarnation = begin(store, directory);
+        incarnation.end().join();
+        return incarnation.incarnation();
     }
 }

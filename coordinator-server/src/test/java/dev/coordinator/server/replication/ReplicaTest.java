@@ -97,7 +97,7 @@ final class ReplicaTest {
     private static Command anyCommand(Random random) {
         PoolName pool = new PoolName("p" + random.nextInt(3));
         InstanceId instance = new InstanceId("i" + random.nextInt(4));
-        IncarnationId run = new IncarnationId(1 + random.nextInt(3));
+        IncarnationId incarnation = new IncarnationId(1 + random.nextInt(3));
         ReportedEpoch reportedEpoch = List.of(
                         ReportedEpoch.UNSPECIFIED,
                         ReportedEpoch.NONE,
@@ -108,7 +108,7 @@ final class ReplicaTest {
                 new Command.CheckIn(
                         pool,
                         instance,
-                        run,
+                        incarnation,
                         random.nextInt(4) == 0 ? List.of(new IncarnationId(1 + random.nextInt(3))) : List.of(),
                         random.nextInt(20),
                         1 + random.nextInt(200),
@@ -118,7 +118,8 @@ final class ReplicaTest {
                         true);
             case 4, 5, 6, 7 ->
                 new Command.Renewal(new RenewalHandle(random.nextInt(20)), random.nextInt(300), reportedEpoch);
-            case 8 -> random.nextBoolean() ? new Command.Barrier() : new Command.Leave(pool, instance, run, 150);
+            case 8 ->
+                random.nextBoolean() ? new Command.Barrier() : new Command.Leave(pool, instance, incarnation, 150);
             default -> new RandomValues(random.nextLong()).command();
         };
     }

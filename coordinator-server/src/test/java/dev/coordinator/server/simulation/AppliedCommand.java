@@ -135,7 +135,7 @@ record AppliedCommand(
         return Optional.empty();
     }
 
-    /** Sender of a request: an instance, its run and its sequence number. */
+    /** Sender of a request: an instance, its process and its sequence number. */
     record Sender(
             PoolName pool,
             InstanceId instance,
@@ -144,12 +144,12 @@ record AppliedCommand(
             ReportedEpoch reportedEpoch,
             boolean release) {
 
-        InstanceIncarnation run() {
+        InstanceIncarnation instanceIncarnation() {
             return new InstanceIncarnation(pool, instance, incarnationId);
         }
     }
 
-    /** One run of one instance of one pool. */
+    /** One process of one instance of one pool. */
     record InstanceIncarnation(PoolName pool, InstanceId instance, IncarnationId incarnationId) {}
 
     static Optional<PoolSnapshot> pool(StateSnapshot snapshot, PoolName name) {

@@ -56,7 +56,7 @@ final class CoverageCounter {
                                     - instances(appliedCommand.after().pools())));
         }
         appliedCommand.sender().ifPresent(sender -> {
-            Long deadline = lastDeadlines.get(sender.run());
+            Long deadline = lastDeadlines.get(sender.instanceIncarnation());
             if (deadline != null && Math.abs(appliedCommand.now().millis() - deadline) <= DEADLINE_RACE_MILLIS) {
                 coverageReport.count(CoverageItem.DEADLINE_RACES);
                 coverageReport.count(

@@ -17,13 +17,13 @@ import java.util.Optional;
  */
 final class DishonestClient extends SimulatedClient {
 
-    private final IncarnationId run;
+    private final IncarnationId incarnation;
     private long seq;
     private long nonce;
 
     DishonestClient(ClientEnvironment environment, SimulatedMember simulatedMember) {
         super(environment, simulatedMember);
-        this.run = new IncarnationId(random().nextLong() | 1);
+        this.incarnation = new IncarnationId(random().nextLong() | 1);
     }
 
     @Override
@@ -41,14 +41,14 @@ final class DishonestClient extends SimulatedClient {
             submit(
                     seq,
                     new Command.Leave(
-                            new PoolName(pool()), new InstanceId(instance().id()), run, seq));
+                            new PoolName(pool()), new InstanceId(instance().id()), incarnation, seq));
         }
         submit(
                 seq,
                 new Command.CheckIn(
                         new PoolName(pool()),
                         new InstanceId(instance().id()),
-                        run,
+                        incarnation,
                         List.of(),
                         random().percent(80) ? nonce : random().between(0, 5),
                         seq,
@@ -97,6 +97,6 @@ final class DishonestClient extends SimulatedClient {
 
     @Override
     String name() {
-        return "dishonest run " + run;
+        return "dishonest incarnation " + incarnation;
     }
 }

@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * A recorded dual claim is true. No run of that instance was ever granted the epoch: not in this pool, nor in a deleted
+ * A recorded dual claim is true. No process of that instance was ever granted the epoch: not in this pool, nor in a deleted
  * or forgotten pool of the same name, nor in a lost cluster.
  */
 final class DualClaimsAreTrue implements LogInvariant {

@@ -15,25 +15,29 @@ final class EndedIncarnationsStayEnded implements LogInvariant {
 
     @Override
     public void check(AppliedCommand appliedCommand) {
-        appliedCommand.sender().filter(sender -> gone.contains(sender.run())).ifPresent(sender -> {
-            if (AppliedCommand.instance(appliedCommand.before(), sender.pool(), sender.instance())
-                    .isEmpty()) {
-                gone.removeIf(run ->
-                        run.pool().equals(sender.pool()) && run.instance().equals(sender.instance()));
-            }
-        });
+        appliedCommand
+                .sender()
+                .filter(sender -> gone.contains(sender.instanceIncarnation()))
+                .ifPresent(sender -> {
+                    if (AppliedCommand.instance(appliedCommand.before(), sender.pool(), sender.instance())
+                            .isEmpty()) {
+                        gone.removeIf(incarnation -> incarnation.pool().equals(sender.pool())
+                                && incarnation.instance().equals(sender.instance()));
+                    }
+                });
         appliedCommand
                 .checkInResult()
                 .ifPresent(checkInResult -> appliedCommand
                         .sender()
                         .ifPresent(sender -> require(
-                                !gone.contains(sender.run()) || checkInResult.role() == Role.SUPERSEDED,
+                                !gone.contains(sender.instanceIncarnation()) || checkInResult.role() == Role.SUPERSEDED,
                                 checkInResult.pool(),
-                                () -> sender.run() + " had ended and is " + checkInResult.role())));
+                                () -> sender.instanceIncarnation() + " had ended and is " + checkInResult.role())));
         if (appliedCommand.sender().isPresent()) {
             remember(appliedCommand);
         } else if (appliedCommand.forgetsInstances()) {
-            gone.removeIf(run -> AppliedCommand.instance(appliedCommand.after(), run.pool(), run.instance())
+            gone.removeIf(incarnation -> AppliedCommand.instance(
+                            appliedCommand.after(), incarnation.pool(), incarnation.instance())
                     .isEmpty());
         }
     }
@@ -44,7 +48,7 @@ final class EndedIncarnationsStayEnded implements LogInvariant {
                 .filter(sender -> !sender.incarnationId().isBare())
                 .ifPresent(sender -> {
                     if (appliedCommand.processed().orElseThrow().commandResult() instanceof CommandResult.Left) {
-                        gone.add(sender.run());
+                        gone.add(sender.instanceIncarnation());
                     }
                     instance(appliedCommand.before(), sender)
                             .filter(before -> !before.incarnation().isBare())

@@ -42,7 +42,7 @@ final class EventDescription {
 
     static String line(Command command, StateSnapshot state) {
         if (command instanceof Command.CheckIn in) {
-            return in.instance() + " (run " + in.incarnation() + ") checks in, seq " + in.seq()
+            return in.instance() + " (incarnation " + in.incarnation() + ") checks in, seq " + in.seq()
                     + (in.attributes().electable() ? "" : ", unelectable")
                     + epochClause(in.reportedEpoch())
                     + (in.release() ? ", releases" : "")
@@ -53,7 +53,7 @@ final class EventDescription {
             return sender(renewal, state) + " renews, seq " + renewal.seq() + epochClause(renewal.reportedEpoch());
         }
         if (command instanceof Command.Leave leave) {
-            return leave.instance() + " (run " + leave.incarnation() + ") leaves, seq " + leave.seq();
+            return leave.instance() + " (incarnation " + leave.incarnation() + ") leaves, seq " + leave.seq();
         }
         if (command instanceof Command.Operate operate) {
             return "an operator asks: " + operate.operation();
@@ -65,7 +65,7 @@ final class EventDescription {
         for (PoolSnapshot pool : state.pools()) {
             for (InstanceSnapshot instance : pool.instances()) {
                 if (instance.renewalHandle().equals(renewal.renewalHandle())) {
-                    return instance.id() + " (run " + instance.incarnation() + ")";
+                    return instance.id() + " (incarnation " + instance.incarnation() + ")";
                 }
             }
         }

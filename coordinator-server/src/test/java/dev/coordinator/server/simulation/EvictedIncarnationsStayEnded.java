@@ -39,26 +39,27 @@ final class EvictedIncarnationsStayEnded implements LogInvariant {
     @Override
     public void recovered(RestoredCluster restored) {
         evicted.values().removeIf(eviction -> eviction.index > restored.keptUpTo());
-        evicted.replaceAll((run, eviction) -> eviction.recovered());
+        evicted.replaceAll((incarnation, eviction) -> eviction.recovered());
     }
 
     @Override
     public void check(AppliedCommand appliedCommand) {
         evicted.keySet()
-                .removeIf(run -> AppliedCommand.instance(appliedCommand.before(), run.pool(), run.instance())
+                .removeIf(incarnation -> AppliedCommand.instance(
+                                appliedCommand.before(), incarnation.pool(), incarnation.instance())
                         .isEmpty());
         appliedCommand
                 .checkInResult()
                 .ifPresent(checkInResult -> appliedCommand
                         .sender()
-                        .filter(sender -> evicted.containsKey(sender.run()))
+                        .filter(sender -> evicted.containsKey(sender.instanceIncarnation()))
                         .ifPresent(sender -> require(
                                 checkInResult.role() == Role.SUPERSEDED
-                                        || isAskedToStop(checkInResult, lease(sender.run())),
+                                        || isAskedToStop(checkInResult, lease(sender.instanceIncarnation())),
                                 checkInResult.pool(),
-                                () -> sender.run() + " was evicted and is " + checkInResult.role() + " with "
-                                        + checkInResult.validity())));
-        evicted.forEach((run, eviction) -> check(appliedCommand, run, eviction.lease));
+                                () -> sender.instanceIncarnation() + " was evicted and is " + checkInResult.role()
+                                        + " with " + checkInResult.validity())));
+        evicted.forEach((incarnation, eviction) -> check(appliedCommand, incarnation, eviction.lease));
         appliedCommand
                 .processed()
                 .filter(processed -> processed.command() instanceof Command.Operate operate
@@ -67,8 +68,8 @@ final class EvictedIncarnationsStayEnded implements LogInvariant {
                         processed(appliedCommand, (Command.Operate) processed.command(), processed.commandResult()));
     }
 
-    private Optional<LeaseState.Held> lease(AppliedCommand.InstanceIncarnation run) {
-        return Optional.ofNullable(evicted.get(run)).flatMap(EvictionRecord::lease);
+    private Optional<LeaseState.Held> lease(AppliedCommand.InstanceIncarnation incarnation) {
+        return Optional.ofNullable(evicted.get(incarnation)).flatMap(EvictionRecord::lease);
     }
 
     private static boolean isAskedToStop(CommandResult.CheckInResult checkInResult, Optional<LeaseState.Held> lease) {
@@ -78,28 +79,30 @@ final class EvictedIncarnationsStayEnded implements LogInvariant {
     }
 
     private void check(
-            AppliedCommand appliedCommand, AppliedCommand.InstanceIncarnation run, Optional<LeaseState.Held> lease) {
-        AppliedCommand.pool(appliedCommand.after(), run.pool()).ifPresent(pool -> {
+            AppliedCommand appliedCommand,
+            AppliedCommand.InstanceIncarnation incarnation,
+            Optional<LeaseState.Held> lease) {
+        AppliedCommand.pool(appliedCommand.after(), incarnation.pool()).ifPresent(pool -> {
             require(
                     !(pool.leaseState() instanceof LeaseState.Designated designated)
-                            || !designated.instance().equals(run.instance())
-                            || !designated.incarnation().equals(run.incarnationId()),
-                    run.pool(),
-                    () -> run + " was evicted and is designated");
+                            || !designated.instance().equals(incarnation.instance())
+                            || !designated.incarnation().equals(incarnation.incarnationId()),
+                    incarnation.pool(),
+                    () -> incarnation + " was evicted and is designated");
             AppliedCommand.held(pool)
-                    .filter(held -> isHeldBy(held, run))
+                    .filter(held -> isHeldBy(held, incarnation))
                     .ifPresent(held -> require(
                             lease.filter(had -> had.grant().equals(held.grant())
                                             && had.deadline().equals(held.deadline()))
                                     .isPresent(),
-                            run.pool(),
-                            () -> run + " was evicted with " + lease + " and has " + held));
+                            incarnation.pool(),
+                            () -> incarnation + " was evicted with " + lease + " and has " + held));
         });
     }
 
-    private static boolean isHeldBy(LeaseState.Held held, AppliedCommand.InstanceIncarnation run) {
-        return held.grant().primary().equals(run.instance())
-                && held.grant().incarnation().equals(run.incarnationId());
+    private static boolean isHeldBy(LeaseState.Held held, AppliedCommand.InstanceIncarnation incarnation) {
+        return held.grant().primary().equals(incarnation.instance())
+                && held.grant().incarnation().equals(incarnation.incarnationId());
     }
 
     private void processed(AppliedCommand appliedCommand, Command.Operate operate, CommandResult commandResult) {
@@ -111,7 +114,7 @@ final class EvictedIncarnationsStayEnded implements LogInvariant {
         require(
                 !another || appliedCommand.changes(ChangeKind.EVICTED).findAny().isEmpty(),
                 operate.pool(),
-                "run " + evict.incarnation() + " was to be evicted, and another is");
+                "incarnation " + evict.incarnation() + " was to be evicted, and another is");
         require(
                 !(commandResult instanceof CommandResult.Rejected rejected)
                         || rejected.reason() != RejectionReason.WRONG_INCARNATION
@@ -120,7 +123,7 @@ final class EvictedIncarnationsStayEnded implements LogInvariant {
                                 evict.instance(),
                                 evict.incarnation().orElseThrow())),
                 operate.pool(),
-                "run " + evict.incarnation() + " was evicted, and repeating it is rejected");
+                "incarnation " + evict.incarnation() + " was evicted, and repeating it is rejected");
         if (commandResult instanceof CommandResult.OperationAccepted && !another) {
             instance.ifPresent(each -> remember(
                     appliedCommand,
@@ -129,11 +132,11 @@ final class EvictedIncarnationsStayEnded implements LogInvariant {
     }
 
     /** The next incarnation of a bare client can't be told apart. */
-    private void remember(AppliedCommand appliedCommand, AppliedCommand.InstanceIncarnation run) {
-        if (!run.incarnationId().isBare()) {
-            Optional<LeaseState.Held> lease =
-                    AppliedCommand.held(appliedCommand.before(), run.pool()).filter(held -> isHeldBy(held, run));
-            evicted.putIfAbsent(run, new EvictionRecord(appliedCommand.index(), lease));
+    private void remember(AppliedCommand appliedCommand, AppliedCommand.InstanceIncarnation incarnation) {
+        if (!incarnation.incarnationId().isBare()) {
+            Optional<LeaseState.Held> lease = AppliedCommand.held(appliedCommand.before(), incarnation.pool())
+                    .filter(held -> isHeldBy(held, incarnation));
+            evicted.putIfAbsent(incarnation, new EvictionRecord(appliedCommand.index(), lease));
         }
     }
 }

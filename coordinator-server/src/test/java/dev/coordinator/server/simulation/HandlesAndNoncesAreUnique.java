@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A handle and a nonce belong to one run of one instance for ever, whatever is lost. No handle is valid in another
+ * A handle and a nonce belong to one process of one instance for ever, whatever is lost. No handle is valid in another
  * cluster: after a recovery, every instance sends a full check-in.
  */
 final class HandlesAndNoncesAreUnique implements LogInvariant {
@@ -26,26 +26,26 @@ final class HandlesAndNoncesAreUnique implements LogInvariant {
         appliedCommand
                 .checkInResult()
                 .ifPresent(checkInResult ->
-                        check(appliedCommand.sender().orElseThrow().run(), checkInResult));
+                        check(appliedCommand.sender().orElseThrow().instanceIncarnation(), checkInResult));
     }
 
-    private void check(AppliedCommand.InstanceIncarnation run, CommandResult.CheckInResult checkInResult) {
+    private void check(AppliedCommand.InstanceIncarnation incarnation, CommandResult.CheckInResult checkInResult) {
         if (!checkInResult.renewalHandle().isNone()) {
-            HandleOwner owner = new HandleOwner(run, cluster);
+            HandleOwner owner = new HandleOwner(incarnation, cluster);
             HandleOwner before =
                     handles.putIfAbsent(checkInResult.renewalHandle().number(), owner);
             require(
                     before == null || before.equals(owner),
-                    run.pool(),
+                    incarnation.pool(),
                     () -> "handle " + checkInResult.renewalHandle().number() + " belongs to " + owner
                             + ", and belonged to " + before);
         }
         if (checkInResult.nonce() != 0) {
-            AppliedCommand.InstanceIncarnation before = nonces.putIfAbsent(checkInResult.nonce(), run);
+            AppliedCommand.InstanceIncarnation before = nonces.putIfAbsent(checkInResult.nonce(), incarnation);
             require(
-                    before == null || before.equals(run),
-                    run.pool(),
-                    () -> "nonce " + checkInResult.nonce() + " is issued to " + run + ", and was to " + before);
+                    before == null || before.equals(incarnation),
+                    incarnation.pool(),
+                    () -> "nonce " + checkInResult.nonce() + " is issued to " + incarnation + ", and was to " + before);
         }
     }
 }

@@ -7,7 +7,7 @@ import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 
 /**
- * A registered instance is taken over by another incarnation only if that run repeats its nonce or certifies the
+ * A registered instance is taken over by another incarnation only if that process repeats its nonce or certifies the
  * current incarnation dead. It doesn't inherit the lease.
  */
 final class IncarnationsProveThemselves implements LogInvariant {
@@ -40,7 +40,7 @@ final class IncarnationsProveThemselves implements LogInvariant {
         require(
                 proven,
                 pool.name(),
-                "run " + after.incarnation() + " replaces  " + after.id() + " from run " + before.incarnation()
-                        + " and has not proven itself");
+                "incarnation " + after.incarnation() + " replaces  " + after.id() + " from incarnation "
+                        + before.incarnation() + " and has not proven itself");
     }
 }

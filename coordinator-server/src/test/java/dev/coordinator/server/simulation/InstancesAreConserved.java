@@ -46,8 +46,8 @@ final class InstancesAreConserved implements LogInvariant {
     }
 
     /**
-     * The requests of a replaced run don't end the silence of its instance. If that is past its retention, and was kept
-     * only for this run's lease, it is forgotten as soon as the run releases the lease.
+     * The requests of a replaced process don't end the silence of its instance. If that is past its retention, and was kept
+     * only for this process's lease, it is forgotten as soon as the process releases the lease.
      */
     private static boolean wasReplaced(AppliedCommand appliedCommand, AppliedCommand.Sender sender) {
         return AppliedCommand.instance(appliedCommand.before(), sender.pool(), sender.instance())

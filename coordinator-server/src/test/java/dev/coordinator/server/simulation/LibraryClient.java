@@ -29,7 +29,7 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
     private static final long TICK_NANOS = SimulatedTime.MILLI;
 
-    private final IncarnationId run;
+    private final IncarnationId incarnation;
     private final Optional<StateFile> file;
     private final SimulatedMembership membership;
     private final long coarseNanos;
@@ -43,11 +43,11 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
     private long lastEpoch;
     private Optional<CheckpointWrite> unanswered = Optional.empty();
 
-    /** @param file its state file, which names the runs that this one replaces, if it has one */
+    /** @param file its state file, which names the processes that this one replaces, if it has one */
     LibraryClient(ClientEnvironment environment, SimulatedMember simulatedMember, Optional<StateFile> file) {
         super(environment, simulatedMember);
         this.holdingNothingIsBinding = new HoldingNothingIsBinding(simulatedMember.pool());
-        this.run = new IncarnationId(random().nextLong() | 1);
+        this.incarnation = new IncarnationId(random().nextLong() | 1);
         this.file = file.filter(each -> each.lock(this));
         this.coarseNanos = random().percent(30) ? 10 * SimulatedTime.MILLI : 1;
         this.stopsWithinMillis = random().oneOf(
@@ -63,8 +63,8 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
     @Override
     void start() {
         file.ifPresent(each -> {
-            each.enter(run);
-            predecessors = each.predecessorsOf(run);
+            each.enter(incarnation);
+            predecessors = each.predecessorsOf(incarnation);
         });
         input(membership::start);
     }
@@ -108,7 +108,7 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
                     .referenceLog()
                     .addOutput(SimulationOutput.Kind.RESPONSE, processed.getBytes(StandardCharsets.UTF_8));
             if (checkInResult.reason() != RoleReason.PROVE_INCARNATION) {
-                file.ifPresent(each -> each.answered(run));
+                file.ifPresent(each -> each.answered(incarnation));
                 predecessors = List.of();
             }
             context().runNarrative().add(pool(), () -> this + " receives: " + EventDescription.line(checkInResult));
@@ -173,7 +173,7 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
     void reportDeath() {
         context().runNarrative().add(pool(), () -> this + " is reported dead by its agent");
         InstanceId id = new InstanceId(instance().id());
-        submit(Long.MAX_VALUE, new Command.Leave(new PoolName(pool()), id, run, Long.MAX_VALUE, true));
+        submit(Long.MAX_VALUE, new Command.Leave(new PoolName(pool()), id, incarnation, Long.MAX_VALUE, true));
     }
 
     boolean isOver() {
@@ -218,7 +218,7 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
         PoolName pool = new PoolName(pool());
         InstanceId id = new InstanceId(instance().id());
         if (request.leave()) {
-            submit(request.seq(), new Command.Leave(pool, id, run, request.seq()));
+            submit(request.seq(), new Command.Leave(pool, id, incarnation, request.seq()));
             return;
         }
         ReportedEpoch reportedEpoch = request.holdingEpoch().isPresent()
@@ -239,7 +239,7 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
                 new Command.CheckIn(
                                 pool,
                                 id,
-                                run,
+                                incarnation,
                                 predecessors,
                                 request.nonce(),
                                 request.seq(),
@@ -273,6 +273,6 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
 
     @Override
     String name() {
-        return "run " + run;
+        return "incarnation " + incarnation;
     }
 }

@@ -107,7 +107,7 @@ final class NoLeaseEndsEarly implements LogInvariant {
     }
 
     private static boolean isUnelectable(AppliedCommand appliedCommand, PoolName pool, AppliedCommand.Sender sender) {
-        // The attributes of a replaced run are not stored.
+        // The attributes of a replaced process are not stored.
         if (appliedCommand.processed().orElseThrow().command() instanceof Command.CheckIn checkIn) {
             return !checkIn.attributes().electable();
         }

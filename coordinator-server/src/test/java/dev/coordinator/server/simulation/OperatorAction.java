@@ -88,17 +88,17 @@ interface OperatorAction {
     }
 
     /**
-     * No run, the current one, one that has ended, or an unknown one. It may have changed by the time the command is
+     * No process, the current one, one that has ended, or an unknown one. It may have changed by the time the command is
      * applied.
      */
     private static Optional<IncarnationId> maybeRun(SeededRandom seededRandom, Optional<InstanceSnapshot> instance) {
-        Optional<IncarnationId> run = switch (seededRandom.below(4)) {
+        Optional<IncarnationId> incarnation = switch (seededRandom.below(4)) {
             case 0 -> Optional.empty();
             case 1 -> instance.map(InstanceSnapshot::incarnation);
             case 2 -> instance.flatMap(InstanceSnapshot::eviction).map(Eviction::incarnation);
             default -> Optional.of(new IncarnationId(seededRandom.nextLong() | 1));
         };
-        return run.filter(each -> !each.isBare());
+        return incarnation.filter(each -> !each.isBare());
     }
 
     private static InstanceId one(SimulationContext simulationContext, SeededRandom seededRandom) {

@@ -67,7 +67,8 @@ final class PrimariesSeeConfirmedWrites implements LogInvariant {
 
     private void checkWrite(AppliedCommand step, Command.CheckIn checkIn, CommandResult.CheckInResult result) {
         CheckpointWrite write = checkIn.write().orElseThrow();
-        AppliedCommand.InstanceIncarnation run = step.sender().orElseThrow().run();
+        AppliedCommand.InstanceIncarnation incarnation =
+                step.sender().orElseThrow().instanceIncarnation();
         boolean isConfirmed = result.extras().write().orElseThrow().equals(CheckpointResult.CONFIRMED);
         boolean holds = AppliedCommand.held(step.before(), checkIn.pool())
                 .map(LeaseState.Held::grant)
@@ -76,9 +77,9 @@ final class PrimariesSeeConfirmedWrites implements LogInvariant {
                 .isPresent();
         if (isConfirmed
                 && holds
-                && checkIn.seq() > lastSeqs.getOrDefault(run, 0L)
+                && checkIn.seq() > lastSeqs.getOrDefault(incarnation, 0L)
                 && result.extras().checkpoints().isPresent()) {
-            lastSeqs.put(run, checkIn.seq());
+            lastSeqs.put(incarnation, checkIn.seq());
             applied.add(write);
             write(checkIn.pool(), write.values());
             written.add(checkIn.pool());
@@ -95,7 +96,7 @@ final class PrimariesSeeConfirmedWrites implements LogInvariant {
         }
     }
 
-    /** Every response from which a run can learn its epoch contains the checkpoints. */
+    /** Every response from which a process can learn its epoch contains the checkpoints. */
     private void checkDelivery(AppliedCommand step, CommandResult.CheckInResult result) {
         Optional<LeaseEpoch> held = result.validity().epoch();
         if (held.isEmpty()

@@ -3,7 +3,7 @@ package dev.coordinator.server.simulation;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.RulesVersion;
 
-/** When a replaced run leaves, its lease ends at once. {@link AtMostOnePrimary} checks that this is safe. */
+/** When a replaced process leaves, its lease ends at once. {@link AtMostOnePrimary} checks that this is safe. */
 final class ReloadsHandOver implements LogInvariant {
 
     private final CoverageReport coverageReport;
@@ -21,7 +21,7 @@ final class ReloadsHandOver implements LogInvariant {
             require(
                     AppliedCommand.held(step.after(), leave.pool()).isEmpty(),
                     leave.pool(),
-                    () -> "the replaced run of " + leave.instance() + " has left, and its lease continues");
+                    () -> "the replaced incarnation of " + leave.instance() + " has left, and its lease continues");
             coverageReport.count(CoverageItem.RELOADS);
         }
     }

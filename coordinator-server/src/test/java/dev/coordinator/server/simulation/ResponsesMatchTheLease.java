@@ -8,7 +8,7 @@ import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 import java.util.Optional;
 
 /**
- * A response grants only what the receiver's own run holds: a TTL less the margin after a renewal; the remaining time
+ * A response grants only what the receiver's own process holds: a TTL less the margin after a renewal; the remaining time
  * less the margin in a drain without renewal†. Any other role than PRIMARY or DRAINING receives nothing.
  */
 final class ResponsesMatchTheLease implements LogInvariant {
@@ -43,7 +43,7 @@ final class ResponsesMatchTheLease implements LogInvariant {
         require(
                 own.isPresent(),
                 checkInResult.pool(),
-                () -> checkInResult.instance() + " (run " + sender.incarnationId() + ") receives "
+                () -> checkInResult.instance() + " (incarnation " + sender.incarnationId() + ") receives "
                         + checkInResult.validity() + ", and " + pool.leaseState() + " holds");
         long left = own.map(held -> held.deadline().millisSince(appliedCommand.now()))
                 .orElse(0L);

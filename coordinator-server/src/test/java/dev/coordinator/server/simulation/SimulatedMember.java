@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Instance over all its runs: usually one client at a time, rarely two, sometimes none. */
+/** Instance over all its processes: usually one client at a time, rarely two, sometimes none. */
 final class SimulatedMember {
 
     private final String pool;

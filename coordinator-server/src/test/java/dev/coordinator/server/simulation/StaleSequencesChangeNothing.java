@@ -16,21 +16,22 @@ final class StaleSequencesChangeNothing implements LogInvariant {
         // Sequence numbers are forgotten with their instance.
         if (appliedCommand.forgetsInstances()) {
             applied.keySet()
-                    .removeIf(run -> AppliedCommand.instance(appliedCommand.after(), run.pool(), run.instance())
+                    .removeIf(incarnation -> AppliedCommand.instance(
+                                    appliedCommand.after(), incarnation.pool(), incarnation.instance())
                             .isEmpty());
         }
         appliedCommand
                 .sender()
                 .filter(sender -> !sender.incarnationId().isBare())
                 .ifPresent(sender -> {
-                    AppliedCommand.InstanceIncarnation run = sender.run();
+                    AppliedCommand.InstanceIncarnation incarnation = sender.instanceIncarnation();
                     if (isApplied(appliedCommand)) {
-                        long last = applied.getOrDefault(run, 0L);
+                        long last = applied.getOrDefault(incarnation, 0L);
                         require(
                                 sender.seq() > last,
-                                run.pool(),
-                                () -> run + ": seq " + sender.seq() + " is applied after " + last);
-                        applied.put(run, sender.seq());
+                                incarnation.pool(),
+                                () -> incarnation + ": seq " + sender.seq() + " is applied after " + last);
+                        applied.put(incarnation, sender.seq());
                     }
                 });
     }

@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** State file of an instance, which survives restarts and is locked: the runs since the last answered check-in. */
+/** State file of an instance, which survives restarts and is locked: the processes since the last answered check-in. */
 final class StateFile {
 
-    private final List<IncarnationId> runs = new ArrayList<>();
+    private final List<IncarnationId> incarnations = new ArrayList<>();
     private Optional<SimulatedClient> owner = Optional.empty();
 
     /** The lock is free once its owner is dead. */
@@ -21,19 +21,19 @@ final class StateFile {
         return true;
     }
 
-    void enter(IncarnationId run) {
-        runs.add(run);
+    void enter(IncarnationId incarnation) {
+        incarnations.add(incarnation);
     }
 
-    /** The runs that {@code run} replaces, which are certainly dead; empty if there are too many. */
-    List<IncarnationId> predecessorsOf(IncarnationId run) {
+    /** The incarnations that {@code incarnation} replaces, which are certainly dead; empty if there are too many. */
+    List<IncarnationId> predecessorsOf(IncarnationId incarnation) {
         List<IncarnationId> others =
-                runs.stream().filter(each -> !each.equals(run)).toList();
+                incarnations.stream().filter(each -> !each.equals(incarnation)).toList();
         return others.size() > Command.CheckIn.MAX_SUPERSEDED ? List.of() : others;
     }
 
-    void answered(IncarnationId run) {
-        runs.clear();
-        runs.add(run);
+    void answered(IncarnationId incarnation) {
+        incarnations.clear();
+        incarnations.add(incarnation);
     }
 }

@@ -89,7 +89,7 @@ final class CommandCodec {
                 .setExistingPoolOnly(!checkIn.mayCreatePool())
                 .setDefaultTtlMs(checkIn.defaultTtlMillis());
         checkIn.write().ifPresent(write -> out.setWrite(CheckpointCodec.encode(write)));
-        checkIn.supersedes().forEach(run -> out.addSupersedes(run.bits()));
+        checkIn.supersedes().forEach(each -> out.addSupersedes(each.bits()));
         return out.build();
     }
 
@@ -242,7 +242,7 @@ final class CommandCodec {
             } else if (operation instanceof Operation.Evict evict) {
                 Operate.Evict.Builder evicted = Operate.Evict.newBuilder()
                         .setInstanceId(evict.instance().value());
-                evict.incarnation().ifPresent(run -> evicted.setIncarnation(run.bits()));
+                evict.incarnation().ifPresent(each -> evicted.setIncarnation(each.bits()));
                 out.setEvict(evicted);
             } else if (operation instanceof Operation.Delete) {
                 out.setDelete(Operate.Delete.getDefaultInstance());

@@ -41,7 +41,7 @@ final class InstanceCodec {
                 .setForgottenEpoch(instance.forgottenEpoch())
                 .setPresence(CodecSupport.ordinal(instance.liveness()))
                 .setProfile(encode(instance.attributes()));
-        instance.superseded().forEach(run -> out.addSuperseded(run.bits()));
+        instance.superseded().forEach(incarnation -> out.addSuperseded(incarnation.bits()));
         instance.challengedIncarnations()
                 .forEach(challengedIncarnation -> out.addContenders(dev.coordinator.journal.v1.Contender.newBuilder()
                         .setIncarnation(challengedIncarnation.incarnation().bits())

@@ -111,21 +111,21 @@ final class EvictTest {
         assertThat(statusOf(() -> evict("b", 0)).getMessage()).contains("check the pool before you repeat it");
     }
 
-    private Outlook evict(String instance, long run) {
+    private Outlook evict(String instance, long incarnation) {
         return node.operations()
                 .evict(EvictRequest.newBuilder()
                         .setPool("orders")
                         .setInstanceId(instance)
-                        .setIncarnation(run)
+                        .setIncarnation(incarnation)
                         .setRequestedBy("alice@laptop")
                         .setComment("writes nonsense")
                         .build())
                 .getOutlook();
     }
 
-    private CheckInResponse checksIn(String instance, long run, CheckInRequest.Builder request) {
+    private CheckInResponse checksIn(String instance, long incarnation, CheckInRequest.Builder request) {
         return node.leases()
-                .checkIn(checkIn("orders", instance, run, seq++)
+                .checkIn(checkIn("orders", instance, incarnation, seq++)
                         .mergeFrom(request.buildPartial())
                         .build());
     }

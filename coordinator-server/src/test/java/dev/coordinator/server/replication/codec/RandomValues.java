@@ -120,14 +120,14 @@ public final class RandomValues {
     }
 
     private Command checkIn() {
-        IncarnationId run = incarnation();
+        IncarnationId incarnation = incarnation();
         return new Command.CheckIn(
                 pool(),
                 instance(),
-                run,
+                incarnation,
                 list(3, this::incarnation),
                 random.nextLong(),
-                run.isBare() ? 0 : positive(),
+                incarnation.isBare() ? 0 : positive(),
                 instanceAttributes(),
                 holding(),
                 random.nextBoolean(),
@@ -137,8 +137,8 @@ public final class RandomValues {
     }
 
     private Command leave() {
-        IncarnationId run = incarnation();
-        return new Command.Leave(pool(), instance(), run, run.isBare() ? 0 : positive(), bool());
+        IncarnationId incarnation = incarnation();
+        return new Command.Leave(pool(), instance(), incarnation, incarnation.isBare() ? 0 : positive(), bool());
     }
 
     public ReportedEpoch holding() {
