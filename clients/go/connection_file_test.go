@@ -1,6 +1,8 @@
 package coordinator
 
 import (
+	"encoding/base64"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -19,9 +21,56 @@ func writeConnectionFile(t *testing.T, text string) string {
 	return path
 }
 
+func readConnectionFile(given string) (connectionFile, error) {
+	source, err := openConnectionFile(given)
+	if err != nil {
+		return connectionFile{}, err
+	}
+	return source.read()
+}
+
+func TestContentAsEditorsAndSecretStoresChangeIt(t *testing.T) {
+	whole := "# " + strings.Repeat("comment ", 30) + "\n" + connectionText
+	for _, text := range []string{
+		whole, strings.ReplaceAll(whole, "\n", "\r"), strings.ReplaceAll(whole, "\n", "\n    "),
+		strings.ReplaceAll(whole, "\n", " "), fmt.Sprintf("%q", whole), strings.Replace(whole, "secret", `"secret"`, 1),
+		base64.StdEncoding.EncodeToString([]byte(whole)),
+	} {
+		for _, given := range []string{text, writeConnectionFile(t, text)} {
+			file, err := readConnectionFile(given)
+			if err != nil || file.urls != "https://n1:7402" || file.token != "secret" ||
+				file.certificates != connectionText[strings.Index(connectionText, "-----"):] {
+				t.Error(text, file, err)
+			}
+		}
+	}
+}
+
+func TestSitesOfAConnectionFile(t *testing.T) {
+	file, err := readConnectionFile("site = fra\nnode_sites = ams\n" + connectionText)
+	if err != nil || file.site != "fra" || fmt.Sprint(file.nodeSites) != "[ams]" {
+		t.Error(file, err)
+	}
+	_, err = readConnectionFile("node_sites = ams,fra\n" + connectionText)
+	if err == nil || !strings.Contains(err.Error(), "node_sites has 2 entries, but urls has 1") {
+		t.Error(err)
+	}
+}
+
+func TestTokenInTheWrongOptionIsNotShown(t *testing.T) {
+	token := "coord_" + strings.Repeat("s3cret", 7)
+	for _, value := range []string{token, "token = " + token} {
+		for _, member := range []Member{{ConnectionFile: value}, {TokenFile: value}, {Key: value}, {Nodes: []string{value}}} {
+			if _, err := member.withConnectionFile(); err == nil || strings.Contains(err.Error(), "s3cret") {
+				t.Error(err)
+			}
+		}
+	}
+}
+
 func TestConnectionFileAsWindowsSavesIt(t *testing.T) {
 	file, err := readConnectionFile(writeConnectionFile(t, "\uFEFF"+strings.ReplaceAll(connectionText, "\n", "\r\n")))
-	if err != nil || file != (connectionFile{urls: "https://n1:7402", token: "secret"}) {
+	if err != nil || file.urls != "https://n1:7402" || file.token != "secret" {
 		t.Fatal(file, err)
 	}
 }

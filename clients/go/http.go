@@ -90,8 +90,11 @@ func (t *httpTransport) send(ctx context.Context, r *request) (result outcome) {
 
 // take returns the idle connection if it still fits, or else a new one.
 func (t *httpTransport) take(node string) (*connection, error) {
-	credentials := ""
-	for _, file := range []string{t.member.CA, t.member.Certificate, t.member.Key} {
+	credentials, _, err := t.member.authorities()
+	if err != nil {
+		return nil, err
+	}
+	for _, file := range []string{t.member.Certificate, t.member.Key} {
 		if file != "" {
 			content, err := os.ReadFile(file)
 			if err != nil {
@@ -153,8 +156,8 @@ func (m Member) post(ctx context.Context, r *request) (*http.Request, error) {
 			return nil, err
 		}
 		call.Header.Set("Authorization", "Bearer "+token)
-	} else if m.ConnectionFile != "" {
-		file, err := readConnectionFile(m.ConnectionFile)
+	} else if m.connection != nil {
+		file, err := m.connection.read()
 		if err != nil {
 			return nil, err
 		}
@@ -179,14 +182,14 @@ func readToken(file string) (string, error) {
 
 func (m Member) tls() (*tls.Config, error) {
 	config := &tls.Config{MinVersion: tls.VersionTLS12}
-	if m.CA != "" {
-		pem, err := os.ReadFile(m.CA)
-		if err != nil {
-			return nil, err
-		}
+	pem, name, err := m.authorities()
+	if err != nil {
+		return nil, err
+	}
+	if name != "" {
 		config.RootCAs = x509.NewCertPool()
-		if !config.RootCAs.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("%s contains no certificate", m.CA)
+		if !config.RootCAs.AppendCertsFromPEM([]byte(pem)) {
+			return nil, fmt.Errorf("%s contains no certificate", name)
 		}
 	}
 	if m.Certificate != "" {

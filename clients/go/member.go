@@ -63,9 +63,11 @@ type Member struct {
 	StateDir string
 	// OnPrimaryChange is called in a goroutine of its own whenever Status.Primary has changed. A slow one skips changes.
 	OnPrimaryChange func(primary *Primary)
-	// ConnectionFile is the path of a file of `coordctl setup`, with the nodes, the CA and a token; Nodes, CA and TokenFile
-	// replace its parts. Default: the variable COORDINATOR_CONNECTION_FILE, unless other nodes are named.
+	// ConnectionFile is the path or the content of a file of `coordctl setup`, with the nodes, the CA and a token; Nodes, CA
+	// and TokenFile replace its parts. Default: the variable COORDINATOR_CONNECTION_FILE, unless other nodes are named.
 	ConnectionFile string
+
+	connection *connectionSource // ConnectionFile, once it is opened
 }
 
 // Work is what only the primary does. It must return soon after ctx is done. Pass the epoch, the fencing token, to
@@ -102,7 +104,7 @@ func (m Member) Start(ctx context.Context, work Work) (*Membership, error) {
 		list = "localhost:7402"
 	}
 	scheme := "http"
-	if m.CA != "" || m.Certificate != "" || m.Key != "" {
+	if m.CA != "" || m.connection != nil || m.Certificate != "" || m.Key != "" {
 		scheme = "https"
 	}
 	nodes, err := nodeURLs(list, scheme)

@@ -83,8 +83,8 @@ export interface Attributes {
 
 export interface MemberOptions extends Attributes {
   /**
-   * Path of a file of `coordctl setup`, with the nodes, the CA and a token; `nodes`, `ca` and `tokenFile` replace its
-   * parts. Default: the variable COORDINATOR_CONNECTION_FILE, unless other nodes are named.
+   * Path or content of a file of `coordctl setup`, with the nodes, the CA and a token; `nodes`, `ca` and `tokenFile`
+   * replace its parts. Default: the variable COORDINATOR_CONNECTION_FILE, unless other nodes are named.
    */
   connectionFile?: string;
   /** URLs of the cluster, as a list or as one text. Default: the variable COORDINATOR_URLS. */

@@ -3,34 +3,93 @@
 
 const { fs, path: paths } = require('./builtins.js');
 
-/** The URLs are read once, the token again for each request. The file itself serves as the PEM file of the CA. */
+const KEY = '(?:endpoints|urls|token|site|node_sites)[ \\t]*=';
+const CONTENT = new RegExp(`^[ \\t\\uFEFF]*${KEY}|-----BEGIN `, 'm');
+const CERTIFICATE = /-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]*-----END CERTIFICATE-----/g;
+const SECRET = /coord_[\w-]{32,}|eyJ[\w-]{8,}\.[\w-]{8,}\.|PRIVATE KEY-----/;
+
+/** @type {Map<string, string>} by device and inode; a pipe gives its content only once */
+const pipes = new Map();
+
+/**
+ * The URLs and sites are read once. The token and the CA of a regular file are read again for each request. Errors don't
+ * contain the token, because they are logged.
+ */
 class ConnectionFile {
-  /** @param {string} path */
-  constructor(path) {
-    this.path = paths.resolve(path); // the application may change directory
-    const text = fs.readFileSync(this.path, 'utf8');
-    this.urls = this.#value(text, 'urls');
+  #name;
+  /** @type {string | undefined} */
+  #content;
+
+  /** @param {string} given the path of a file or a pipe, or the content */
+  constructor(given) {
+    this.#name = paths.resolve(given); // the application may change directory
+    if (fs.existsSync(given)) {
+      this.#content = contentOfPipe(given);
+    } else if (CONTENT.test(restored(given))) {
+      [this.#name, this.#content] = ['the given text', given];
+    } else if (mayBeSecret(given)) {
+      throw new TypeError('the value is neither the path nor the content of a connection file.'
+        + ' It is not shown, because it may be a token');
+    }
+    const text = restored(this.#content ?? decoded(fs.readFileSync(this.#name)));
+    this.urls = this.#required(text, 'urls');
     this.#tokenIn(text);
-    if (!text.includes('-----END CERTIFICATE-----')) throw this.#incomplete('CA certificate');
+    this.#certificatesIn(text);
+    this.site = valueOf(text, 'site') || undefined;
+    /** In the order of the URLs; empty if the file names none. */
+    this.nodeSites = this.#nodeSitesIn(text);
   }
 
   /** @returns {Promise<string>} */
   async token() {
-    return this.#tokenIn(await fs.promises.readFile(this.path, 'utf8'));
+    return this.#tokenIn(await this.#text());
+  }
+
+  /** @returns {Promise<string>} the certificates of the CA, between their PEM markers */
+  async certificates() {
+    return this.#certificatesIn(await this.#text());
+  }
+
+  /** @returns {Promise<string>} */
+  async #text() {
+    return restored(this.#content ?? decoded(await fs.promises.readFile(this.#name)));
   }
 
   /**
-   * Errors don't contain the token, because they are logged.
-   *
    * @param {string} text
    * @returns {string}
    */
   #tokenIn(text) {
-    const token = this.#value(text, 'token');
+    const token = this.#required(text, 'token');
     if (!/^[!-~]{1,8192}$/.test(token)) {
-      throw new TypeError(`${this.path}: a token must have 1 to 8192 visible ASCII characters, without spaces`);
+      throw new TypeError(`${this.#name}: a token must have 1 to 8192 visible ASCII characters, without spaces`);
     }
     return token;
+  }
+
+  /**
+   * @param {string} text
+   * @returns {string}
+   */
+  #certificatesIn(text) {
+    const found = text.match(CERTIFICATE);
+    if (!found) throw this.#incomplete('CA certificate');
+    return found.join('\n');
+  }
+
+  /**
+   * @param {string} text
+   * @returns {string[]}
+   */
+  #nodeSitesIn(text) {
+    const listed = valueOf(text, 'node_sites');
+    const sites = listed ? listed.split(',').map((site) => site.trim()) : [];
+    const nodes = this.urls.match(/[^,"'\s]+/g)?.length ?? 0;
+    if (sites.length && sites.length !== nodes) {
+      throw new TypeError(`${this.#name}: node_sites has ${sites.length} entries, but urls has ${nodes}.`
+        + ' Name one site for each node, in the same order');
+    }
+    return sites;
   }
 
   /**
@@ -38,8 +97,8 @@ class ConnectionFile {
    * @param {string} key
    * @returns {string}
    */
-  #value(text, key) {
-    const value = new RegExp(`^[ \\t\\uFEFF]*${key}[ \\t]*=(.*)$`, 'm').exec(text)?.[1].trim();
+  #required(text, key) {
+    const value = valueOf(text, key);
     if (!value) throw this.#incomplete(`line '${key} = ...'`);
     return value;
   }
@@ -49,7 +108,7 @@ class ConnectionFile {
    * @returns {TypeError}
    */
   #incomplete(missing) {
-    return new TypeError(`${this.path} is not a complete connection file in UTF-8: it has no ${missing}.`
+    return new TypeError(`${this.#name} is not a complete connection file: it has no ${missing}.`
       + ' Copy NAME.connection from the folder of `coordctl setup`');
   }
 }
@@ -62,8 +121,83 @@ class ConnectionFile {
  * @returns {ConnectionFile | undefined}
  */
 function connectionFileOf(given, hasNodes) {
-  const path = given || (hasNodes || process.env.COORDINATOR_URLS ? undefined : process.env.COORDINATOR_CONNECTION_FILE);
-  return path ? new ConnectionFile(path) : undefined;
+  const value = given || (hasNodes || process.env.COORDINATOR_URLS ? undefined : process.env.COORDINATOR_CONNECTION_FILE);
+  return value ? new ConnectionFile(value) : undefined;
 }
 
-module.exports = { connectionFileOf };
+/**
+ * Refuses a token or key in an option that takes a path or an address, because later errors would quote it.
+ *
+ * @param {Record<string, unknown>} options
+ * @returns {void}
+ */
+function refuseSecrets(options) {
+  for (const [name, value] of Object.entries(options)) {
+    if (SECRET.test(String(value)) && !fs.existsSync(String(value))) {
+      throw new TypeError(`${name} contains a token or key, but takes only its path or an address`);
+    }
+  }
+}
+
+/**
+ * @param {string} value
+ * @returns {boolean}
+ */
+function mayBeSecret(value) {
+  const looksLikePath = value.includes('/') || value.endsWith('.connection') || value.length < 20;
+  return !looksLikePath || value.length > 512 || SECRET.test(value);
+}
+
+/**
+ * @param {string} path
+ * @returns {string | undefined} nothing for a regular file
+ */
+function contentOfPipe(path) {
+  const status = fs.statSync(path), key = `${status.dev}:${status.ino}`;
+  if (status.isFile()) return undefined;
+  if (!pipes.has(key)) pipes.set(key, decoded(fs.readFileSync(path)));
+  return pipes.get(key);
+}
+
+/**
+ * @param {Buffer} bytes
+ * @returns {string}
+ */
+function decoded(bytes) {
+  if (bytes[0] === 0xfe && bytes[1] === 0xff && bytes.length % 2 === 0) bytes.swap16();
+  return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8');
+}
+
+/**
+ * Accepts quotes around everything, Base64, and line ends that are CR, written as \n, or spaces.
+ *
+ * @param {string} given
+ * @returns {string}
+ */
+function restored(given) {
+  let text = unquoted(given);
+  if (/^[A-Za-z0-9+/]{256,}=*$/.test(text.replace(/\s/g, ''))) text = Buffer.from(text, 'base64').toString();
+  text = text.replace(/\r/g, '\n').trim();
+  if (!text.includes('\n')) text = text.replace(/(\\r)?\\n/g, '\n');
+  if (!text.includes('\n')) text = text.replace(new RegExp(` (?=${KEY}|#|-----BEGIN )`, 'g'), '\n');
+  return text;
+}
+
+/**
+ * @param {string} value
+ * @returns {string}
+ */
+function unquoted(value) {
+  return value.replace(/\u00A0/g, ' ').trim().replace(/^(["'])(.*)\1$/s, '$2').trim();
+}
+
+/**
+ * @param {string} text
+ * @param {string} key
+ * @returns {string}
+ */
+function valueOf(text, key) {
+  return unquoted(new RegExp(`^[ \\t\\uFEFF]*${key}[ \\t]*=(.*)$`, 'm').exec(text)?.[1] ?? '');
+}
+
+module.exports = { connectionFileOf, refuseSecrets };

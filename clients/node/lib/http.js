@@ -53,7 +53,8 @@ function anchors(pem) {
  */
 async function send(request, files, signal, connection = new Connection()) {
   const [ca, cert, key, token] = await Promise.all([
-    ...[files.ca, files.certificate, files.key].map((file) => (file ? readFile(file) : undefined)),
+    files.ca ? readFile(files.ca) : files.connectionFile?.certificates(),
+    ...[files.certificate, files.key].map((file) => (file ? readFile(file) : undefined)),
     files.tokenFile ? readToken(files.tokenFile) : files.connectionFile?.token(),
   ]);
   const body = JSON.stringify(request.body);

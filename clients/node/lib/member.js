@@ -7,7 +7,7 @@ const { setTimeout: sleep } = require('./builtins.js').timers;
 const { isDeepStrictEqual } = require('./builtins.js').util;
 const { newWrite } = require('./checkpoints.js');
 const { leaseClock } = require('./clock.js');
-const { connectionFileOf } = require('./connection-file.js');
+const { connectionFileOf, refuseSecrets } = require('./connection-file.js');
 const { endpoints } = require('./endpoints.js');
 const { EventLoopWatch } = require('./event-loop.js');
 const { Connection, send } = require('./http.js');
@@ -77,8 +77,10 @@ class Member {
     this.#name = `${pool}/${instance}`;
     const hasNodes = [nodes].flat().some((text) => text);
     const connectionFile = standalone === true ? undefined : connectionFileOf(options.connectionFile, hasNodes);
-    const ca = options.ca || connectionFile?.path;
-    this.#nodes = endpoints(connectionFile && !hasNodes ? connectionFile.urls : nodes, ca || certificate || key ? 'https' : 'http');
+    const { ca } = options;
+    refuseSecrets({ nodes: hasNodes ? nodes : process.env.COORDINATOR_URLS, ca, certificate, key, tokenFile });
+    const scheme = connectionFile || ca || certificate || key ? 'https' : 'http';
+    this.#nodes = endpoints(connectionFile && !hasNodes ? connectionFile.urls : nodes, scheme);
     if (!pool || !instance || !this.#nodes.length) {
       throw new TypeError('a member needs a pool, an instance and the URL of a node');
     }

@@ -19,6 +19,35 @@ test('a file as Windows saves it is read again for its token', async () => {
   assert.deepEqual([file?.urls, await file?.token()], ['https://n1:7402', 'newer']);
 });
 
+test('content as editors and secret stores change it', async () => {
+  const whole = `# ${'comment '.repeat(30)}\n${TEXT}`;
+  for (const text of [
+    whole, whole.replaceAll('\n', '\r'), whole.replaceAll('\n', '\n    '), whole.replaceAll('\n', ' '), JSON.stringify(whole),
+    whole.replace('secret', '"secret"'), Buffer.from(whole).toString('base64'),
+  ]) {
+    writeFileSync(connectionFile, `\uFEFF${text}`, 'utf16le');
+    for (const file of [connectionFileOf(text, false), connectionFileOf(connectionFile, false)]) {
+      assert.deepEqual([file?.urls, await file?.token()], ['https://n1:7402', 'secret']);
+      assert.match(String(await file?.certificates()), /^-----BEGIN CERTIFICATE-----\s+AA==\s+-----END CERTIFICATE-----$/);
+    }
+  }
+});
+
+test('sites', () => {
+  const file = connectionFileOf(`site = fra\nnode_sites = ams\n${TEXT}`, false);
+  assert.deepEqual([file?.site, file?.nodeSites], ['fra', ['ams']]);
+  assert.throws(() => connectionFileOf(`node_sites = ams,fra\n${TEXT}`, false), /node_sites has 2 entries, but urls has 1/);
+});
+
+test('a token in the wrong option is not shown', () => {
+  const token = `coord_${'s3cret'.repeat(7)}`;
+  for (const option of ['connectionFile', 'tokenFile', 'key', 'ca', 'nodes']) {
+    for (const value of [token, `token = ${token}`]) {
+      assert.throws(() => new Member('orders', 'a', { [option]: value }), /^(?!.*s3cret)TypeError/s);
+    }
+  }
+});
+
 test('an incomplete file is named without its token', () => {
   for (const part of ['urls', 'token', 'END']) {
     writeFileSync(connectionFile, TEXT.replace(part, 'x'));

@@ -44,6 +44,7 @@ class Transport:
         self._connection: Optional[http.client.HTTPConnection] = None
         self._node, self._used = "", 0.0  # of that connection
         self._context: Optional[ssl.SSLContext] = None
+        self._ca_text: Optional[str] = None  # of the connection file
         self._files: List[bytes] = []  # from which that context was made
         self._lock = threading.RLock()  # a signal handler may interrupt a call by another one
         self._request: Optional[Request] = None  # None: interrupted
@@ -73,6 +74,9 @@ class Transport:
             headers["Authorization"] = "Bearer " + self._connection_file.token()
         ends = time.monotonic() + request.timeout
         files = [Path(file).read_bytes() for file in (self._ca, self._certificate, self._key) if file]
+        if self._connection_file and not self._ca:
+            self._ca_text = self._connection_file.certificates()
+            files.append(self._ca_text.encode())
         if files != self._files:
             self._files, self._context = files, None
             self.close()
@@ -140,8 +144,8 @@ class Transport:
         return connection
 
     def _tls(self) -> ssl.SSLContext:
-        if not self._context or not self._ca:  # the authorities of the system may have changed
-            context = ssl.create_default_context(cafile=self._ca)
+        if not self._context or not (self._ca or self._ca_text):  # the authorities of the system may have changed
+            context = ssl.create_default_context(cafile=self._ca, cadata=self._ca_text)
             context.verify_flags |= PARTIAL_CHAIN
             if self._certificate:
                 load_chain(context, self._certificate, self._key)

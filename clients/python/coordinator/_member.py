@@ -14,7 +14,7 @@ from typing import Any, Awaitable, Callable, Coroutine, Dict, Iterator, List, Ma
 from ._changes import Changes
 from ._checkpoints import Checkpoints, Write, not_primary
 from ._clock import LeaseClock
-from ._connection_file import connection_file_of
+from ._connection_file import connection_file_of, refuse_secrets
 from ._endpoints import endpoints
 from ._grant import Grant, StopReason
 from ._http import Transport
@@ -120,8 +120,9 @@ class Member:
     The instance holds the lease for as long as the body of the loop runs. If the body ends early, another instance takes
     over. Other threads than that of the `with` block may run the loop; the block ends when their work has stopped.
 
-    `connection_file` is the path of a file of `coordctl setup`, with the nodes, the CA and a token; `nodes`, `ca` and
-    `token_file` replace its parts. The default is the variable COORDINATOR_CONNECTION_FILE, unless other nodes are named.
+    `connection_file` is the path or the content of a file of `coordctl setup`, with the nodes, the CA and a token;
+    `nodes`, `ca` and `token_file` replace its parts. The default is the variable COORDINATOR_CONNECTION_FILE, unless
+    other nodes are named.
 
     `nodes` are the URLs of the cluster, as a list or as one text; the default is the variable COORDINATOR_URLS.
 
@@ -162,10 +163,13 @@ class Member:
         connection_file: "Union[str, os.PathLike[str], None]" = None
     ):
         connection = None if standalone is True else connection_file_of(connection_file, nodes)
+        refuse_secrets(
+            nodes=nodes or os.environ.get("COORDINATOR_URLS"), ca=ca, certificate=certificate, key=key, token_file=token_file
+        )
         if connection:
-            nodes, ca = nodes or connection.urls, ca or connection.path
+            nodes = nodes or connection.urls
         self._pool, self._instance, self._name = pool, instance, "%s/%s" % (pool, instance)
-        self._nodes = endpoints(nodes, "https" if ca or certificate or key else "http")
+        self._nodes = endpoints(nodes, "https" if connection or ca or certificate or key else "http")
         if not pool or not instance or not self._nodes:
             raise ValueError("a member needs a pool, an instance and the URL of a node")
         check_name("pool", pool, 253)

@@ -1,5 +1,6 @@
 """The connection file of `coordctl setup`."""
 
+import base64
 import os
 import tempfile
 import unittest
@@ -23,6 +24,43 @@ class ConnectionFileTest(unittest.TestCase):
         file = ConnectionFile(self.path)
         self.path.write_bytes(TEXT.replace("secret", "newer").replace("\n", "\r\n").encode("utf-8-sig"))
         self.assertEqual((file.urls, file.token()), ("https://n1:7402", "newer"))
+
+    def test_content_as_editors_and_secret_stores_change_it(self) -> None:
+        whole = "# " + "comment " * 30 + "\n" + TEXT
+        for text in (
+            whole,
+            whole.replace("\n", "\r"),
+            whole.replace("\n", "\n    "),
+            whole.replace("\n", " "),
+            '"' + whole.replace("\n", "\\n") + '"',
+            whole.replace("secret", '"secret"'),
+            base64.encodebytes(whole.encode()).decode(),
+        ):
+            self.path.write_bytes(text.encode("utf-16"))
+            for file in (ConnectionFile(text), ConnectionFile(self.path)):
+                self.assertEqual((file.urls, file.token()), ("https://n1:7402", "secret"))
+                self.assertEqual(file.certificates(), TEXT[TEXT.index("-----"):])
+
+    def test_pipe_serves_several_members(self) -> None:
+        reader, writer = os.pipe()
+        self.addCleanup(os.close, reader)
+        os.write(writer, TEXT.encode())
+        os.close(writer)
+        self.assertEqual([ConnectionFile(f"/dev/fd/{reader}").token() for _ in range(2)], ["secret", "secret"])
+
+    def test_sites(self) -> None:
+        file = ConnectionFile("site = fra\nnode_sites = ams\n" + TEXT)
+        self.assertEqual((file.site, file.node_sites), ("fra", ["ams"]))
+        with self.assertRaisesRegex(ValueError, "node_sites has 2 entries, but urls has 1"):
+            ConnectionFile("node_sites = ams,fra\n" + TEXT)
+
+    def test_token_in_the_wrong_option_is_not_shown(self) -> None:
+        token = "coord_" + "s3cret" * 7
+        for option in ("connection_file", "token_file", "key", "ca", "nodes"):
+            for value in (token, "token = " + token):
+                with self.assertRaises(ValueError) as raised:
+                    Member("orders", "a", **{option: value})  # type: ignore[arg-type]
+                self.assertNotIn("s3cret", str(raised.exception))
 
     def test_incomplete_file_is_named_without_its_token(self) -> None:
         for part in ("urls", "token", "END"):

@@ -24,6 +24,7 @@ public sealed interface Endpoint permits TcpEndpoint, UnixEndpoint {
      * @throws IllegalArgumentException if the text has none of these forms; the message explains the correct form
      */
     static Endpoint parse(String text) {
+        EndpointList.refuseSecrets(text);
         String trimmed = text.strip();
         return trimmed.startsWith(PREFIX)
                 ? new UnixEndpoint(Path.of(trimmed.substring(PREFIX.length())))
@@ -37,6 +38,7 @@ public sealed interface Endpoint permits TcpEndpoint, UnixEndpoint {
      * @throws IllegalArgumentException if an endpoint is malformed, there is none, or there are more than 64
      */
     static List<Endpoint> parseAll(String... texts) {
+        Arrays.stream(texts).forEach(EndpointList::refuseSecrets);
         return EndpointList.validate(Arrays.stream(texts)
                 .map(text -> text.stripTrailing().endsWith(",") ? text.substring(0, text.lastIndexOf(',')) : text)
                 .flatMap(text -> Arrays.stream(text.split(",", -1)))

@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.internal.Secrets;
 import java.util.LinkedHashSet;
 import java.util.List;
 
@@ -17,5 +18,12 @@ final class EndpointList {
             throw new IllegalArgumentException("expected 1 to " + MAX_ENDPOINTS + " endpoints, got " + distinct.size());
         }
         return distinct;
+    }
+
+    /** Refuses a token or key, which messages about an endpoint would quote. */
+    static void refuseSecrets(String text) {
+        if (Secrets.areIn(text)) {
+            throw new IllegalArgumentException("a token or key was given in place of an endpoint");
+        }
     }
 }

@@ -28,14 +28,14 @@ final class ClientSettings {
     private ClientSettings() {}
 
     static Coordinator connect(CoordinatorProperties properties, Time time) {
-        CoordinatorBuilder builder = builder(properties);
+        Optional<ConnectionFile> file = text(properties.connectionFile())
+                .map(value -> check("coordinator.connection-file", () -> connectionFile(value)));
+        CoordinatorBuilder builder = builder(properties, file);
         check("coordinator.attempt-timeout", () -> builder.attemptTimeout(properties.attemptTimeout()));
         check(
                 "coordinator.stop-timeout",
                 () -> builder.closeTimeout(properties.stopTimeout().plus(RELEASE_TIMEOUT)));
-        check(
-                "coordinator.tls",
-                () -> tls(properties.tls(), properties.connectionFile()).map(builder::tls));
+        check("coordinator.tls", () -> tls(properties.tls(), file).map(builder::tls));
         if (!properties.tokenFile().isEmpty()) {
             ClientToken token =
                     check("coordinator.token-file", () -> ClientToken.inFile(Path.of(properties.tokenFile())));
@@ -45,10 +45,18 @@ final class ClientSettings {
         return ClientTime.set(builder, time).connect();
     }
 
+    /** The variable may have the content of the file. */
+    private static ConnectionFile connectionFile(String value) {
+        return value.strip()
+                        .equals(System.getenv()
+                                .getOrDefault(ConnectionFile.VARIABLE, "")
+                                .strip())
+                ? ConnectionFile.fromEnvironment()
+                : ConnectionFile.read(Path.of(value));
+    }
+
     /** Returns a builder with the endpoints, and with the CA and the token if there is a connection file. */
-    private static CoordinatorBuilder builder(CoordinatorProperties properties) {
-        Optional<ConnectionFile> file = text(properties.connectionFile())
-                .map(path -> check("coordinator.connection-file", () -> ConnectionFile.read(Path.of(path))));
+    private static CoordinatorBuilder builder(CoordinatorProperties properties, Optional<ConnectionFile> file) {
         if (properties.endpoints().isEmpty() && file.isEmpty()) {
             throw new SettingException(
                     "coordinator.endpoints is missing.",
@@ -67,8 +75,8 @@ final class ClientSettings {
                 .orElse(builder);
     }
 
-    /** @param connectionFile has the trusted CA, unless the settings name another; may be empty */
-    private static Optional<ClientTls> tls(CoordinatorProperties.Tls files, String connectionFile) {
+    /** @param connectionFile has the trusted CA, unless the settings name another */
+    private static Optional<ClientTls> tls(CoordinatorProperties.Tls files, Optional<ConnectionFile> connectionFile) {
         if (files.certificate().isEmpty() != files.key().isEmpty()) {
             throw new SettingException(
                     "Only one of coordinator.tls.certificate and coordinator.tls.key is set.",
@@ -79,8 +87,8 @@ final class ClientSettings {
             return Optional.empty();
         }
         ClientTls tls = text(files.ca())
-                .or(() -> text(connectionFile))
                 .map(ca -> ClientTls.trusting(Path.of(ca)))
+                .or(() -> connectionFile.map(ConnectionFile::tls))
                 .orElseGet(ClientTls::trustingThisJava);
         return Optional.of(
                 files.certificate().isEmpty() ? tls : tls.showing(Path.of(files.certificate()), Path.of(files.key())));

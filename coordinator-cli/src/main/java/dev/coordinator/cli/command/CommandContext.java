@@ -9,10 +9,12 @@ import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.cli.text.TextWidth;
+import dev.coordinator.client.ConnectionFile;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.CoordinatorBuilder;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.internal.ClientTime;
+import dev.coordinator.client.internal.Secrets;
 import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.token.ClientToken;
@@ -144,6 +146,11 @@ public final class CommandContext {
                 throw new UncheckedIOException(e.getMessage(), e);
             }
         });
+    }
+
+    /** Returns the connection file that this command uses. */
+    public Optional<ConnectionFile> connectionFile() {
+        return resolved.connectionFile();
     }
 
     /** Endpoints for a connection other than {@link #clusterClient()}; at least one. */
@@ -359,7 +366,7 @@ public final class CommandContext {
 
     /** Prints to standard error, also with {@code --quiet}. */
     void printDiagnostic(String text) {
-        for (String line : text.split("\n", -1)) {
+        for (String line : Secrets.hide(text).split("\n", -1)) {
             String words = line.stripLeading();
             String indent = line.substring(0, line.length() - words.length());
             layout().hanging(indent, words, Style.PLAIN).forEach(environment.err()::println);

@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import dev.coordinator.cli.command.Profile.OptionValue;
 import dev.coordinator.client.ConnectionFile;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.client.internal.Secrets;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.common.text.DurationText;
@@ -40,6 +41,7 @@ final class ResolvedOptions {
     private static final OptionValue DEFAULT_TIMEOUT = new OptionValue("5s", "the default");
     private static final OptionValue DEFAULT_OUTPUT = new OptionValue("table", "the default");
 
+    private static final String CONNECTION_FILE = "the connection file";
     private static final String SYSTEM = "system";
     private static final String TRUST_STORE = "javax.net.ssl.trustStore";
 
@@ -50,7 +52,7 @@ final class ResolvedOptions {
     private final Supplier<Optional<NamedConnection>> connection = Suppliers.memoize(this::readConnection);
     private @Nullable Profile profile;
 
-    private record NamedConnection(Path path, ConnectionFile file) {}
+    private record NamedConnection(String source, ConnectionFile file) {}
 
     ResolvedOptions(GlobalOptions options, Map<String, String> environment, Path home) {
         this.options = options;
@@ -61,6 +63,11 @@ final class ResolvedOptions {
     List<Endpoint> endpoints() {
         // The library rejects https://, because its endpoints do not enable TLS. Here they do: see tls().
         return parsed(endpointsSetting(), text -> Endpoint.parseAll(text.replaceAll("(?i)https://", "http://")));
+    }
+
+    /** Returns the connection file that this command uses. */
+    Optional<ConnectionFile> connectionFile() {
+        return connection.get().map(NamedConnection::file);
     }
 
     /** Returns the option, variable or profile that set the endpoints, for messages. */
@@ -90,9 +97,7 @@ final class ResolvedOptions {
     /** TLS settings; empty: plaintext. */
     Optional<ClientTls> tls() {
         Optional<OptionValue> ca = setting("--ca", options.ca, "COORDCTL_CA", Profile.CA)
-                .or(() -> connection
-                        .get()
-                        .map(named -> new OptionValue(named.path().toString(), "the connection file")))
+                .or(() -> connection.get().map(named -> new OptionValue(named.source(), CONNECTION_FILE)))
                 .or(() -> Optional.of(endpointsSetting())
                         .filter(endpoints ->
                                 endpoints.value().toLowerCase(Locale.ROOT).contains("https://"))
@@ -103,11 +108,18 @@ final class ResolvedOptions {
         require(key, cert, "the private key needs its certificate: set it with --cert");
         require(cert, ca, "a client certificate needs TLS: set the trusted certificate authorities with --ca");
         return ca.map(authorities -> {
-            ClientTls tls = requireValue(authorities).equals(SYSTEM)
-                    ? ClientTls.trustingThisJava()
-                    : ClientTls.trusting(path(authorities));
+            ClientTls tls = trusting(authorities);
             return cert.isPresent() ? tls.showing(path(cert.get()), path(key.orElseThrow())) : tls;
         });
+    }
+
+    private ClientTls trusting(OptionValue authorities) {
+        if (authorities.source().equals(CONNECTION_FILE)) {
+            return connection.get().orElseThrow().file().tls();
+        }
+        return requireValue(authorities).equals(SYSTEM)
+                ? ClientTls.trustingThisJava()
+                : ClientTls.trusting(path(authorities));
     }
 
     /**
@@ -122,7 +134,9 @@ final class ResolvedOptions {
 
     private ChannelCredentials readCredentials() {
         Optional<ClientTls> tls = tls();
-        if (tls.flatMap(ClientTls::authorities).isPresent() && System.getProperty(TRUST_STORE) == null) {
+        boolean hasOwnCa = tls.flatMap(ClientTls::authorities).isPresent()
+                || tls.flatMap(ClientTls::authoritiesPem).isPresent();
+        if (hasOwnCa && System.getProperty(TRUST_STORE) == null) {
             // Otherwise Netty first initializes TLS with Java's own authorities, which takes a fifth of a command's
             // time.
             System.setProperty(TRUST_STORE, "NONE");
@@ -156,7 +170,7 @@ final class ResolvedOptions {
 
     private ClientToken tokenFromFile(OptionValue optionValue) {
         Path file = path(optionValue);
-        return checked(CommandContext.tokenIn(file), file.toString());
+        return checked(CommandContext.tokenIn(file), Secrets.hide(file.toString()));
     }
 
     /** Token from the variable that holds the token itself; a profile can't hold one. */
@@ -214,7 +228,7 @@ final class ResolvedOptions {
                                 named.file().endpoints().stream()
                                         .map(Endpoint::toString)
                                         .collect(Collectors.joining(",")),
-                                named.path().toString())))
+                                named.source())))
                 .orElse(DEFAULT_ENDPOINTS);
     }
 
@@ -227,8 +241,10 @@ final class ResolvedOptions {
         return option("--connection", options.connection)
                 .or(() -> namesOtherNodes ? Optional.empty() : variable(ConnectionFile.VARIABLE))
                 .map(given -> {
-                    Path file = path(given);
-                    return new NamedConnection(file.toAbsolutePath(), parsed(given, text -> ConnectionFile.read(file)));
+                    String value = given.value().startsWith("~/") ? path(given).toString() : given.value();
+                    ConnectionFile file = parsed(given, text -> ConnectionFile.of(value));
+                    String source = file.tls().authorities().map(Path::toString).orElse(given.source());
+                    return new NamedConnection(source, file);
                 });
     }
 

@@ -33,6 +33,10 @@ public final class TextFiles {
             }
             return decode(bytes);
         } catch (IOException e) {
+            if (Secrets.areIn(file.toString())) {
+                // Without the cause, whose message has the secret.
+                throw new IOException("a token or key was given in place of the path of its file");
+            }
             throw new IOException(file + ": " + reason(e), e);
         }
     }

@@ -21,11 +21,23 @@ import javax.net.ssl.SSLContext;
  * and existing connections continue. If a new file is invalid, the client logs a warning and uses the previous content.
  * Immutable.
  *
- * @param authorities file with the certificates of the trusted CAs; if empty, the client trusts the CAs that this Java
- *     installation trusts
+ * @param authorities file with the certificates of the trusted CAs; without it and {@code authoritiesPem}, the
+ *     client trusts the CAs that this Java installation trusts
  * @param own client certificate for nodes that request one; empty if the client has none
+ * @param authoritiesPem certificates of the trusted CAs as PEM text, in place of a file
  */
-public record ClientTls(Optional<Path> authorities, Optional<Own> own) {
+public record ClientTls(Optional<Path> authorities, Optional<Own> own, Optional<String> authoritiesPem) {
+
+    public ClientTls {
+        if (authorities.isPresent() && authoritiesPem.isPresent()) {
+            throw new IllegalArgumentException("the trusted CAs come from a file or from a text, not from both");
+        }
+    }
+
+    /** Creates settings whose trusted CAs are in a file, or are those of this Java installation. */
+    public ClientTls(Optional<Path> authorities, Optional<Own> own) {
+        this(authorities, own, Optional.empty());
+    }
 
     /**
      * Client certificate with its key.
@@ -40,6 +52,11 @@ public record ClientTls(Optional<Path> authorities, Optional<Own> own) {
         return new ClientTls(Optional.of(authorities), Optional.empty());
     }
 
+    /** Returns settings that trust only the CA certificates in this PEM text. */
+    public static ClientTls trustingPem(String certificates) {
+        return new ClientTls(Optional.empty(), Optional.empty(), Optional.of(certificates));
+    }
+
     /** Returns settings that trust the CAs that this Java installation trusts. */
     public static ClientTls trustingThisJava() {
         return new ClientTls(Optional.empty(), Optional.empty());
@@ -47,7 +64,7 @@ public record ClientTls(Optional<Path> authorities, Optional<Own> own) {
 
     /** Returns the same settings with a client certificate, for mutual TLS. */
     public ClientTls showing(Path certificate, Path key) {
-        return new ClientTls(authorities, Optional.of(new Own(certificate, key)));
+        return new ClientTls(authorities, Optional.of(new Own(certificate, key)), authoritiesPem);
     }
 
     /**

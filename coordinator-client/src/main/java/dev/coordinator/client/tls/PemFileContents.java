@@ -27,7 +27,7 @@ record PemFileContents(Optional<String> authorities, Optional<String> certificat
 
     static PemFileContents read(ClientTls tls) {
         return new PemFileContents(
-                tls.authorities().map(PemFileContents::read),
+                tls.authorities().map(PemFileContents::read).or(tls::authoritiesPem),
                 tls.own().map(own -> read(own.certificate())),
                 tls.own().map(own -> read(own.key())));
     }
@@ -87,7 +87,8 @@ record PemFileContents(Optional<String> authorities, Optional<String> certificat
     private static KeyStore store(ClientTls tls, String authorities) throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
-        for (X509Certificate authority : PemCertificates.read(tls.authorities().orElseThrow(), authorities)) {
+        String origin = tls.authorities().map(Path::toString).orElse("the CA's certificate");
+        for (X509Certificate authority : PemCertificates.read(origin, authorities)) {
             store.setCertificateEntry(Integer.toString(store.size()), authority);
         }
         return store;
@@ -116,6 +117,10 @@ record PemFileContents(Optional<String> authorities, Optional<String> certificat
          * @throws IllegalArgumentException if there is none, or one is invalid; the message names the file
          */
         static List<X509Certificate> read(Path file, String text) {
+            return read(file.toString(), text);
+        }
+
+        private static List<X509Certificate> read(String file, String text) {
             List<X509Certificate> read = new ArrayList<>();
             try {
                 CertificateFactory factory = CertificateFactory.getInstance("X.509");

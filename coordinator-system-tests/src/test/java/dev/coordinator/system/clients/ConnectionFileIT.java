@@ -99,6 +99,42 @@ class ConnectionFileIT {
         }
     }
 
+    /** One line, as many secret stores deliver a file. */
+    private static String content(String caller) throws IOException {
+        return Files.readString(file(caller)).replace('\n', ' ');
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PYTHON", "NODE", "GO"})
+    void theOtherClientsTakeTheContentFromAVariableOrAPipe(ExampleClient client) throws Exception {
+        for (String value : List.of("\"$CONTENT\"", "<(echo \"$CONTENT\")")) {
+            String pool = "orders/" + client + value.length();
+            String script = "exec env " + ConnectionFile.VARIABLE + "=" + value + " \"$@\"";
+            ExampleClient.Instance instance = ExampleClient.Instance.start(
+                    Stream.concat(Stream.of("bash", "-c", script, "bash"), client.command(folder).stream())
+                            .toList(),
+                    folder.resolve(client + "-" + value.length() + ".log"),
+                    Map.of("CONTENT", content("orders")),
+                    List.of(pool, "a"));
+            try {
+                await("the client is primary")
+                        .untilAsserted(() -> assertThat(instance.output()).contains("primary epoch="));
+            } finally {
+                instance.kill();
+            }
+        }
+    }
+
+    @Test
+    void coordctlTakesTheContent() throws IOException {
+        CliRunner.Result result = new CliRunner()
+                .withTime(Time.system())
+                .with(ConnectionFile.VARIABLE, content("admin"))
+                .run("pools", "--timeout", "30s");
+
+        assertThat(result.status()).as(result.err()).isZero();
+    }
+
     @Test
     void eachCallerMayDoOnlyWhatItsKindAllows() {
         assertThat(coordctl("admin", "pool", "set", "orders/x", "--failback").status())

@@ -1,0 +1,81 @@
+package dev.coordinator.client;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Text of a connection file, with its lines restored after an editor or a secret store has changed them. */
+final class ConnectionText {
+
+    private static final String KEY = "(?:endpoints|urls|token|site|node_sites)[ \\t]*=";
+    private static final Pattern CONTENT = Pattern.compile("(?m)^[\\h\\uFEFF]*" + KEY + "|-----BEGIN ");
+    private static final Pattern CERTIFICATE =
+            Pattern.compile("-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\\s]*+-----END CERTIFICATE-----");
+
+    /** Shorter than any encoded connection file, and longer than a usual path. */
+    private static final int MIN_BASE64 = 256;
+
+    private final String text;
+
+    /** Accepts quotes around everything, Base64, and line ends that are CR, written as {@code \n}, or spaces. */
+    ConnectionText(String given) {
+        String lines = decoded(unquoted(given)).replace('\r', '\n').strip();
+        if (lines.indexOf('\n') < 0) {
+            lines = lines.replaceAll("(\\\\r)?\\\\n", "\n");
+        }
+        if (lines.indexOf('\n') < 0) {
+            lines = lines.replaceAll(" (?=" + KEY + "|#|-----BEGIN )", "\n");
+        }
+        text = lines;
+    }
+
+    private static String decoded(String text) {
+        String compact = text.replaceAll("\\s", "");
+        if (compact.length() < MIN_BASE64) {
+            return text;
+        }
+        try {
+            return new String(Base64.getDecoder().decode(compact), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException notBase64) {
+            return text;
+        }
+    }
+
+    private static String unquoted(String value) {
+        String bare = value.replace('\u00A0', ' ').strip();
+        int last = bare.length() - 1;
+        boolean isQuoted = last > 0 && bare.charAt(0) == bare.charAt(last) && "\"'".indexOf(bare.charAt(0)) >= 0;
+        return isQuoted ? bare.substring(1, last).strip() : bare;
+    }
+
+    /** Whether this is a connection file or a part of one, and not a path. */
+    boolean isContent() {
+        return CONTENT.matcher(text).find();
+    }
+
+    /** Returns the value of the first line with this key; empty if there is none, or it has no value. */
+    Optional<String> value(String key) {
+        Matcher line =
+                Pattern.compile("(?m)^[\\h\\uFEFF]*" + key + "\\h*=(.*)$").matcher(text);
+        return line.find() ? Optional.of(unquoted(line.group(1))).filter(value -> !value.isEmpty()) : Optional.empty();
+    }
+
+    /** Returns the certificates in PEM format. */
+    List<String> certificates() {
+        List<String> found = new ArrayList<>();
+        Matcher certificate = CERTIFICATE.matcher(text);
+        while (certificate.find()) {
+            found.add(certificate.group());
+        }
+        return found;
+    }
+
+    /** Whether a reader of PEM files finds a certificate in this text as it is. */
+    static boolean isPem(String text) {
+        return CERTIFICATE.matcher(text).find();
+    }
+}
