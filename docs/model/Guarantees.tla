@@ -59,7 +59,7 @@ AgeIf(relevant, t) == IF relevant THEN Age(t) ELSE MaxDelay + 1
 Shifted(S) == {[m EXCEPT !.at = Age(@), !.epoch = IF m.kind = "checkIn" THEN Min(Lag(@), 1) ELSE Lag(@)] : m \in S}
 \* The view also drops what can no longer matter, such as a seq when no older message is in transit.
 View ==
-  <<reading - applied, gain, ttl, stable, idle,
+  <<reading - applied, gain, ttl, cap, stable, idle,
     [pool EXCEPT !.deadline = IF BlocksGrants(pool) THEN @ - applied ELSE 0,
                  !.epoch = IF HasLease(pool) THEN Lag(@) ELSE 0],
     [i \in Instances |-> [members[i] EXCEPT

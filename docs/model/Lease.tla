@@ -34,6 +34,7 @@
 \*   EpochsOutliveRestore: epochs continue from the backup (S2 in 10 steps)
 \*   Tombstone: the name of a deleted pool grants at once (S1 in 7 steps, S5 in 3 steps)
 \*   QuietAfterRestore: a restored pool grants at once (S1 in 7 steps)
+\*   CapNeverRises: an operator sets a TTL above the cap that a backup contains (S5 in 6 steps)
 \*   NudgeIsNoGrant: an instance treats a nudge ("check in now") as a grant (S3 in 10 steps, S1 in 15 steps)
 \*   DesignatedHoldsNothing: the lease is granted without a check-in (S3 in 10 steps)
 \*   InheritNothing: a new process inherits its predecessor's lease (S1 in 11 steps, S5 in 10 steps)
@@ -75,6 +76,9 @@
 \*     add version 3. A stated lease is a change of the TTL, and a leave is a release.
 \*   - Version 4 only changes the history and flap damping. The report that a process has died is a leave that
 \*     is sent after the process has stopped, so the model treats it as a release too.
+\*   - The preferred site of version 5 only affects the choice too. Its TTL cap is the feature "cap": a backup
+\*     may be of any earlier time, so a restore relies on the lowest cap that was ever in force. The model
+\*     sets a cap only when no longer lease is left; the service adds the rest of such leases to the wait.
 \*   - With "checkpoints", every check-in that a process builds while it holds a lease writes. The model has
 \*     no values, only who has the latest ones.
 
@@ -112,6 +116,7 @@ VARIABLES
   gain,        \* ticks until the leader's clock may gain again
   applied,     \* cluster time: the latest applied timestamp
   ttl,         \* the setting in force
+  cap,         \* with "cap": the limit of the TTL, and the wait after a restore
   epochs,      \* the highest epoch that the state machine knows to be granted
   pool,        \* the lease as the cluster knows it
   members,     \* what the pool remembers of each instance
@@ -124,7 +129,7 @@ VARIABLES
   idle         \* for S7 only: for how long the pool could have had a primary and had none
 clocks == <<now, reading, gain>>
 ghosts == <<grant, stable, idle>>
-vars == <<clocks, applied, ttl, epochs, pool, members, procs, net, replacedSeq, upToDate, ghosts>>
+vars == <<clocks, applied, ttl, cap, epochs, pool, members, procs, net, replacedSeq, upToDate, ghosts>>
 
 -----------------------------------------------------------------------------
 (* State and initial state.                                                *)
@@ -142,7 +147,7 @@ Process(life) == [life |-> life, epoch |-> 0, until |-> 0, sent |-> Never, ignor
 
 Init ==
   /\ now = 0 /\ reading = 0 /\ gain = 0 /\ applied = 0 /\ epochs = 0 /\ net = {}
-  /\ ttl = Largest(Ttls)
+  /\ ttl = Largest(Ttls) /\ cap = Largest(Ttls)
   /\ pool = Vacant
   /\ members = TLCEval([i \in Instances |-> Empty])
   /\ procs = TLCEval([p \in Processes |-> Process(IF p[2] = 1 THEN "alive" ELSE "notStarted")])
@@ -405,14 +410,19 @@ Delete ==                                                  \* and its name may b
 Restore ==                                                 \* an empty backup: later leases are unknown
   /\ Has("restore") /\ pool.state # "quiet" /\ \E i \in Instances : members[i] # Empty
   /\ pool' = IF Breaks("QuietAfterRestore") THEN Vacant
-             ELSE [Vacant EXCEPT !.state = "quiet", !.deadline = applied + Largest(Ttls)]
+             ELSE [Vacant EXCEPT !.state = "quiet", !.deadline = applied + cap]
   /\ epochs' = IF Breaks("EpochsOutliveRestore") THEN 0 ELSE epochs + 1
   /\ members' = TLCEval([i \in Instances |-> Empty])
   /\ reading' = applied                                    \* a new cluster, a new leader
   /\ ~stable /\ UNCHANGED <<now, gain, applied, ttl, procs, net, ghosts>>
 SetTtl ==
   /\ ttl' \in Ttls \ {ttl}
+  /\ ttl' <= cap \/ Breaks("CapNeverRises")
   /\ Operate /\ UNCHANGED <<pool, epochs, members>>
+SetCap ==
+  /\ Has("cap") /\ ttl < cap /\ cap' = ttl
+  /\ BlocksGrants(pool) => pool.deadline <= applied + ttl
+  /\ Operate /\ UNCHANGED <<ttl, epochs, pool, members, replacedSeq, upToDate>>
 UnsafeNow ==                                               \* the exception that the contract allows
   /\ Breaks("NoUnsafeNow") /\ HasLease(pool)
   /\ pool' = Vacant
@@ -453,8 +463,10 @@ Next ==
   \/ /\ \/ Tick \/ ChangeLeader \/ Stabilize \/ Lose \/ TickEntry \/ GrantWithoutCheckIn
         \/ Drain("planned") \/ Drain("forced") \/ CancelDrain \/ Delete \/ Restore \/ SetTtl \/ UnsafeNow
         \/ \E p \in Processes : Start(p) \/ Crash(p) \/ SendCheckIn(p) \/ Nudge(p)
-     /\ UNCHANGED <<replacedSeq, upToDate>>
-  \/ \E m \in net : CheckIn(m) \/ Receive(m)
+     /\ UNCHANGED <<cap, replacedSeq, upToDate>>
+  \/ /\ \E m \in net : CheckIn(m) \/ Receive(m)
+     /\ UNCHANGED cap
+  \/ SetCap
 
 Spec == Init /\ [][Next]_vars
 

@@ -185,7 +185,7 @@ public record Change(
         ANSWER_LOST,
         /** An operator hands the lease over. */
         SWITCHOVER,
-        /** An instance of higher priority had been healthy for the hold-down time. */
+        /** An instance of higher priority, or in the preferred site, had been healthy for the hold-down time. */
         FAILBACK,
         /** An operator cordoned the holder or the designated instance. */
         CORDONED,
@@ -293,7 +293,9 @@ public record Change(
             /** It ranks higher, but another instance was chosen earlier or keeps the lease. */
             NOT_ITS_TURN,
             /** An operator evicted its incarnation. */
-            EVICTED
+            EVICTED,
+            /** It is not in the preferred site, and the chosen instance is. */
+            OTHER_SITE
         }
     }
 }

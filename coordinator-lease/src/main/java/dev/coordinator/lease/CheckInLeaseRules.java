@@ -34,6 +34,7 @@ final class CheckInLeaseRules {
         if (pool.isHeldBy(instance) && context.usesRules(RulesVersion.V2)) {
             pool.recordPrimaryCheckIn(context.now());
         }
+        transitions.waitForPreferredSite();
         transitions.leaveBootstrapIfReady();
         transitions.startFailbackIfDue();
         detectForeignClaim();

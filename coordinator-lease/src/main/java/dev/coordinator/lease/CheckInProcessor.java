@@ -228,9 +228,10 @@ final class CheckInProcessor {
                 && !instance.isToldLongerInterval();
         instance.setSeq(seq);
         instance.recordCheckIn(context.now());
-        boolean hasNewSettings = StatedLeaseRules.adoptStated(context, instance)
+        TtlCap ttlCap = pools.policy().ttlCap();
+        boolean hasNewSettings = StatedLeaseRules.adoptStated(context, instance, ttlCap)
                 || StatedLeaseRules.adoptDefault(
-                        context, instance, full.isPresent() ? full.get().defaultTtlMillis() : 0);
+                        context, instance, full.isPresent() ? full.get().defaultTtlMillis() : 0, ttlCap);
         if (hasNewSettings) {
             new LeaseTransitions(context, pool).revalidate();
         }
@@ -241,7 +242,7 @@ final class CheckInProcessor {
             extras = checkpoints.deliver(pool, intent.reportedEpoch(), held.get(), extras);
         }
         if (full.isPresent() && instance.attributes().leaseTtlMillis() != 0) {
-            extras = extras.withLeaseTtlNotice(StatedLeaseRules.notice(context, instance));
+            extras = extras.withLeaseTtlNotice(StatedLeaseRules.notice(context, instance, ttlCap));
         }
         CommandResult answer = result(instance, roleAssignment, seq, 0, extras);
         if (!onlyExtendsDeadlines || hasNewSettings || !(pool.leaseState() instanceof LeaseState.Held)) {

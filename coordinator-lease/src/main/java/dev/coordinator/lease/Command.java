@@ -160,6 +160,9 @@ public sealed interface Command {
         }
     }
 
+    /** Changes what applies to many pools at once. Its result is a passed barrier, or a rejection. */
+    record ChangePolicy(PolicyChange change, Requester requester) implements Command {}
+
     /** Switches to newer rules for applying the log. No effect if these or later rules are already in use. */
     record RaiseRules(RulesVersion to) implements Command {}
 

@@ -141,6 +141,7 @@ final class FailoverForecast {
                 Pool original, ClusterTime now, long wallMillis, RulesVersion inForce, Predicate<Instance> checksIn) {
             this.idAllocator = new IdAllocator(inForce);
             this.pool = Pool.from(original.snapshot());
+            pool.setPreferredSite(original.preferredSite());
             this.start = now;
             this.now = now;
             this.wallMillis = wallMillis;

@@ -337,6 +337,25 @@ final class Instance {
         return cordon().isPresent() ? "is cordoned" : "is unelectable";
     }
 
+    boolean hasSite() {
+        return attributes.labels().containsKey(SitePreference.LABEL);
+    }
+
+    /** False for all instances of a pool that has no preferred site. */
+    boolean isInPreferredSite() {
+        Optional<String> preferred = pool.preferredSite();
+        return preferred.isPresent()
+                && preferred.get().equals(attributes.labels().get(SitePreference.LABEL));
+    }
+
+    /** Whether operators would rather have it as primary than the other: by its site, and then by its priority. */
+    boolean isPreferredTo(Instance other) {
+        boolean isInPreferredSite = isInPreferredSite();
+        return isInPreferredSite == other.isInPreferredSite()
+                ? attributes.priority() > other.attributes.priority()
+                : isInPreferredSite;
+    }
+
     /** Whether it is live, electable, not cordoned and not evicted. */
     boolean isEligible() {
         return isLive() && attributes.electable() && cordon.isEmpty() && !isEvicted();

@@ -60,6 +60,10 @@ public record InstanceAttributes(
         return new InstanceAttributes(electable, unelectableReason, value, address, labels, info, leaseTtlMillis);
     }
 
+    public InstanceAttributes withLabels(SortedMap<String, String> value) {
+        return new InstanceAttributes(electable, unelectableReason, priority, address, value, info, leaseTtlMillis);
+    }
+
     public InstanceAttributes withAddress(String value) {
         return new InstanceAttributes(electable, unelectableReason, priority, value, labels, info, leaseTtlMillis);
     }

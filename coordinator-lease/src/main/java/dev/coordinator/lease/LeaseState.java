@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * <p>The only transitions:
  * <ul>
- *   <li>Vacant → Bootstrapping, if the pool never had a primary and must wait for a minimum number of candidates;
+ *   <li>Vacant → Bootstrapping, if the pool never had a primary and must wait for a minimum number of candidates, or for its preferred site;
  *   <li>Bootstrapping → Vacant, with enough candidates, after the maximum wait, or by a failover;
  *   <li>Vacant → Designated or Held;
  *   <li>Designated → Held when the instance checks in; → Designated or Vacant when it does not;
@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 public sealed interface LeaseState {
 
-    /** The pool has never had a primary and waits for the minimum number of candidates. */
+    /** The pool has never had a primary and waits for the minimum number of candidates or for its preferred site. */
     record Bootstrapping(ClusterTime since) implements LeaseState {}
 
     /**

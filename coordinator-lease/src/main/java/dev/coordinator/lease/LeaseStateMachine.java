@@ -45,6 +45,7 @@ public final class LeaseStateMachine {
 
     private LeaseStateMachine(StateSnapshot snapshot) {
         pools = new Pools(ClusterLimits.FIXED, snapshot.quietUntil());
+        pools.setPolicy(snapshot.policy());
         idAllocator = IdAllocator.from(snapshot);
         time = snapshot.time();
         newestWallMillis = snapshot.newestWallMillis();
@@ -83,6 +84,7 @@ public final class LeaseStateMachine {
                 idAllocator.lastHandle(),
                 idAllocator.lastNonce(),
                 idAllocator.possiblyGrantedEpochs(),
+                pools.policy(),
                 snapshots);
     }
 
@@ -134,6 +136,15 @@ public final class LeaseStateMachine {
 
     public RulesVersion rules() {
         return idAllocator.rules();
+    }
+
+    public ClusterPolicy policy() {
+        return pools.policy();
+    }
+
+    /** Site that is preferred for all pools, and so for the leader. A preference for a prefix doesn't count. */
+    public Optional<String> preferredSite() {
+        return pools.policy().preferredSiteOf("");
     }
 
     /**
@@ -330,7 +341,7 @@ public final class LeaseStateMachine {
 
         /**
          * Maximum TTL of a lease, for all settings: three times the maximum check-in interval. After a recovery no
-         * lease is granted for this time.
+         * lease is granted for this time, unless the cluster has a {@link TtlCap}.
          */
         public static final long MAX_LEASE_MILLIS = 3 * 3_600_000L;
 
@@ -396,6 +407,9 @@ public final class LeaseStateMachine {
             if (command instanceof Command.UpdateCheckpoints update) {
                 return checkpoints.update(update);
             }
+            if (command instanceof Command.ChangePolicy change) {
+                return new PolicyProcessor(context, pools, change.requester()).process(change.change());
+            }
             if (command instanceof Command.RaiseRules raise) {
                 idAllocator.raiseRules(raise.to());
                 return CommandResult.BARRIER_PASSED;
@@ -414,7 +428,7 @@ public final class LeaseStateMachine {
             CommandResult commandResult =
                     new OperationProcessor(context, known.get(), operate.requester()).process(operate.operation());
             if (operate.operation() instanceof Operation.Delete) {
-                pools.setCheckpoints(known.get(), PoolCheckpoints.NONE);
+                pools.resetDeleted(known.get());
             }
             pools.reschedule(context, known.get());
             return commandResult;

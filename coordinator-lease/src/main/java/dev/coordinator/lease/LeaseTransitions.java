@@ -63,10 +63,22 @@ final class LeaseTransitions {
 
     /** Lets a pool that never had a primary wait for its minimum number of candidates. */
     void waitForCandidates() {
+        if (pool.settings().minCandidates() > 1) {
+            enterBootstrap();
+        }
+    }
+
+    /** Lets a pool that never had a primary wait for a candidate in its preferred site. */
+    void waitForPreferredSite() {
+        if (PreferredSiteWait.isRunning(pool, context.now())) {
+            enterBootstrap();
+        }
+    }
+
+    private void enterBootstrap() {
         if (pool.lastPrimary().isEmpty()
                 && pool.leaseState() instanceof LeaseState.Vacant vacant
-                && vacant.target().isEmpty()
-                && pool.settings().minCandidates() > 1) {
+                && vacant.target().isEmpty()) {
             pool.setLeaseState(new LeaseState.Bootstrapping(vacant.since()));
         }
     }
@@ -75,7 +87,9 @@ final class LeaseTransitions {
         if (pool.leaseState() instanceof LeaseState.Bootstrapping boot) {
             long candidates =
                     pool.instances().stream().filter(Instance::isEligible).count();
-            if (candidates >= pool.settings().minCandidates() || isOver(pool.leaseStateDeadline())) {
+            boolean isReady =
+                    candidates >= pool.settings().minCandidates() && !PreferredSiteWait.isRunning(pool, context.now());
+            if (isReady || isOver(pool.leaseStateDeadline())) {
                 pool.setLeaseState(LeaseState.Vacant.first(boot.since()));
             }
         }
@@ -403,12 +417,12 @@ final class LeaseTransitions {
         return draining.held();
     }
 
-    private void suspendFailback() {
+    void suspendFailback() {
         long millis = Math.max(pool.settings().holdDownMillis(), pool.settings().drainTimeoutMillis());
         pool.setFailbackNotBefore(context.now().plusMillis(millis));
     }
 
-    /** Starts a failback, if an instance of higher priority has been healthy for the hold-down time. */
+    /** Starts a failback, if a preferred instance has been healthy for the hold-down time. */
     void startFailbackIfDue() {
         Optional<Instance> holder = pool.holderSubjectToFailback();
         if (holder.isPresent() && holder.get().isFresh(context.now()) && isOver(pool.failbackNotBefore())) {

@@ -41,6 +41,9 @@ final class Pool {
     private StatedLease statedLease = StatedLease.NONE;
     private DeadlineQueue.@Nullable PoolDeadline entry;
 
+    /** Copy from the {@link ClusterPolicy}, which every check-in needs. It is not part of the pool's snapshot. */
+    private Optional<String> preferredSite = Optional.empty();
+
     Pool(PoolName name, LeaseState leaseState) {
         this.name = name;
         this.leaseState = leaseState;
@@ -100,6 +103,9 @@ final class Pool {
     /** Next deadline of the pool itself, without those of its instances. */
     ClusterTime nextPoolDeadline(ClusterTime now) {
         ClusterTime due = ClusterTime.earlier(leaseStateDeadline(), failbackDeadline(now));
+        if (leaseState instanceof LeaseState.Bootstrapping && PreferredSiteWait.isRunning(this, now)) {
+            due = ClusterTime.earlier(due, PreferredSiteWait.end(this));
+        }
         due = ClusterTime.earlier(due, pause.map(Suspension::until).orElse(ClusterTime.NEVER));
         return ClusterTime.earlier(
                 due, scheduledSwitchover.map(ScheduledSwitchover::due).orElse(ClusterTime.NEVER));
@@ -136,19 +142,18 @@ final class Pool {
     }
 
     /**
-     * Next time at which an instance of higher priority has been healthy for the hold-down time. Times in the past are
+     * Next time at which an instance that is preferred to the holder has been healthy for the hold-down time. Times in the past are
      * ignored: they had no effect, and what is missing then is a check-in.
      */
     private ClusterTime failbackDeadline(ClusterTime now) {
         Optional<Instance> holder = holderSubjectToFailback();
         ClusterTime due = ClusterTime.NEVER;
         if (holder.isPresent()) {
-            int priority = holder.get().attributes().priority();
             for (Instance instance : instances) {
                 ClusterTime when = ClusterTime.later(
                         ClusterTime.later(failbackNotBefore, instance.yieldsUntil()),
                         instance.eligibleFor(settings.holdDownMillis()));
-                if (instance.attributes().priority() > priority
+                if (instance.isPreferredTo(holder.get())
                         && when.isAfter(now)
                         && instance.staleAt().isAfter(when)) {
                     due = ClusterTime.earlier(due, when);
@@ -158,7 +163,7 @@ final class Pool {
         return due;
     }
 
-    /** Holder of the lease, if failback may move it to an instance of higher priority. */
+    /** Holder of the lease, if failback may move it to a preferred instance. */
     Optional<Instance> holderSubjectToFailback() {
         return settings.failback() && pause.isEmpty() && leaseState instanceof LeaseState.Held held
                 ? instance(held.grant().primary()).filter(this::isHeldBy)
@@ -216,6 +221,10 @@ final class Pool {
         setSettingsOverrides(settingsOverrides);
     }
 
+    void setPreferredSite(Optional<String> site) {
+        preferredSite = site;
+    }
+
     /** Only for {@link Pools}, which counts their size. */
     void setCheckpoints(PoolCheckpoints newCheckpoints) {
         checkpoints = newCheckpoints;
@@ -231,7 +240,7 @@ final class Pool {
         });
     }
 
-    /** Resets everything but the name and the checkpoints, which {@link Pools} removes. */
+    /** Resets everything but the name, and what {@link Pools#resetDeleted} resets. */
     void clear(ApplyContext context, LeaseState newLeaseState) {
         instances.forEach(context.idAllocator()::unregister);
         instances.clear();
@@ -418,6 +427,10 @@ final class Pool {
 
     List<DualClaim> dualClaims() {
         return dualClaims;
+    }
+
+    Optional<String> preferredSite() {
+        return preferredSite;
     }
 
     PoolSettings settings() {

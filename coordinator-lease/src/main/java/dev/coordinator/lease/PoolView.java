@@ -27,6 +27,7 @@ import java.util.SortedMap;
  * @param crashLoopSinceWallMillis since then, the primary has failed 5 times or restarted 15 times; 0 if it never has
  * @param ownSettings the settings that an operator has set
  * @param jobInstances all instances if the pool has scheduled jobs; otherwise none
+ * @param preferredSite the site whose instances rank first
  */
 public record PoolView(
         PoolName name,
@@ -53,7 +54,8 @@ public record PoolView(
         SettingsOverrides ownSettings,
         TimingSource timingSource,
         PoolCheckpoints checkpoints,
-        List<PoolJobs.LabelledInstance> jobInstances) {
+        List<PoolJobs.LabelledInstance> jobInstances,
+        Optional<String> preferredSite) {
 
     /** Maximum number of notable instances in a view. */
     public static final int MAX_NOTABLE = 10;
@@ -101,7 +103,15 @@ public record PoolView(
                 pool.settingsOverrides(),
                 TimingSource.of(pool),
                 pool.checkpoints(),
-                PoolJobs.instances(pool));
+                PoolJobs.instances(pool),
+                pool.preferredSite());
+    }
+
+    /** Whether a new pool has enough candidates, but none of them is in its preferred site. */
+    public boolean waitsOnlyForPreferredSite() {
+        return leaseState instanceof LeaseState.Bootstrapping
+                && preferredSite.isPresent()
+                && successors >= settings.minCandidates();
     }
 
     /** Origin of the interval, the TTL and the safety margin of a pool. */
@@ -112,7 +122,7 @@ public record PoolView(
         OPERATOR,
         /** Instances state the lease. */
         APPLICATION,
-        /** The default of a development node. */
+        /** The default of a development node, or of a cluster whose TTL is capped below the usual default. */
         NODE;
 
         static TimingSource of(Pool pool) {

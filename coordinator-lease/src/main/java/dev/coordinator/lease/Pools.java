@@ -33,6 +33,7 @@ final class Pools {
     private final ClusterTime quietUntil;
     private final List<IncrementalSnapshot> snapshots = new ArrayList<>(0);
     private long checkpointBytes;
+    private ClusterPolicy policy = ClusterPolicy.NONE;
 
     /** Creates an empty set. Pools that are created before {@code quietUntil} grant no lease until then. */
     Pools(ClusterLimits clusterLimits, ClusterTime quietUntil) {
@@ -49,6 +50,7 @@ final class Pools {
                 ? new LeaseState.Quiet(quietUntil, Trigger.of(ChangeCause.FIRST))
                 : LeaseState.Vacant.first(context.now());
         Pool pool = new Pool(name, leaseState);
+        pool.setStatedLease(policy.ttlCap().initialLease());
         add(pool);
         recordChange(context, pool, ChangeKind.POOL_CREATED);
         return pool;
@@ -58,6 +60,12 @@ final class Pools {
         add(pool);
         countCheckpoints(pool);
         schedule(pool, now);
+    }
+
+    /** Gives a pool that was just deleted the checkpoints and the lease of a new one. */
+    void resetDeleted(Pool pool) {
+        setCheckpoints(pool, PoolCheckpoints.NONE);
+        pool.setStatedLease(policy.ttlCap().initialLease());
     }
 
     void setCheckpoints(Pool pool, PoolCheckpoints checkpoints) {
@@ -78,6 +86,7 @@ final class Pools {
     private void add(Pool pool) {
         String name = pool.name().value();
         byName.put(name, pool);
+        pool.setPreferredSite(policy.preferredSiteOf(name));
         if (name.contains(".")) {
             dottedBackwards.add(backwards(name));
         }
@@ -178,6 +187,20 @@ final class Pools {
         return last.filter(name -> name.value().compareTo(prefix) >= 0)
                 .map(name -> byName.tailMap(name.value(), false))
                 .orElseGet(() -> byName.tailMap(prefix, true));
+    }
+
+    /** Pools whose names start with {@code prefix}, in order of name. The list is a copy. */
+    List<Pool> withPrefix(String prefix) {
+        return List.copyOf(byName.subMap(prefix, prefix + Character.MAX_VALUE).values());
+    }
+
+    ClusterPolicy policy() {
+        return policy;
+    }
+
+    /** Applies to pools that are added later. The caller updates the existing ones. */
+    void setPolicy(ClusterPolicy newPolicy) {
+        policy = newPolicy;
     }
 
     Collection<Pool> all() {

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  *
  * <p>First a filter: live, electable and not cordoned; in a paused pool only the last primary and the instance that an
  * operator selected. Then the order: the instance selected by an operator or by failback; instances that have just
- * released the lease last, the latest release at the end; fresh before stale; higher priority; fewer recent losses;
+ * released the lease last, the latest release at the end; fresh before stale; in the preferred site; higher priority; fewer recent losses;
  * longest continuously live; id. Losses only affect the order, so a pool with candidates always gets a primary. Only a
  * fresh candidate is chosen.
  *
@@ -40,6 +40,9 @@ final class Ranking implements Comparator<Instance> {
         }
         if (by == 0) {
             by = Boolean.compare(other.isFresh(now), one.isFresh(now));
+        }
+        if (by == 0) {
+            by = Boolean.compare(other.isInPreferredSite(), one.isInPreferredSite());
         }
         if (by == 0) {
             by = Integer.compare(other.attributes().priority(), one.attributes().priority());
@@ -79,12 +82,11 @@ final class Ranking implements Comparator<Instance> {
                 .min(this);
     }
 
-    /** Best fresh instance of higher priority than {@code holder} that has been eligible for the hold-down time. */
+    /** Best fresh instance that is preferred to {@code holder} and has been eligible for the hold-down time. */
     Optional<Instance> chooseForFailback(Instance holder) {
         long holdDown = pool.settings().holdDownMillis();
         return candidates()
-                .filter(instance ->
-                        instance.attributes().priority() > holder.attributes().priority())
+                .filter(instance -> instance.isPreferredTo(holder))
                 .filter(instance -> instance.isFresh(now) && !instance.isYielding(now))
                 .filter(instance -> !instance.eligibleFor(holdDown).isAfter(now))
                 .min(this);
@@ -204,6 +206,9 @@ final class Ranking implements Comparator<Instance> {
         }
         if (compare(other, chosen) < 0) {
             return RankedCandidate.Verdict.NOT_ITS_TURN;
+        }
+        if (chosen.isInPreferredSite() && !other.isInPreferredSite()) {
+            return RankedCandidate.Verdict.OTHER_SITE;
         }
         if (other.attributes().priority() < chosen.attributes().priority()) {
             return RankedCandidate.Verdict.LOWER_PRIORITY;

@@ -5,7 +5,6 @@ import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.Change.Trigger;
 import dev.coordinator.lease.CommandResult.Violation;
 import dev.coordinator.lease.LeaseState.LeaseGrant;
-import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,7 +80,8 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
     }
 
     private StateSnapshot recovered(StateSnapshot stored, long lastEpoch) {
-        ClusterTime quietUntil = stored.time().plusMillis(unsafeNow ? 0 : ClusterLimits.MAX_LEASE_MILLIS);
+        ClusterTime quietUntil = stored.time()
+                .plusMillis(unsafeNow ? 0 : stored.policy().ttlCap().restoreWaitMillis(stored.time()));
         return new StateSnapshot(
                 stored.time(),
                 wallMillis,
@@ -91,6 +91,7 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
                 Math.max(stored.lastHandle(), micros()),
                 Math.max(stored.lastNonce(), micros()),
                 PossiblyGrantedEpochs.with(stored.possiblyGrantedEpochs(), stored.lastEpoch(), lastEpoch),
+                stored.policy(),
                 stored.pools().stream()
                         .filter(Recovery::isRemembered)
                         .map(pool -> recovered(quietUntil, pool))

@@ -28,7 +28,10 @@ public enum RulesVersion {
      * has corrected one. The change for an operator's request for a job names the primary.
      */
     V4(4),
-    /** Not released yet. Until it is, a changed rule or a new stored field extends this version. */
+    /**
+     * Not released yet: until it is, a changed rule or a new stored field extends this version. Operators can prefer a
+     * site and cap the TTL.
+     */
     V5(5);
 
     private final int number;

@@ -22,10 +22,11 @@ final class SettingsProcessor {
     /** Dry run: returns the rejection or the resulting settings, and changes nothing. */
     static CommandResult preview(Pools pools, PoolName name, SettingsOverrides change) {
         Optional<Pool> known = pools.find(name);
-        PoolSettings after = known.map(pool -> pool.statedLease().below(overridesAfter(pool, change)))
-                .orElse(change)
-                .effective();
-        List<Violation> violations = SettingsValidator.violationsOf(after);
+        TtlCap cap = pools.policy().ttlCap();
+        StatedLease lease = known.map(Pool::statedLease).orElse(cap.initialLease());
+        SettingsOverrides before = known.map(Pool::settingsOverrides).orElse(SettingsOverrides.NONE);
+        PoolSettings after = lease.below(overridesAfter(before, lease, change)).effective();
+        List<Violation> violations = SettingsValidator.violationsOf(after, cap);
         if (!violations.isEmpty()) {
             return new CommandResult.Rejected(RejectionReason.INVALID_SETTINGS, violations);
         }
@@ -38,9 +39,10 @@ final class SettingsProcessor {
      * An operator who sets a part of the timing keeps the rest of a stated lease. But a change that is valid only
      * without that lease is accepted, too: what an instance states must not block an operator.
      */
-    private static SettingsOverrides overridesAfter(Pool pool, SettingsOverrides change) {
-        SettingsOverrides own = change.over(pool.settingsOverrides());
-        SettingsOverrides kept = change.over(pool.statedLease().below(pool.settingsOverrides()));
+    private static SettingsOverrides overridesAfter(
+            SettingsOverrides before, StatedLease lease, SettingsOverrides change) {
+        SettingsOverrides own = change.over(before);
+        SettingsOverrides kept = change.over(lease.below(before));
         return change.hasTiming()
                         && SettingsValidator.violationsOf(kept.effective()).isEmpty()
                 ? kept
@@ -53,7 +55,7 @@ final class SettingsProcessor {
             return foreseen;
         }
         Pool pool = pools.find(command.pool()).orElseGet(() -> pools.create(context, command.pool()));
-        pool.setSettingsOverrides(overridesAfter(pool, command.overrides()));
+        pool.setSettingsOverrides(overridesAfter(pool.settingsOverrides(), pool.statedLease(), command.overrides()));
         Trigger trigger = Trigger.requestedBy(command.requester(), ChangeCause.REQUESTED);
         pool.recordChange(context, ChangeKind.SETTINGS_CHANGED, trigger, Optional.empty(), Optional.empty(), 0);
         LeaseTransitions transitions = new LeaseTransitions(context, pool);

@@ -23,6 +23,15 @@ final class SettingsValidator {
         return found;
     }
 
+    /** As above, in a cluster that may have a cap. */
+    static List<Violation> violationsOf(PoolSettings settings, TtlCap cap) {
+        List<Violation> found = violationsOf(settings);
+        if (settings.leaseTtlMillis() > cap.millis() && cap.millis() < PoolSetting.LEASE_TTL.max()) {
+            found.add(violation(settings, PoolSetting.LEASE_TTL, "at most the cluster's TTL cap = " + cap.millis()));
+        }
+        return found;
+    }
+
     /**
      * Rules on two fields. One that no value could satisfy, because the other field is out of range, is not
      * reported.

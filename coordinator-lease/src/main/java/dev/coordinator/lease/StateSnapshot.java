@@ -24,6 +24,7 @@ public record StateSnapshot(
         long lastHandle,
         long lastNonce,
         List<PossiblyGrantedEpochs> possiblyGrantedEpochs,
+        ClusterPolicy policy,
         List<PoolSnapshot> pools) {
 
     public StateSnapshot {
@@ -41,6 +42,7 @@ public record StateSnapshot(
                 lastHandle,
                 lastNonce,
                 possiblyGrantedEpochs,
+                policy,
                 newPools);
     }
 
@@ -64,6 +66,11 @@ public record StateSnapshot(
             dualClaims = List.copyOf(dualClaims);
             history = List.copyOf(history);
             instances = List.copyOf(instances);
+        }
+
+        /** The effective settings. */
+        public PoolSettings settings() {
+            return statedLease.below(settingsOverrides).effective();
         }
 
         public PoolSnapshot withCheckpoints(PoolCheckpoints newCheckpoints) {

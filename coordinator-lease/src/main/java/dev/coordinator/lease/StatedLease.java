@@ -4,7 +4,7 @@ package dev.coordinator.lease;
  * Lease that a pool uses while no operator has set its timing.
  *
  * @param ttlMillis 0: none, so that the defaults apply
- * @param isNodeDefault whether it is the default of a development node, and not stated by an instance
+ * @param isNodeDefault whether it is the default of a development node or of a {@link TtlCap}, and not stated by an instance
  * @param keptUntil exclusive; it doesn't change before then, because it has replaced another stated lease
  */
 public record StatedLease(long ttlMillis, boolean isNodeDefault, ClusterTime keptUntil) {

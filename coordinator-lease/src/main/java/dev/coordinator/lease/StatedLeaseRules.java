@@ -22,11 +22,11 @@ final class StatedLeaseRules {
      *
      * @return whether the settings have changed
      */
-    static boolean adoptStated(ApplyContext context, Instance instance) {
+    static boolean adoptStated(ApplyContext context, Instance instance, TtlCap cap) {
         Pool pool = instance.pool();
         long stated = instance.attributes().leaseTtlMillis();
         StatedLease current = pool.statedLease();
-        if (stated == 0 || (stated == current.ttlMillis() && !current.isNodeDefault())) {
+        if (stated == 0 || stated > cap.millis() || (stated == current.ttlMillis() && !current.isNodeDefault())) {
             return false;
         }
         if (!mayChange(context, pool) || isStatedByLiveInstance(pool) || !isValid(pool, stated)) {
@@ -40,14 +40,16 @@ final class StatedLeaseRules {
     /**
      * Returns to the default, if no instance states a lease. Allocates nothing unless it does.
      *
-     * @param defaultMillis default of the node that received the check-in; 0: it has none of its own
+     * @param nodeDefaultMillis default of the node that received the check-in; 0: it has none of its own
      * @return whether the settings have changed
      */
-    static boolean adoptDefault(ApplyContext context, Instance instance, long defaultMillis) {
+    static boolean adoptDefault(ApplyContext context, Instance instance, long nodeDefaultMillis, TtlCap cap) {
         Pool pool = instance.pool();
         StatedLease current = pool.statedLease();
         boolean wasStated = isStated(current);
-        if (!wasStated && (defaultMillis == 0 || defaultMillis == current.ttlMillis())) {
+        long defaultMillis =
+                nodeDefaultMillis == 0 ? cap.defaultTtlMillis() : Math.min(nodeDefaultMillis, cap.millis());
+        if (!wasStated && (nodeDefaultMillis == 0 || defaultMillis == current.ttlMillis())) {
             return false;
         }
         if (!mayChange(context, pool)
@@ -64,7 +66,7 @@ final class StatedLeaseRules {
     }
 
     /** Explains why the pool does not use the lease that the instance states; empty if it does. */
-    static String notice(ApplyContext context, Instance instance) {
+    static String notice(ApplyContext context, Instance instance, TtlCap cap) {
         Pool pool = instance.pool();
         long stated = instance.attributes().leaseTtlMillis();
         if (stated == 0 || stated == pool.settings().leaseTtlMillis()) {
@@ -73,6 +75,9 @@ final class StatedLeaseRules {
         String uses = "the pool uses a lease of " + pool.settings().leaseTtlMillis() + " ms, not " + stated + " ms: ";
         if (pool.settingsOverrides().hasTiming()) {
             return uses + "an operator has set its timing";
+        }
+        if (stated > cap.millis()) {
+            return uses + "the cluster's TTL is capped at " + cap.millis() + " ms";
         }
         if (isStatedByLiveInstance(pool)) {
             return uses + "another live instance states it";

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
@@ -27,11 +28,13 @@ final class RandomWalk {
     private final SplittableRandom random;
     private final List<ClientProcess> processes = new ArrayList<>();
     private final long rulesAreRaisedAt;
+    private final boolean hasPolicy;
     private int entries;
 
     RandomWalk(long seed) {
         random = new SplittableRandom(seed);
         rulesAreRaisedAt = List.of(0, 20, Integer.MAX_VALUE).get((int) (seed % 3));
+        hasPolicy = seed % 2 == 0;
         for (int i = 0; i < PROCESSES; i++) {
             processes.add(new ClientProcess(i));
         }
@@ -69,10 +72,28 @@ final class RandomWalk {
                                     ? operate()
                                     : processes.get(random.nextInt(PROCESSES)).nextRequest());
         }
+        if (hasPolicy && percent(8)) {
+            commands.add(random.nextInt(commands.size() + 1), new Command.ChangePolicy(policyChange(), OPERATOR));
+        }
         if (percent(5)) {
             commands.add(new Command.UpdateCheckpoints(pool(), new TreeMap<>(checkpoints()), percent(20), OPERATOR));
         }
         return commands;
+    }
+
+    private PolicyChange policyChange() {
+        String prefix = percent(60) ? "" : pool().value();
+        long cap = List.of(500, 10_000, 60_000, 120_000, 200_000).get(random.nextInt(5));
+        return switch (random.nextInt(8)) {
+            case 0 -> new PolicyChange.ClearSitePreferences(prefix);
+            case 1, 2 -> new PolicyChange.CapTtl(cap);
+            case 3, 4 -> new PolicyChange.ConfirmTtlCap(cap);
+            default -> new PolicyChange.PreferSite(prefix, anySite());
+        };
+    }
+
+    private String anySite() {
+        return percent(50) ? "fra" : "ams";
     }
 
     /** Few names and values, so that writes repeat. Some are invalid or too large. */
@@ -215,6 +236,7 @@ final class RandomWalk {
         private long epoch;
         private long grantedEpoch;
         private long statedMillis;
+        private SortedMap<String, String> labels = new TreeMap<>();
 
         ClientProcess(int number) {
             pool = number < 7 ? POOL : OTHER;
@@ -228,6 +250,7 @@ final class RandomWalk {
             incarnation = bare ? IncarnationId.BARE : new IncarnationId(random.nextLong(1, 1_000_000));
             seq = 0;
             epoch = 0;
+            labels = new TreeMap<>(hasPolicy && percent(85) ? Map.of(SitePreference.LABEL, anySite()) : Map.of());
             statedMillis = percent(85) ? 0 : List.of(4_000, 20_000, 200_000).get(random.nextInt(3));
         }
 
@@ -246,6 +269,7 @@ final class RandomWalk {
             InstanceAttributes instanceAttributes = InstanceAttributes.DEFAULT
                     .withElectable(!percent(12), "")
                     .withPriority(id.value().equals("b") ? 1 : 0)
+                    .withLabels(labels)
                     .withLeaseTtl(statedMillis);
             return new Command.CheckIn(
                     pool,

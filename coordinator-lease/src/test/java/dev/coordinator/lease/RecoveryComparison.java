@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.LeaseState.LeaseGrant;
-import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
 import dev.coordinator.lease.Recovery.PossiblyGrantedEpochs;
 import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
@@ -78,7 +77,9 @@ public final class RecoveryComparison {
 
     private void numbersAreRaised() {
         long micros = 1_000 * wallMillis;
-        assertThat(recovered.quietUntil()).isEqualTo(stored.time().plusMillis(ClusterLimits.MAX_LEASE_MILLIS));
+        TtlCap cap = stored.policy().ttlCap();
+        assertThat(recovered.quietUntil())
+                .isEqualTo(ClusterTime.later(stored.time().plusMillis(cap.confirmedMillis()), cap.earlierLeasesEnd()));
         assertThat(recovered.newestWallMillis()).isEqualTo(wallMillis);
         assertThat(recovered.lastEpoch())
                 .isEqualTo(micros > stored.lastEpoch() ? micros : stored.lastEpoch() + (1L << 40));

@@ -311,6 +311,7 @@ final class RecoveryTest {
                 snapshot.lastHandle(),
                 snapshot.lastNonce(),
                 snapshot.possiblyGrantedEpochs(),
+                snapshot.policy(),
                 List.of(pools));
     }
 

@@ -41,7 +41,9 @@ interface StateInvariant {
                 new ApplyingDeadlinesEarlyHasNoEffect(),
                 new InstancesAndHandlesAreCounted(),
                 new PrimariesSeeConfirmedWrites(),
-                new StatedLeasesDoNotFlap());
+                new StatedLeasesDoNotFlap(),
+                new ARestoreCanTrustTheTtlCap(),
+                new ThePreferredSiteComesFirst());
     }
 
     /** S2: epochs only rise. */
@@ -374,6 +376,9 @@ interface StateInvariant {
             long lastMoment = Math.min(due.millis() - 1, walkStep.after().time().millis() + 100_000_000);
             for (PoolSnapshot snapshot : walkStep.after().pools()) {
                 Pool pool = Pool.from(snapshot);
+                pool.setPreferredSite(walkStep.after()
+                        .policy()
+                        .preferredSiteOf(snapshot.name().value()));
                 ApplyContext applyContext = new ApplyContext(
                         new ClusterTime(lastMoment),
                         0,
@@ -503,8 +508,11 @@ interface StateInvariant {
                 if (after.settingsOverrides().hasTiming()) {
                     assertThat(settings).isEqualTo(after.settingsOverrides().effective());
                 }
-                if (changesOf(walkStep, after.name(), ChangeKind.POOL_DELETED, ChangeKind.POOL_REMOVED)
-                        .isEmpty()) {
+                boolean isNewlyCapped = walkStep.after().policy().ttlCap().millis()
+                        < walkStep.before().policy().ttlCap().millis();
+                if (!isNewlyCapped
+                        && changesOf(walkStep, after.name(), ChangeKind.POOL_DELETED, ChangeKind.POOL_REMOVED)
+                                .isEmpty()) {
                     WalkStep.pool(walkStep.before(), after.name())
                             .map(PoolSnapshot::statedLease)
                             .filter(before ->

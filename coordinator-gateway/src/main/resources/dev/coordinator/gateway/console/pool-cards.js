@@ -22,7 +22,7 @@ const TIMING_SOURCES = {
   TIMING_SOURCE_DEFAULT: 'default lease',
   TIMING_SOURCE_OPERATOR: 'lease set by an operator',
   TIMING_SOURCE_APPLICATION: 'lease stated by the application',
-  TIMING_SOURCE_NODE: 'lease of the development node',
+  TIMING_SOURCE_NODE: 'lease of the development node, or of the TTL cap',
 };
 
 /**

@@ -5,8 +5,10 @@ import dev.coordinator.lease.Command;
 import dev.coordinator.lease.Command.ReportedEpoch;
 import dev.coordinator.lease.IncarnationId;
 import dev.coordinator.lease.RenewalHandle;
+import dev.coordinator.lease.SitePreference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -66,6 +68,9 @@ final class ScenarioCheckIn {
                     sender.instanceAttributes.withElectable(false, clause.accept("because") ? clause.rest() : "");
         } else if (clause.accept("priority")) {
             sender.instanceAttributes = sender.instanceAttributes.withPriority((int) clause.number("a priority"));
+        } else if (clause.accept("site")) {
+            sender.instanceAttributes = sender.instanceAttributes.withLabels(
+                    new TreeMap<>(Map.of(SitePreference.LABEL, clause.take("a site"))));
         } else if (clause.accept("address")) {
             sender.instanceAttributes = sender.instanceAttributes.withAddress(clause.take("an address"));
         } else if (clause.accept("superseding")) {

@@ -3,6 +3,7 @@ package dev.coordinator.lease.scenario;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.Operation;
+import dev.coordinator.lease.PolicyChange;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolSetting;
 import dev.coordinator.lease.Requester;
@@ -37,6 +38,11 @@ final class ScenarioOperation {
             first.end();
             return new Command.RaiseRules(RulesVersion.of(RulesVersion.latestNumber()));
         }
+        Optional<PolicyChange> policyChange = policyChange(first);
+        if (policyChange.isPresent()) {
+            first.end();
+            return new Command.ChangePolicy(policyChange.get(), requester);
+        }
         boolean clears = first.accept("clears");
         if (clears || first.accept("writes")) {
             return new Command.UpdateCheckpoints(pool, ScenarioCheckIn.checkpoints(first), clears, requester);
@@ -44,6 +50,27 @@ final class ScenarioOperation {
         Operation operation = operation(first);
         first.end();
         return new Command.Operate(pool, operation, requester);
+    }
+
+    private static Optional<PolicyChange> policyChange(TokenReader tokenReader) {
+        if (tokenReader.accept("prefers", "no", "site")) {
+            return Optional.of(new PolicyChange.ClearSitePreferences(prefix(tokenReader)));
+        }
+        if (tokenReader.accept("prefers")) {
+            String site = tokenReader.take("a site");
+            return Optional.of(new PolicyChange.PreferSite(prefix(tokenReader), site));
+        }
+        if (tokenReader.accept("caps", "ttl")) {
+            return Optional.of(new PolicyChange.CapTtl(tokenReader.span("a cap")));
+        }
+        if (tokenReader.accept("confirms", "cap")) {
+            return Optional.of(new PolicyChange.ConfirmTtlCap(tokenReader.span("a cap")));
+        }
+        return Optional.empty();
+    }
+
+    private static String prefix(TokenReader tokenReader) {
+        return tokenReader.accept("for") ? tokenReader.take("a prefix") : "";
     }
 
     private static String comment(List<TokenReader> clauses) {

@@ -41,6 +41,7 @@ import dev.coordinator.server.api.listener.GrpcServer;
 import dev.coordinator.server.api.listener.HttpServer;
 import dev.coordinator.server.api.listener.MessageParsing;
 import dev.coordinator.server.api.operation.CheckpointEndpoint;
+import dev.coordinator.server.api.operation.PolicyEndpoint;
 import dev.coordinator.server.api.operation.PoolOperationEndpoint;
 import dev.coordinator.server.api.query.ChangePublisher;
 import dev.coordinator.server.api.query.OverviewEndpoint;
@@ -185,6 +186,7 @@ public final class ApiServer {
                         time)),
                 authInterceptor.guard(new PoolOperationEndpoint(commands, executors)),
                 authInterceptor.guard(new CheckpointEndpoint(queries, commands, executors)),
+                authInterceptor.guard(new PolicyEndpoint(queries, commands, executors)),
                 authInterceptor.guard(new JobEndpoint(state.stateReader(), queries, commands, executors, time)),
                 authInterceptor.guard(new OverviewEndpoint(
                         state, queries, changes, reporter, executors, settings.requiredPools(), time)),

@@ -79,6 +79,7 @@ public record AdmissionPolicy(int commands, long bytes) {
                 || command instanceof Command.Operate
                 || command instanceof Command.SetPoolSettings
                 || command instanceof Command.UpdateCheckpoints
+                || command instanceof Command.ChangePolicy
                 || command instanceof Command.RaiseRules) {
             return 100;
         }

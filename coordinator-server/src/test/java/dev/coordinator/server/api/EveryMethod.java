@@ -10,6 +10,7 @@ import dev.coordinator.v1.EventServiceGrpc;
 import dev.coordinator.v1.JobServiceGrpc;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.OverviewServiceGrpc;
+import dev.coordinator.v1.PolicyServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
 import io.grpc.MethodDescriptor;
@@ -27,6 +28,7 @@ final class EveryMethod {
                         PoolServiceGrpc.getServiceDescriptor(),
                         PoolOperationsServiceGrpc.getServiceDescriptor(),
                         CheckpointServiceGrpc.getServiceDescriptor(),
+                        PolicyServiceGrpc.getServiceDescriptor(),
                         JobServiceGrpc.getServiceDescriptor(),
                         OverviewServiceGrpc.getServiceDescriptor(),
                         EventServiceGrpc.getServiceDescriptor(),

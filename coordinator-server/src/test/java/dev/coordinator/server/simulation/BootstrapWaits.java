@@ -30,7 +30,7 @@ final class BootstrapWaits implements LogInvariant {
     }
 
     private void checkOver(AppliedCommand appliedCommand, LeaseState.Bootstrapping boot, PoolSnapshot pool) {
-        PoolSettings settings = pool.settingsOverrides().effective();
+        PoolSettings settings = pool.settings();
         long candidates = pool.instances().stream()
                 .filter(instance -> instance.attributes().electable()
                         && instance.cordon().isEmpty()

@@ -5,6 +5,7 @@ import dev.coordinator.lease.LeaseState;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.Recovery;
 import dev.coordinator.lease.StateSnapshot;
+import dev.coordinator.lease.TtlCap;
 import java.util.List;
 
 /**
@@ -144,6 +145,8 @@ final class ClusterLoss {
                 .add(() -> "a new cluster begins, recovered" + (unsafe ? " with unsafe-now" : ""));
         simulationContext.coverageReport().count(CoverageItem.RECOVERIES);
         simulationContext.coverageReport().count(CoverageItem.RECOVERIES_UNSAFE, unsafe ? 1 : 0);
+        boolean isCapped = kept.state.policy().ttlCap().confirmedMillis() < TtlCap.NONE.confirmedMillis();
+        simulationContext.coverageReport().count(CoverageItem.RECOVERIES_CAPPED, isCapped && !unsafe ? 1 : 0);
         SimulatedLogEntry first = new SimulatedLogEntry(1, new byte[0], simulationContext.now(), 0);
         simulationContext.referenceLog().startNewLog(first, kept.index, kept.state, snapshot, unsafe);
         cluster.begin(first, snapshot);

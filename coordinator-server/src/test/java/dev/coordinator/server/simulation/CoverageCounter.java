@@ -197,6 +197,10 @@ final class CoverageCounter {
 
     private void granted(Change change) {
         coverageReport.count(CoverageItem.GRANTS);
+        if (change.rankedCandidates().stream()
+                .anyMatch(each -> each.verdict() == Change.RankedCandidate.Verdict.OTHER_SITE)) {
+            coverageReport.count(CoverageItem.SITE_CHOICES);
+        }
         coverageReport.count(
                 CoverageItem.HANDOVERS,
                 change.cause() == ChangeCause.SWITCHOVER || change.cause() == ChangeCause.FAILBACK ? 1 : 0);

@@ -26,6 +26,7 @@ enum CoverageItem {
     RECOVERIES_UNSAFE("recoveries that did not wait, all instances being stopped"),
     DECISIONS_FORGOTTEN("entries lost with a cluster"),
     LONG_LEASES_OF_LOST_CLUSTERS("primaries of a lost cluster that hold a lease for over an hour"),
+    RECOVERIES_CAPPED("recoveries that waited only for the TTL cap"),
     QUIET_TIMES_ENDED("quiet times that ended"),
 
     READS("linearizable reads answered"),
@@ -64,6 +65,7 @@ enum CoverageItem {
     UNSAFE_MOVES("unsafe moves"),
     HANDOVERS("handovers completed"),
     HANDOVERS_TIMED_OUT("handovers cancelled by the drain timeout"),
+    SITE_CHOICES("grants in which the preferred site decided"),
     PAUSES("pauses"),
     CORDONS("cordons"),
     SCHEDULED("handovers scheduled"),

@@ -41,7 +41,7 @@ final class DeadlinesNeverMoveEarlier implements LogInvariant {
                 byItsHolder && !appliedCommand.isRejected(),
                 pool.name(),
                 () -> "epoch " + now.grant().epoch() + " lasts longer, without a check-in of its holder");
-        long ttl = pool.settingsOverrides().effective().leaseTtlMillis();
+        long ttl = pool.settings().leaseTtlMillis();
         require(
                 now.deadline().equals(appliedCommand.now().plusMillis(ttl)),
                 pool.name(),

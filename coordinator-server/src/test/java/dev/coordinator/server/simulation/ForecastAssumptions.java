@@ -34,8 +34,7 @@ record ForecastAssumptions(Set<InstanceId> onTime) {
 
     static ForecastAssumptions of(PoolSnapshot pool, ClusterTime now) {
         return new ForecastAssumptions(pool.instances().stream()
-                .filter(instance ->
-                        isFresh(pool.settingsOverrides().effective(), instance, now) && !isHolder(pool, instance))
+                .filter(instance -> isFresh(pool.settings(), instance, now) && !isHolder(pool, instance))
                 .map(InstanceSnapshot::id)
                 .collect(Collectors.toSet()));
     }
@@ -56,6 +55,10 @@ record ForecastAssumptions(Set<InstanceId> onTime) {
                 .anyMatch(change -> change.cause() == ChangeCause.TOO_LATE);
         return areOnTime(after.get(), appliedCommand.now())
                 && !isTooLate
+                && appliedCommand
+                        .before()
+                        .policy()
+                        .equals(appliedCommand.after().policy())
                 && (appliedCommand.processed().isPresent()
                         ? changesNothingRelevant(appliedCommand, name, before.get(), after.get())
                         : hasAtMostOneDeadline(
@@ -63,7 +66,7 @@ record ForecastAssumptions(Set<InstanceId> onTime) {
     }
 
     private boolean areOnTime(PoolSnapshot pool, ClusterTime now) {
-        PoolSettings settings = pool.settingsOverrides().effective();
+        PoolSettings settings = pool.settings();
         for (InstanceSnapshot instance : pool.instances()) {
             if (isOnTime(instance.id()) && !isFresh(settings, instance, now)) {
                 return false;
@@ -145,7 +148,7 @@ record ForecastAssumptions(Set<InstanceId> onTime) {
     }
 
     private void addDeadlines(PoolSnapshot pool, LongConsumer deadlines) {
-        PoolSettings settings = pool.settingsOverrides().effective();
+        PoolSettings settings = pool.settings();
         for (InstanceSnapshot instance : pool.instances()) {
             addDeadlines(settings, instance, deadlines);
         }

@@ -97,7 +97,7 @@ final class InstancesAreConserved implements LogInvariant {
                 .filter(processed -> processed.command() instanceof Command.SetPoolSettings
                         || processed.command() instanceof Command.Operate)
                 .isPresent();
-        long retention = pool.settingsOverrides().effective().retentionMillis();
+        long retention = pool.settings().retentionMillis();
         for (InstanceSnapshot instance : pool.instances()) {
             require(
                     byOperator

@@ -233,7 +233,8 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
         }
         InstanceAttributes instanceAttributes = InstanceAttributes.DEFAULT
                 .withElectable(request.electable(), request.electable() ? "" : "not now")
-                .withPriority(request.priority());
+                .withPriority(request.priority())
+                .withLabels(instance().labels());
         submit(
                 request.seq(),
                 new Command.CheckIn(

@@ -59,8 +59,7 @@ final class NoLeaseEndsEarly implements LogInvariant {
     private static long durationMillis(AppliedCommand appliedCommand, CommandResult.CheckInResult checkInResult) {
         PoolSettings settings = AppliedCommand.pool(appliedCommand.after(), checkInResult.pool())
                 .orElseThrow()
-                .settingsOverrides()
-                .effective();
+                .settings();
         if (checkInResult.role() == Role.PRIMARY) {
             return settings.leaseTtlMillis();
         }

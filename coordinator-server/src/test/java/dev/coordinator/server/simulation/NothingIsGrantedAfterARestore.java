@@ -4,7 +4,6 @@ import dev.coordinator.lease.Change;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
-import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolName;
 import java.util.HashSet;
@@ -22,7 +21,8 @@ final class NothingIsGrantedAfterARestore implements LogInvariant {
     @Override
     public void recovered(RestoredCluster restored) {
         freed.clear();
-        quietUntilMillis = restored.unsafe() ? 0 : restored.begun().time().millis() + ClusterLimits.MAX_LEASE_MILLIS;
+        long longestLeaseMillis = restored.kept().policy().ttlCap().confirmedMillis();
+        quietUntilMillis = restored.unsafe() ? 0 : restored.begun().time().millis() + longestLeaseMillis;
     }
 
     @Override

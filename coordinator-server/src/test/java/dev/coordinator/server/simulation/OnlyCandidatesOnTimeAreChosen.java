@@ -5,6 +5,7 @@ import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Liveness;
 import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
+import dev.coordinator.lease.StatedLease;
 
 /** A designated instance is electable, not cordoned, live, and at most half an interval late. */
 final class OnlyCandidatesOnTimeAreChosen implements LogInvariant {
@@ -24,7 +25,7 @@ final class OnlyCandidatesOnTimeAreChosen implements LogInvariant {
     }
 
     static boolean mayBeChosen(PoolSnapshot pool, InstanceSnapshot instance, ClusterTime now) {
-        long grace = pool.settingsOverrides().effective().checkInIntervalMillis() / 2;
+        long grace = intervalMillis(pool, instance) / 2;
         return isEligible(pool, instance, now) && now.millis() <= instance.nextCheckInMillis() + grace;
     }
 
@@ -33,8 +34,21 @@ final class OnlyCandidatesOnTimeAreChosen implements LogInvariant {
         return instance.attributes().electable()
                 && instance.cordon().isEmpty()
                 && instance.liveness() == Liveness.LIVE
-                && instance.lastCheckInMillis()
-                                + pool.settingsOverrides().effective().leaseTtlMillis()
-                        > now.millis();
+                && instance.lastCheckInMillis() + ttlMillis(pool, instance) > now.millis();
+    }
+
+    /** In a pool that has had a default or stated lease, an instance may keep the longer interval that it last received. */
+    private static long intervalMillis(PoolSnapshot pool, InstanceSnapshot instance) {
+        long interval = pool.settings().checkInIntervalMillis();
+        long received = instance.nextCheckInMillis() - instance.lastCheckInMillis();
+        return received > interval + interval / 10 && !pool.statedLease().equals(StatedLease.NONE)
+                ? received
+                : interval;
+    }
+
+    private static long ttlMillis(PoolSnapshot pool, InstanceSnapshot instance) {
+        long interval = intervalMillis(pool, instance);
+        long ttl = pool.settings().leaseTtlMillis();
+        return interval == pool.settings().checkInIntervalMillis() ? ttl : Math.max(ttl, 4 * interval);
     }
 }

@@ -84,14 +84,16 @@ interface OperatorAction {
         InstanceId target = one(simulationContext, seededRandom);
         Optional<InstanceSnapshot> instance =
                 AppliedCommand.instance(simulationContext.referenceLog().latest(), pool, target);
-        return new Command.Operate(pool, new Operation.Evict(target, maybeRun(seededRandom, instance)), REQUESTER);
+        return new Command.Operate(
+                pool, new Operation.Evict(target, maybeIncarnation(seededRandom, instance)), REQUESTER);
     }
 
     /**
      * No process, the current one, one that has ended, or an unknown one. It may have changed by the time the command is
      * applied.
      */
-    private static Optional<IncarnationId> maybeRun(SeededRandom seededRandom, Optional<InstanceSnapshot> instance) {
+    private static Optional<IncarnationId> maybeIncarnation(
+            SeededRandom seededRandom, Optional<InstanceSnapshot> instance) {
         Optional<IncarnationId> incarnation = switch (seededRandom.below(4)) {
             case 0 -> Optional.empty();
             case 1 -> instance.map(InstanceSnapshot::incarnation);

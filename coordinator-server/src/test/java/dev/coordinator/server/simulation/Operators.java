@@ -10,6 +10,7 @@ import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Operators with {@code coordctl}: they send operations to any node, and repeat them if there is no response. */
 final class Operators {
@@ -59,6 +60,10 @@ final class Operators {
 
     void end() {
         over = true;
+    }
+
+    boolean isOver() {
+        return over;
     }
 
     /** Continues as before {@link #end}. */
@@ -148,11 +153,15 @@ final class Operators {
     }
 
     private void send(Command command, Runnable then) {
+        send(command, result -> then.run(), over);
+    }
+
+    void sendForResult(Command command, Consumer<CommandResult> then) {
         send(command, then, over);
     }
 
     /** Requests from before {@link #end} are not repeated after it. */
-    private void send(Command command, Runnable then, boolean late) {
+    private void send(Command command, Consumer<CommandResult> then, boolean late) {
         if (over && !late) {
             return;
         }
@@ -166,7 +175,7 @@ final class Operators {
             @Override
             public void completed(long logIndex, CommandResult commandResult) {
                 simulationContext.referenceLog().answered(logIndex, command, commandResult);
-                then.run();
+                then.accept(commandResult);
             }
 
             @Override

@@ -47,7 +47,7 @@ final class ResponsesMatchTheLease implements LogInvariant {
                         + checkInResult.validity() + ", and " + pool.leaseState() + " holds");
         long left = own.map(held -> held.deadline().millisSince(appliedCommand.now()))
                 .orElse(0L);
-        PoolSettings settings = pool.settingsOverrides().effective();
+        PoolSettings settings = pool.settings();
         boolean drains = pool.leaseState() instanceof LeaseState.Draining;
         boolean runsOut = pool.leaseState() instanceof LeaseState.Draining draining
                 && !draining.cause().isPlanned();

@@ -29,6 +29,12 @@ final class SeedTest {
     }
 
     @Test
+    void poolThatIsCreatedAgainUnderATtlCapHasTheCapsInterval() {
+        assertThat(Simulation.run(644).events()).isPositive();
+        assertThat(Simulation.run(1_440).events()).isPositive();
+    }
+
+    @Test
     void instanceMayBeForgottenWhenItsReplacedIncarnationReleasesTheLease() {
         assertThat(Simulation.run(225).events()).isPositive();
     }

@@ -64,7 +64,8 @@ final class ShellLoopClient extends SimulatedClient {
                         0,
                         InstanceAttributes.DEFAULT
                                 .withElectable(electable, "")
-                                .withPriority(instance().priority()),
+                                .withPriority(instance().priority())
+                                .withLabels(instance().labels()),
                         ReportedEpoch.UNSPECIFIED,
                         release,
                         true));

@@ -1,8 +1,12 @@
 package dev.coordinator.server.simulation;
 
+import dev.coordinator.lease.SitePreference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Instance over all its processes: usually one client at a time, rarely two, sometimes none. */
 final class SimulatedMember {
@@ -59,6 +63,12 @@ final class SimulatedMember {
 
     String id() {
         return id;
+    }
+
+    /** The first four instances of a pool alternate between two sites. The fifth names none. */
+    SortedMap<String, String> labels() {
+        int number = id.charAt(0) - 'a';
+        return new TreeMap<>(number < 4 ? Map.of(SitePreference.LABEL, number % 2 == 0 ? "fra" : "ams") : Map.of());
     }
 
     int priority() {

@@ -114,12 +114,15 @@ final class Simulation {
         }
     }
 
-    /** In every other run the cluster is upgraded during the run. */
+    /** In every other run the cluster is upgraded during the run. Half of these also have a policy. */
     private void bringUp() {
         if (seed % 2 == 0) {
             long upgraded = new SeededRandom(seed)
                     .between(0, simulationContext.runPlan().faultyMillis() / 2);
             simulationContext.simulatedTime().inMillis(upgraded, operators::finalizeUpgrade);
+        }
+        if (seed % 4 == 0) {
+            new PolicyOperator(simulationContext, operators, new SeededRandom(~seed)).start();
         }
         simulatedInstances.start();
         clusterFaults.start();

@@ -72,8 +72,7 @@ final class YieldingInstancesRankLast implements LogInvariant {
     }
 
     private static long inAnInterval(AppliedCommand appliedCommand, PoolSnapshot pool) {
-        return appliedCommand.now().millis()
-                + pool.settingsOverrides().effective().checkInIntervalMillis();
+        return appliedCommand.now().millis() + pool.settings().checkInIntervalMillis();
     }
 
     private void checkChoice(AppliedCommand appliedCommand, PoolSnapshot pool, InstanceId chosen) {

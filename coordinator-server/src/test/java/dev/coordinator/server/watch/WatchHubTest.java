@@ -313,7 +313,8 @@ final class WatchHubTest {
                         SettingsOverrides.NONE,
                         PoolView.TimingSource.DEFAULT,
                         PoolCheckpoints.NONE,
-                        List.of()))
+                        List.of(),
+                        Optional.empty()))
                 .toList();
     }
 }

@@ -13,6 +13,7 @@ import dev.coordinator.v1.EventServiceGrpc;
 import dev.coordinator.v1.JobServiceGrpc;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.OverviewServiceGrpc;
+import dev.coordinator.v1.PolicyServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
 import io.grpc.MethodDescriptor;
@@ -74,6 +75,7 @@ final class MethodPermissions {
                 PoolServiceGrpc.getListPoolsMethod(),
                 JobServiceGrpc.getListJobsMethod(),
                 JobServiceGrpc.getCountJobsMethod(),
+                PolicyServiceGrpc.getGetPolicyMethod(),
                 ClusterServiceGrpc.getStatusMethod(),
                 ClusterServiceGrpc.getListNodeChangesMethod());
         onPool(Permission.READ_CHECKPOINTS, CheckpointServiceGrpc.getGetCheckpointsMethod());
@@ -116,6 +118,10 @@ final class MethodPermissions {
                 JobServiceGrpc.getRunJobMethod(),
                 JobServiceGrpc.getPauseJobMethod(),
                 JobServiceGrpc.getResumeJobMethod());
+        always(
+                RequiredPermission.ofAllPools(Permission.OPERATE),
+                PolicyServiceGrpc.getPreferSiteMethod(),
+                PolicyServiceGrpc.getClearSitePreferencesMethod());
         onPool(Permission.WRITE_CHECKPOINTS, CheckpointServiceGrpc.getUpdateCheckpointsMethod());
     }
 
@@ -134,6 +140,7 @@ final class MethodPermissions {
                 ClusterOperationsServiceGrpc.getUndrainNodeMethod(),
                 ClusterOperationsServiceGrpc.getRotateSigningKeysMethod(),
                 ClusterUpgradeServiceGrpc.getFinalizeUpgradeMethod(),
+                PolicyServiceGrpc.getCapLeaseTtlMethod(),
                 BackupServiceGrpc.getSaveBackupMethod());
     }
 

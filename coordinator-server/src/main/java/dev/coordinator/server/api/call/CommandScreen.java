@@ -2,6 +2,7 @@ package dev.coordinator.server.api.call;
 
 import dev.coordinator.lease.CheckInExtras;
 import dev.coordinator.lease.CheckpointResult;
+import dev.coordinator.lease.ClusterPolicy;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.LeaseStateMachine;
@@ -22,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Screen in front of the log for checkpoints, stated leases and reports of dead processes: removes from a command what
+ * Screen in front of the log for commands and fields that not every release knows: removes from a command what
  * must not reach the log, and adds the reason to the result of a check-in. The rest of a check-in or a leave is always
  * applied.
  *
@@ -66,6 +67,14 @@ public final class CommandScreen {
             readVersion(RulesVersion.V4, true, callback, () -> {
                 Command screened = usesRules(RulesVersion.V4) ? leave : leave.withoutProcessDied();
                 log.submit(caller.quotaKey(), screened, urgency, callback);
+            });
+        } else if (command instanceof Command.ChangePolicy) {
+            readVersion(RulesVersion.V5, true, callback, () -> {
+                if (usesRules(RulesVersion.V5)) {
+                    log.submit(caller.quotaKey(), command, urgency, callback);
+                } else {
+                    callback.completed(0, ClusterPolicy.NOT_FINALIZED);
+                }
             });
         } else {
             log.submit(caller.quotaKey(), command, urgency, callback);

@@ -1,5 +1,6 @@
 package dev.coordinator.server.api.drain;
 
+import dev.coordinator.common.text.SiteName;
 import dev.coordinator.v1.DrainNote;
 import dev.coordinator.v1.DrainStep;
 import dev.coordinator.v1.DrainStepKind;
@@ -127,7 +128,7 @@ public final class DrainPlan {
     }
 
     /**
-     * The highest priority elsewhere. Among equals, the one whose host has the fewest primaries, and then the cluster's
+     * The highest priority elsewhere, in the preferred site if possible. Among equals, the one whose host has the fewest primaries, and then the cluster's
      * own choice. An instance without the label is the last choice, because it may be on the drained host.
      */
     private Optional<Instance> bestElsewhere(Pool pool, List<Instance> instances) {
@@ -137,11 +138,17 @@ public final class DrainPlan {
                 .filter(each -> each.getLabelsMap().entrySet().stream()
                         .noneMatch(label -> drainedLabels.contains(label.getKey() + "=" + label.getValue())))
                 .min(Comparator.comparing((Instance each) -> !each.containsLabels(key))
+                        .thenComparing(each -> !isInPreferredSite(pool, each))
                         .thenComparing(Instance::getPriority, Comparator.reverseOrder())
                         .thenComparing(each -> !each.getInstanceId().equals(request.getPlannedSuccessor()))
                         .thenComparingInt(each -> primaries.getOrDefault(each.getLabelsOrDefault(key, ""), 0))
                         .thenComparing(each -> !nextInLine.contains(each.getInstanceId()))
                         .thenComparingInt(each -> nextInLine.indexOf(each.getInstanceId())));
+    }
+
+    private static boolean isInPreferredSite(Pool pool, Instance instance) {
+        return !pool.getPreferredSite().isEmpty()
+                && pool.getPreferredSite().equals(instance.getLabelsOrDefault(SiteName.LABEL, ""));
     }
 
     public PreviewDrainResponse response() {

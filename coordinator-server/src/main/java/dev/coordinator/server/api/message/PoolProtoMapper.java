@@ -48,6 +48,7 @@ public final class PoolProtoMapper {
                 .setSettings(settings(view.settings()))
                 .setOwnSettings(ownSettings(view.ownSettings()))
                 .setTimingSource(EnumProtoMapper.timingSource(view.timingSource()))
+                .setPreferredSite(view.preferredSite().orElse(""))
                 .setInstances(view.instances())
                 .setLive(view.live())
                 .setSuccessors(view.successors())

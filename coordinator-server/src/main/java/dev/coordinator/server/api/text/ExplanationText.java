@@ -72,6 +72,10 @@ public final class ExplanationText {
     }
 
     private static String waitsForCandidates(PoolView pool) {
+        if (pool.waitsOnlyForPreferredSite()) {
+            return "it waits up to one check-in interval for an instance in the preferred site "
+                    + pool.preferredSite().orElseThrow();
+        }
         return "it waits until " + pool.settings().minCandidates() + " can be primary before its first grant";
     }
 
@@ -91,6 +95,7 @@ public final class ExplanationText {
             case LEFT -> "has left";
             case YIELDED -> "released the lease recently";
             case STALE -> "is overdue with its check-in";
+            case OTHER_SITE -> "is not in the preferred site";
             case LOWER_PRIORITY -> "has a lower priority";
             case MORE_LOSSES -> "was lost more often recently";
             case LIVE_SHORTER -> "has been live for a shorter time";

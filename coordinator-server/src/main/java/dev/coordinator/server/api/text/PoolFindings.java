@@ -109,6 +109,13 @@ public final class PoolFindings {
                     PoolCheck.PRIMARY_AWAITED,
                     "no primary: " + designated.instance() + " is chosen but has not checked in yet",
                     "coordctl watch " + name);
+        } else if (pool.waitsOnlyForPreferredSite()) {
+            add(
+                    PoolCheck.BOOTSTRAPPING,
+                    Severity.SEVERITY_INFO,
+                    "no primary yet: it waits up to one check-in interval for an instance in the preferred site "
+                            + pool.preferredSite().orElseThrow(),
+                    "");
         } else if (state instanceof LeaseState.Bootstrapping) {
             add(
                     PoolCheck.BOOTSTRAPPING,

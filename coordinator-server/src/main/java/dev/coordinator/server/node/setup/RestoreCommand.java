@@ -1,6 +1,6 @@
 package dev.coordinator.server.node.setup;
 
-import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.api.backup.Backup;
 import dev.coordinator.server.api.backup.BackupFile;
@@ -22,7 +22,6 @@ import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -121,9 +120,8 @@ public final class RestoreCommand implements Callable<Integer> {
                 restore.options().unsafeNow()
                         ? "Leases are granted at once."
                         : "Nothing is granted for "
-                                + Duration.ofMillis(ClusterLimits.MAX_LEASE_MILLIS)
-                                        .toHours()
-                                + " h after the cluster has its first leader.");
+                                + DurationText.atMost(state.quietUntil().millisSince(state.time()))
+                                + " after the cluster has its first leader.");
         String others = loaded.cluster().nodes().stream()
                 .map(ClusterNode::id)
                 .filter(id -> !id.equals(self))

@@ -66,6 +66,8 @@ final class CommandCodec {
             run.setOperate(OperationCodec.encode(operate));
         } else if (command instanceof Command.UpdateCheckpoints update) {
             run.setUpdateCheckpoints(CheckpointCodec.encode(update));
+        } else if (command instanceof Command.ChangePolicy change) {
+            run.setChangePolicy(PolicyCodec.encode(change));
         } else if (command instanceof Command.Barrier) {
             run.setBarrier(Barrier.getDefaultInstance());
         } else if (command instanceof Command.RaiseRules raise) {
@@ -139,6 +141,7 @@ final class CommandCodec {
             case SET_POOL_SETTINGS -> decodeSet(run.getSetPoolSettings());
             case OPERATE -> OperationCodec.decode(run.getOperate());
             case UPDATE_CHECKPOINTS -> CheckpointCodec.decode(run.getUpdateCheckpoints());
+            case CHANGE_POLICY -> PolicyCodec.decode(run.getChangePolicy());
             case BARRIER -> new Command.Barrier();
             case RAISE_RULES ->
                 new Command.RaiseRules(rulesVersion(run.getRaiseRules().getVersion()));

@@ -80,6 +80,8 @@ public final class LogEntryCodec {
             }
         } else if (command instanceof Command.SetPoolSettings set) {
             requireEncodable(set.requester(), "the settings of pool " + set.pool());
+        } else if (command instanceof Command.ChangePolicy change) {
+            requireEncodable(change.requester(), "a change of the policy");
         } else if (command instanceof Command.Operate operate) {
             requireEncodable(operate.requester(), "an operation on pool " + operate.pool());
         } else {

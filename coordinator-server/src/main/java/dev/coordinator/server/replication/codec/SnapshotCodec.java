@@ -126,6 +126,7 @@ public final class SnapshotCodec {
                 .forEach(lost -> header.addLostEpochs(dev.coordinator.journal.v1.LostEpochs.newBuilder()
                         .setAbove(lost.above())
                         .setUpTo(lost.upTo())));
+        PolicyCodec.encode(snapshot.policy(), header);
         RosterCodec.encode(whole.nodes(), header);
         OutboxCodec.encode(whole.outbox(), header);
         KeyCodec.encode(whole.keys(), header);
@@ -232,6 +233,7 @@ public final class SnapshotCodec {
                 header.getLastNonce(),
                 CodecSupport.decodeList(
                         header.getLostEpochsList(), lost -> new PossiblyGrantedEpochs(lost.getAbove(), lost.getUpTo())),
+                PolicyCodec.decode(header),
                 List.of());
     }
 

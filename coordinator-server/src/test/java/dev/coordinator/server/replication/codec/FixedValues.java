@@ -7,6 +7,7 @@ import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.Change.RankedCandidate;
 import dev.coordinator.lease.Change.Trigger;
 import dev.coordinator.lease.CheckInExtras;
+import dev.coordinator.lease.ClusterPolicy;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.Command.ReportedEpoch;
@@ -250,7 +251,16 @@ final class FixedValues {
                 PoolCheckpoints.NONE,
                 StatedLease.NONE);
         StateSnapshot state = new StateSnapshot(
-                new ClusterTime(5_000), WALL, ClusterTime.ZERO, RulesVersion.V2, 7, 12, 3, List.of(), List.of(pool));
+                new ClusterTime(5_000),
+                WALL,
+                ClusterTime.ZERO,
+                RulesVersion.V2,
+                7,
+                12,
+                3,
+                List.of(),
+                ClusterPolicy.NONE,
+                List.of(pool));
         return new ReplicaSnapshot(state, RosterHistory.NONE);
     }
 
@@ -277,7 +287,16 @@ final class FixedValues {
     /** A state without pools. */
     static StateSnapshot nothing() {
         return new StateSnapshot(
-                ClusterTime.ZERO, WALL, ClusterTime.ZERO, RulesVersion.V1, 0, 0, 0, List.of(), List.of());
+                ClusterTime.ZERO,
+                WALL,
+                ClusterTime.ZERO,
+                RulesVersion.V1,
+                0,
+                0,
+                0,
+                List.of(),
+                ClusterPolicy.NONE,
+                List.of());
     }
 
     private static StateSnapshot everyState() {
@@ -294,6 +313,7 @@ final class FixedValues {
                 12,
                 3,
                 List.of(new PossiblyGrantedEpochs(2, 4), new PossiblyGrantedEpochs(5, 6)),
+                ClusterPolicy.NONE,
                 List.of(
                         fullPool(
                                 new LeaseState.Draining(held, DrainCause.SWITCHOVER, TRIGGER, Optional.of(B), callOff)),

@@ -7,6 +7,7 @@ import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.Change.RankedCandidate;
 import dev.coordinator.lease.Change.Trigger;
 import dev.coordinator.lease.CheckpointWrite;
+import dev.coordinator.lease.ClusterPolicy;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.Command.ReportedEpoch;
@@ -25,6 +26,7 @@ import dev.coordinator.lease.LeaseState.LeaseGrant;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.lease.Liveness;
 import dev.coordinator.lease.Operation;
+import dev.coordinator.lease.PolicyChange;
 import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolSetting;
@@ -35,11 +37,13 @@ import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.lease.ScheduledSwitchover;
 import dev.coordinator.lease.SettingsOverrides;
+import dev.coordinator.lease.SitePreference;
 import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 import dev.coordinator.lease.StatedLease;
 import dev.coordinator.lease.Suspension;
+import dev.coordinator.lease.TtlCap;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.HostPort;
@@ -87,7 +91,7 @@ public final class RandomValues {
     }
 
     public Command command() {
-        return switch (random.nextInt(9)) {
+        return switch (random.nextInt(10)) {
             case 0 -> checkIn();
             case 1 -> leave();
             case 2 -> new Command.Barrier();
@@ -95,8 +99,28 @@ public final class RandomValues {
             case 4 -> new Command.Operate(pool(), operation(), requester());
             case 5 -> new Command.RaiseRules(any(RulesVersion.class));
             case 6 -> new Command.UpdateCheckpoints(pool(), labels(), bool(), requester());
+            case 7 -> new Command.ChangePolicy(policyChange(), requester());
             default -> new Command.Renewal(handle(), random.nextLong(), holding());
         };
+    }
+
+    private PolicyChange policyChange() {
+        return switch (random.nextInt(4)) {
+            case 0 -> new PolicyChange.PreferSite(prefix(), name());
+            case 1 -> new PolicyChange.ClearSitePreferences(prefix());
+            case 2 -> new PolicyChange.CapTtl(random.nextLong());
+            default -> new PolicyChange.ConfirmTtlCap(random.nextLong());
+        };
+    }
+
+    private ClusterPolicy policy() {
+        return new ClusterPolicy(
+                list(3, () -> new SitePreference(prefix(), name(), requester(), random.nextLong())),
+                bool() ? TtlCap.NONE : new TtlCap(positive(), positive(), time()));
+    }
+
+    private String prefix() {
+        return bool() ? "" : name();
     }
 
     public Operation operation() {
@@ -201,6 +225,7 @@ public final class RandomValues {
                 positive(),
                 positive(),
                 list(3, () -> new PossiblyGrantedEpochs(positive(), positive())),
+                policy(),
                 List.copyOf(pools.values()));
     }
 

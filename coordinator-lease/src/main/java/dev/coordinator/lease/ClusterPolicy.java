@@ -1,0 +1,45 @@
+package dev.coordinator.lease;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What operators have decided for many pools at once, including pools that don't exist yet. Immutable.
+ *
+ * @param sitePreferences in order of prefix
+ */
+public record ClusterPolicy(List<SitePreference> sitePreferences, TtlCap ttlCap) {
+
+    /** Policy of a new cluster. */
+    public static final ClusterPolicy NONE = new ClusterPolicy(List.of(), TtlCap.NONE);
+
+    /** Result of a change while the cluster uses older rules. */
+    public static final CommandResult NOT_FINALIZED = CommandResult.Rejected.of(
+            CommandResult.RejectionReason.UPGRADE_NOT_FINALIZED,
+            "rules_version",
+            "a preferred site and a TTL cap need version 5 of the lease rules: upgrade all nodes, then run"
+                    + " `coordctl cluster finalize-upgrade`",
+            "");
+
+    public ClusterPolicy {
+        sitePreferences = List.copyOf(sitePreferences);
+    }
+
+    /** Site of the preference with the longest prefix of this name, which sorts last. */
+    public Optional<String> preferredSiteOf(String poolName) {
+        for (int i = sitePreferences.size() - 1; i >= 0; i--) {
+            if (poolName.startsWith(sitePreferences.get(i).prefix())) {
+                return Optional.of(sitePreferences.get(i).site());
+            }
+        }
+        return Optional.empty();
+    }
+
+    ClusterPolicy with(List<SitePreference> newSitePreferences) {
+        return new ClusterPolicy(newSitePreferences, ttlCap);
+    }
+
+    ClusterPolicy with(TtlCap newTtlCap) {
+        return new ClusterPolicy(sitePreferences, newTtlCap);
+    }
+}

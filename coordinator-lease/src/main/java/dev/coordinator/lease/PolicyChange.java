@@ -1,0 +1,30 @@
+package dev.coordinator.lease;
+
+/** Change of the {@link ClusterPolicy} that an operator requests. */
+public sealed interface PolicyChange {
+
+    /**
+     * Prefers a site for all pools whose names start with the prefix. Replaces the preferences for longer prefixes.
+     * Moves no primary.
+     */
+    record PreferSite(String prefix, String site) implements PolicyChange {
+
+        public PreferSite {
+            if (site.isEmpty()) {
+                throw new IllegalArgumentException("a preferred site must have a name");
+            }
+        }
+    }
+
+    /** Removes the preferences for this prefix and for longer ones. */
+    record ClearSitePreferences(String prefix) implements PolicyChange {}
+
+    /** Sets or lowers the {@link TtlCap}. */
+    record CapTtl(long millis) implements PolicyChange {}
+
+    /**
+     * Lets a restore rely on a cap. Must be sent only after the result of {@link CapTtl} has arrived, so that its place
+     * in a log proves that the cap was committed.
+     */
+    record ConfirmTtlCap(long millis) implements PolicyChange {}
+}

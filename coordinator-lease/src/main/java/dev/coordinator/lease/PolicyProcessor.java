@@ -1,0 +1,162 @@
+package dev.coordinator.lease;
+
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.Change.Trigger;
+import dev.coordinator.lease.CommandResult.RejectionReason;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Processor of changes to the {@link ClusterPolicy}. They are rare, and each visits all pools that it concerns. */
+final class PolicyProcessor {
+
+    private final ApplyContext context;
+    private final Pools pools;
+    private final Requester requester;
+
+    PolicyProcessor(ApplyContext context, Pools pools, Requester requester) {
+        this.context = context;
+        this.pools = pools;
+        this.requester = requester;
+    }
+
+    CommandResult process(PolicyChange change) {
+        if (!context.usesRules(RulesVersion.V5)) {
+            return ClusterPolicy.NOT_FINALIZED;
+        }
+        if (change instanceof PolicyChange.PreferSite prefer) {
+            return preferSite(prefer);
+        }
+        if (change instanceof PolicyChange.ClearSitePreferences clear) {
+            return setSitePreferences(clear.prefix(), preferencesOutside(clear.prefix()));
+        }
+        if (change instanceof PolicyChange.CapTtl cap) {
+            return capTtl(cap.millis());
+        }
+        if (change instanceof PolicyChange.ConfirmTtlCap confirm) {
+            return confirmTtlCap(confirm.millis());
+        }
+        throw new IllegalStateException("no processor for " + change);
+    }
+
+    private CommandResult preferSite(PolicyChange.PreferSite prefer) {
+        List<SitePreference> preferences = preferencesOutside(prefer.prefix());
+        if (preferences.size() >= SitePreference.MAX_PER_CLUSTER) {
+            return CommandResult.Rejected.limitReached(
+                    "prefix", SitePreference.MAX_PER_CLUSTER + " site preferences", preferences.size());
+        }
+        preferences.add(new SitePreference(prefer.prefix(), prefer.site(), requester, context.wallMillis()));
+        preferences.sort(Comparator.comparing(SitePreference::prefix));
+        return setSitePreferences(prefer.prefix(), preferences);
+    }
+
+    private List<SitePreference> preferencesOutside(String prefix) {
+        List<SitePreference> kept = new ArrayList<>(pools.policy().sitePreferences());
+        kept.removeIf(each -> each.prefix().startsWith(prefix));
+        return kept;
+    }
+
+    private CommandResult setSitePreferences(String prefix, List<SitePreference> preferences) {
+        ClusterPolicy policy = pools.policy().with(preferences);
+        pools.setPolicy(policy);
+        Optional<String> site = policy.preferredSiteOf(prefix);
+        for (Pool pool : pools.withPrefix(prefix)) {
+            boolean changes = !site.equals(pool.preferredSite());
+            pool.setPreferredSite(site);
+            if (changes && pool.instances().stream().anyMatch(Instance::hasSite)) {
+                applyNewPreference(pool);
+            }
+        }
+        return CommandResult.BARRIER_PASSED;
+    }
+
+    /**
+     * Failback is suspended, because it would move all primaries at once and cut off their running jobs. The operator's
+     * tool moves them one by one.
+     */
+    private void applyNewPreference(Pool pool) {
+        pools.beforeChange(pool);
+        Requester recorded = new Requester(requester.name(), comment(pool.preferredSite()));
+        Trigger trigger = Trigger.requestedBy(recorded, ChangeCause.REQUESTED);
+        pool.recordChange(context, ChangeKind.SETTINGS_CHANGED, trigger, Optional.empty(), Optional.empty(), 0);
+        new LeaseTransitions(context, pool).suspendFailback();
+        pools.applyDue(context, pool);
+    }
+
+    /** The comment becomes part of the replicated state: another text needs a new {@link RulesVersion}. */
+    private String comment(Optional<String> site) {
+        String change = site.map(name -> "prefer site " + name).orElse("prefer no site");
+        return requester.comment().isEmpty() ? change : change + ": " + requester.comment();
+    }
+
+    /**
+     * A pool in use must already be within the cap. Shortening its TTL here would also shorten its safety margin, on
+     * which its application relies to stop in time.
+     */
+    private CommandResult capTtl(long millis) {
+        TtlCap current = pools.policy().ttlCap();
+        if (millis < TtlCap.MIN_MILLIS || millis > current.millis()) {
+            String why = current.equals(TtlCap.NONE) ? "" : ", because a cap can't be raised";
+            return CommandResult.Rejected.of(
+                    RejectionReason.OUT_OF_RANGE,
+                    "max_lease_ttl_ms",
+                    TtlCap.MIN_MILLIS + " to " + current.millis() + why,
+                    Long.toString(millis));
+        }
+        List<Pool> above = pools.all().stream()
+                .filter(pool -> pool.settings().leaseTtlMillis() > millis)
+                .toList();
+        List<Pool> inUse =
+                above.stream().filter(PolicyProcessor::hasTimingInUse).toList();
+        if (!inUse.isEmpty()) {
+            return poolsAboveCap(inUse, millis);
+        }
+        TtlCap cap = new TtlCap(millis, current.confirmedMillis(), endOfAllLeases(current));
+        pools.setPolicy(pools.policy().with(cap));
+        for (Pool unused : above) {
+            pools.beforeChange(unused);
+            unused.setStatedLease(cap.initialLease());
+        }
+        return CommandResult.BARRIER_PASSED;
+    }
+
+    /** Any other pool is like a new one, which starts with a default that fits the cap. */
+    private static boolean hasTimingInUse(Pool pool) {
+        return !pool.instances().isEmpty() || pool.settingsOverrides().hasTiming();
+    }
+
+    private static CommandResult poolsAboveCap(List<Pool> above, long millis) {
+        Pool longest = above.stream()
+                .max(Comparator.comparingLong(pool -> pool.settings().leaseTtlMillis()))
+                .orElseThrow();
+        return CommandResult.Rejected.of(
+                RejectionReason.OUT_OF_RANGE,
+                "max_lease_ttl_ms",
+                "at least " + longest.settings().leaseTtlMillis() + ", the lease_ttl of the pool " + longest.name()
+                        + " (pools with a longer TTL: " + above.size() + ")",
+                Long.toString(millis));
+    }
+
+    /** A lease keeps its deadline when its pool gets a shorter TTL, so it may outlast the cap. */
+    private ClusterTime endOfAllLeases(TtlCap current) {
+        ClusterTime end = ClusterTime.later(current.earlierLeasesEnd(), pools.quietUntil());
+        for (Pool pool : pools.all()) {
+            if (pool.leaseState() instanceof LeaseState.Deleted deleted) {
+                end = ClusterTime.later(end, deleted.until());
+            } else if (pool.held().isPresent()) {
+                end = ClusterTime.later(end, pool.leaseDeadline());
+            }
+        }
+        return end;
+    }
+
+    private CommandResult confirmTtlCap(long millis) {
+        TtlCap cap = pools.policy().ttlCap();
+        if (millis >= cap.millis() && millis < cap.confirmedMillis()) {
+            pools.setPolicy(pools.policy().with(new TtlCap(cap.millis(), millis, endOfAllLeases(cap))));
+        }
+        return CommandResult.BARRIER_PASSED;
+    }
+}
