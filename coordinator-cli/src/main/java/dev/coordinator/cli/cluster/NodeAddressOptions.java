@@ -8,10 +8,6 @@ final class NodeAddressOptions {
     @Option(names = "--api", required = true, paramLabel = "HOST:PORT", description = "Node address for clients.")
     String api = "";
 
-    @Option(
-            names = "--raft",
-            required = true,
-            paramLabel = "HOST:PORT",
-            description = "Raft address of the node; not an IPv6 address.")
+    @Option(names = "--raft", required = true, paramLabel = "HOST:PORT", description = "Raft address of the node.")
     String raft = "";
 }

@@ -144,7 +144,7 @@ final class ConfigKeys {
             .declare("Receivers of changes, the same on every node.");
 
     static final ConfigKey<HostPort> RAFT_LISTEN = ConfigKey.derived(
-                    "raft.listen", ValueFormats.raftAddress(), "the `raft` address of this node")
+                    "raft.listen", ValueFormats.address(), "the `raft` address of this node")
             .declare("Where other nodes connect.");
     static final ConfigKey<Path> RAFT_TLS_CERTIFICATE = ConfigKey.derived(
                     "raft.tls.certificate", ValueFormats.file(), "none: no TLS")

@@ -15,7 +15,6 @@ final class NodeListFormat implements ValueFormat<NodeListFormat.NodeList> {
 
     private static final List<String> FIELDS = List.of("id", "raft", "api");
     private static final ValueFormat<HostPort> ADDRESS = ValueFormats.address();
-    private static final ValueFormat<HostPort> RAFT_ADDRESS = ValueFormats.raftAddress();
 
     @Override
     public Optional<NodeList> parse(String key, YamlNode value, ConfigErrors configErrors) {
@@ -51,7 +50,7 @@ final class NodeListFormat implements ValueFormat<NodeListFormat.NodeList> {
                 .flatMap(fields -> {
                     Optional<String> id = fields.required("id", ConfigKeys.NODE_ID_FORMAT);
                     Optional<HostPort> raft =
-                            fields.required("raft", RAFT_ADDRESS).filter(a -> reachable(key, "raft", a, configErrors));
+                            fields.required("raft", ADDRESS).filter(a -> reachable(key, "raft", a, configErrors));
                     Optional<HostPort> api =
                             fields.required("api", ADDRESS).filter(a -> reachable(key, "api", a, configErrors));
                     return id.isPresent() && raft.isPresent() && api.isPresent()

@@ -69,20 +69,6 @@ final class ValueFormats {
                 ADDRESS, HostPort::parse, "host:port", any -> true, HostPort::toString, HostPort::mistake);
     }
 
-    /**
-     * Address for other nodes. The Raft library does not support IPv6 addresses; a host name that resolves to one is
-     * allowed.
-     */
-    static ValueFormat<HostPort> raftAddress() {
-        return new ScalarFormat<>(
-                ADDRESS,
-                HostPort::parse,
-                "host:port with a name or an IPv4 address",
-                address -> !address.host().contains(":"),
-                HostPort::toString,
-                HostPort::mistake);
-    }
-
     /** Address, or {@code off}. */
     static ValueFormat<Optional<HostPort>> addressOrOff() {
         return new ScalarFormat<>(

@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.util.Endpoint;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.RoutedAddress;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.NodeInfo;
 import dev.coordinator.server.raft.transport.NodeInfoProtocol;
@@ -17,7 +18,6 @@ import dev.coordinator.server.raft.transport.PeerServer.PeerHostVerifier;
 import dev.coordinator.server.replication.PeerTransport;
 import dev.coordinator.time.Time;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -297,7 +297,7 @@ public final class ClusterProbe {
 
     private static boolean acceptsConnections(HostPort address) {
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS);
+            socket.connect(RoutedAddress.of(address.host(), address.port()), CONNECT_MILLIS);
             return !isClosedByRemote(socket);
         } catch (IOException closed) {
             return false;

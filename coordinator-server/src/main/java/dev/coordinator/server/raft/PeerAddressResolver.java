@@ -91,10 +91,10 @@ final class PeerAddressResolver {
                 : new byte[0];
     }
 
-    /** Host names and addresses of the nodes. */
+    /** Host names and addresses of the nodes, as certificates have them. */
     List<String> hosts() {
         return rosterHolder.current().members().values().stream()
-                .map(clusterMember -> clusterMember.raft().host())
+                .map(clusterMember -> clusterMember.raft().certificateName())
                 .toList();
     }
 

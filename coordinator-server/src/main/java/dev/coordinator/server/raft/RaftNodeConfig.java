@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Configuration of a node's part in the Raft group.
@@ -50,10 +49,6 @@ public record RaftNodeConfig(
     public RaftNodeConfig {
         members = Collections.unmodifiableMap(new TreeMap<>(members));
         requireClusterId(clusterId);
-        Stream.concat(Stream.of(bind), members.values().stream())
-                .forEach(address -> require(
-                        address.host().indexOf(':') < 0,
-                        "a raft host is a name or an IPv4 address, not \"" + address.host() + "\""));
         require(members.containsKey(self), "node " + self + " is not among the members " + members.keySet());
         require(
                 new HashSet<>(members.values()).size() == members.size(),

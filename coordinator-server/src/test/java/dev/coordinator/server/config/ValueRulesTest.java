@@ -101,7 +101,6 @@ final class ValueRulesTest {
         queue.max_commands                   | 999     | must be from 1000 to 10000000, not 999
         queue.max_bytes                      | 2GiB    | must be from 16MiB to 1GiB, not 2GiB
         log.format                           | xml     | must be text or json, not "xml"
-        raft.listen                          | [::1]:1 | must be host:port with a name or an IPv4 address, not [::1]:1
         shutdown.grace                       | 6m      | must be from 0s to 5m, not 6m
         insecure                             | on      | must be true or false, not "on"
         """)

@@ -284,8 +284,8 @@ public final class ClusterOperationEndpoint extends ClusterOperationsServiceGrpc
         private static Validated<NodeLocation> parse(String node, String api, String raft, Message request) {
             FieldViolations violations = new FieldViolations();
             validateNode("node_id", node, violations);
-            validateAddress("api_address", api, false, violations);
-            validateAddress("raft_address", raft, true, violations);
+            validateAddress("api_address", api, violations);
+            validateAddress("raft_address", raft, violations);
             RequestedBy.of(request).validate(violations);
             return violations.validated(() -> new NodeLocation(
                     new NodeId(node),
@@ -311,12 +311,10 @@ public final class ClusterOperationEndpoint extends ClusterOperationsServiceGrpc
             }
         }
 
-        private static void validateAddress(String field, String text, boolean ofRaft, FieldViolations violations) {
+        private static void validateAddress(String field, String text, FieldViolations violations) {
             try {
                 HostPort address = HostPort.parseVerbatim(text);
                 violations.require(!address.isWildcard(), field, ADDRESS, text);
-                violations.require(
-                        !ofRaft || address.host().indexOf(':') < 0, field, ADDRESS + ", no IPv6 address", text);
             } catch (IllegalArgumentException malformed) {
                 violations.add(field, ADDRESS, text);
             }

@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.common.net.EventLoops;
+import dev.coordinator.server.cluster.RoutedAddress;
 import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
 import dev.coordinator.server.raft.transport.PeerTls.PeerAuthHandler;
 import dev.coordinator.server.tls.ListenerTls;
@@ -186,7 +187,7 @@ public final class PeerClient implements RpcClient {
 
     /** False if the remote side is not a peer. */
     private boolean tryConnect(Endpoint peer, Endpoint target) throws InterruptedException {
-        InetSocketAddress address = new InetSocketAddress(target.getIp(), target.getPort());
+        InetSocketAddress address = RoutedAddress.of(target.getIp(), target.getPort());
         if (address.isUnresolved()) {
             LOG.debug("event=not-connected place={} why=\"unknown host name\"", target);
             return true;

@@ -83,7 +83,7 @@ final class ClusterOperationsTest {
         Status rejected = statusOf(() -> stub().addNode(AddNodeRequest.newBuilder()
                 .setNodeId("no/node")
                 .setApiAddress("nowhere")
-                .setRaftAddress("[::1]:7401")
+                .setRaftAddress("::1:7401")
                 .setComment("x".repeat(257))
                 .build()));
 
