@@ -31,7 +31,7 @@ type Member struct {
 	Nodes          []string          // URLs of the cluster; default: the variable COORDINATOR_URLS
 	Address        string            // of the application, shown to others
 	Priority       int               // instances with a higher priority are preferred
-	Labels         map[string]string // shown to others
+	Labels         map[string]string // shown to others; "site" defaults to COORDINATOR_SITE, or that of ConnectionFile
 
 	// Paths of PEM files, and of a file with an access token. They are read again for every request.
 	CA, Certificate, Key, TokenFile string
@@ -67,7 +67,9 @@ type Member struct {
 	// and TokenFile replace its parts. Default: the variable COORDINATOR_CONNECTION_FILE, unless other nodes are named.
 	ConnectionFile string
 
-	connection *connectionSource // ConnectionFile, once it is opened
+	connection  *connectionSource // ConnectionFile, once it is opened
+	defaultSite string
+	nearNodes   map[string]bool // the nodes in its site
 }
 
 // Work is what only the primary does. It must return soon after ctx is done. Pass the epoch, the fencing token, to
@@ -94,6 +96,9 @@ func (m Member) Start(ctx context.Context, work Work) (*Membership, error) {
 	}
 	m, err := m.withConnectionFile()
 	if err != nil {
+		return nil, err
+	}
+	if m, err = m.withSite(); err != nil {
 		return nil, err
 	}
 	list := strings.Join(m.Nodes, " ")

@@ -48,7 +48,7 @@ func (m *Membership) SetPriority(priority int) error {
 
 // SetLabels replaces all labels. An invalid value changes nothing, and returns ErrRejected.
 func (m *Membership) SetLabels(labels map[string]string) error {
-	return m.update(func(member *Member) { member.Labels = copied(labels) })
+	return m.update(func(member *Member) { member.Labels = labelsWithSite(labels, member.defaultSite) })
 }
 
 func (m *Membership) update(edit func(*Member)) (err error) {

@@ -118,7 +118,8 @@ type stateMachine struct {
 	statesLeaseAt time.Duration
 	notices       map[string]bool // that were logged
 
-	first     string        // node that was chosen at random
+	first     string // node that was chosen at random
+	patience  nodePatience
 	returnAt  time.Duration // when to try it again
 	returning bool          // whether the next request may do that
 
@@ -156,6 +157,7 @@ func newStateMachine(m Member, nodes []string, incarnation uint64, logger printe
 	random := rand.New(rand.NewSource(int64(incarnation)))
 	nodes = append([]string{}, nodes...)
 	random.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
+	sort.SliceStable(nodes, func(i, j int) bool { return m.nearNodes[nodes[i]] && !m.nearNodes[nodes[j]] })
 	// Only an agent can watch the process.
 	sort.SliceStable(nodes, func(i, j int) bool { return isSocket(nodes[i]) && !isSocket(nodes[j]) })
 	return &stateMachine{
@@ -173,6 +175,7 @@ func newStateMachine(m Member, nodes []string, incarnation uint64, logger printe
 		notices:          map[string]bool{},
 		first:            nodes[0],
 		returnAt:         never,
+		patience:         nodePatience{statedLease: m.LeaseTTL},
 		progressDeadline: m.ProgressDeadline,
 		fitAt:            never,
 	}
@@ -243,7 +246,9 @@ func (m *stateMachine) report(now time.Duration, r *request) {
 	case m.known:
 		r.body["holdingEpoch"] = "0"
 	}
-	if r.body["holdingEpoch"] != nil && !m.prompt && !r.returns && (m.grant == nil || !m.grant.stop) {
+	longPoll := r.body["holdingEpoch"] != nil && !m.prompt && !r.returns && (m.grant == nil || !m.grant.stop)
+	r.timeout = shorter(r.timeout, m.patience.timeout(longPoll, m.failures))
+	if longPoll {
 		wait := shorter(m.waitLimit(now), r.timeout*8/10)
 		if m.grant != nil { // a delayed renewal counts only when its response arrives
 			wait = shorter(wait, m.renewBy-now)
@@ -603,6 +608,7 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 	}
 	m.inFlight, m.failures, m.released = nil, 0, 0
 	m.due = now + a.nextCheckIn
+	m.patience.record(a.nextCheckIn)
 	news := a.primary.Epoch != m.last.primary.Epoch
 	m.last, m.failure, m.interval = a, "", m.due-r.sent
 	if r.wait > 0 && now-r.sent >= r.wait {

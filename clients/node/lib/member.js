@@ -15,6 +15,7 @@ const { check, checkedAttributes, checkName, checkResource, shortened, spreadPri
 const { flush, standardError } = require('./log.js');
 const { processIdentity, ProcessWatch } = require('./process.js');
 const { stopSignal } = require('./signal.js');
+const { defaultSite, nodesNear, withSite } = require('./site.js');
 const { standaloneNode } = require('./standalone.js');
 const { StateDirectory } = require('./state-directory.js');
 const { MembershipStateMachine } = require('./state-machine.js');
@@ -64,7 +65,7 @@ class Member {
   #failure = ''; // of the work that has just ended
   /** @type {Map<(primary: Primary | null) => unknown, Primary | null>} */
   #listeners = new Map(); // with what each has received last
-  #name; #nodes; #machine; #files; #logger; #standalone; #sentPriority; #hasDeadline;
+  #name; #nodes; #machine; #files; #logger; #standalone; #sentPriority; #hasDeadline; #site;
 
   /**
    * @param {string} pool
@@ -88,7 +89,9 @@ class Member {
     checkName('instance', String(instance), 128);
     check(typeof spread === 'boolean', 'spread', 'a boolean', spread);
     this.#sentPriority = (/** @type {number} */ priority) => (spread ? spreadPriority(pool, instance, priority) : priority);
-    const attributes = this.#checkedAttributes(spread ? { ...options, priority: options.priority ?? 0 } : options);
+    this.#site = defaultSite(connectionFile);
+    const given = { ...options, labels: withSite(options.labels, this.#site) };
+    const attributes = this.#checkedAttributes(spread ? { ...given, priority: options.priority ?? 0 } : given);
     if (leaseTtlMs !== undefined) {
       check(leaseTtlMs >= 1_000 && leaseTtlMs <= 10_800_000, 'leaseTtlMs', 'from 1000 to 10800000', leaseTtlMs);
       attributes.leaseTtlMs = String(Math.round(leaseTtlMs));
@@ -118,7 +121,8 @@ class Member {
     });
     this.#logger = { info: later('info'), warn: later('warn') };
     this.#machine = new MembershipStateMachine(
-      pool, instance, this.#nodes, incarnation, attributes, this.#logger, Number(progressDeadlineMs));
+      pool, instance, this.#nodes, incarnation, attributes, this.#logger, Number(progressDeadlineMs),
+      nodesNear(given.labels, connectionFile));
     this.#warnOfUnknown(options, OPTIONS);
     if (endsWithProcess && !standalone) this.#machine.processWatch = new ProcessWatch(this.#name, processIdentity(), this.#logger);
     const { stateDir } = options;
@@ -295,7 +299,8 @@ class Member {
   /** @param {Attributes} attributes */
   update(attributes) {
     this.#warnOfUnknown(attributes, ['address', 'priority', 'labels']);
-    this.#machine.update(this.#clock(), this.#checkedAttributes(attributes));
+    const labels = attributes.labels && withSite(attributes.labels, this.#site);
+    this.#machine.update(this.#clock(), this.#checkedAttributes({ ...attributes, labels }));
     this.#wake();
   }
 

@@ -8,6 +8,7 @@ const { tooLate } = require('./checkpoints.js');
 const { isSocket } = require('./endpoints.js');
 const { checkpointsOf, Grant } = require('./grant.js');
 const { shortened } = require('./limits.js');
+const { Patience } = require('./patience.js');
 
 const MAX_TIMEOUT = 20_000; // for a request; a node may delay its response for most of it, until something changes
 const MAX_LEASE = 86_400_000;
@@ -77,17 +78,19 @@ class MembershipStateMachine {
   #first; // node that was chosen at random
   #returnAt = Infinity; // when to try it again
   #returning = false; // whether the next request may do that
-  #name; #path; #nodes; #identity; #attributes; #logger; #progressDeadline;
+  #name; #path; #nodes; #identity; #attributes; #logger; #progressDeadline; #patience;
 
-  constructor(pool, instance, nodes, incarnation, attributes, logger, progressDeadline = Infinity) {
+  constructor(pool, instance, nodes, incarnation, attributes, logger, progressDeadline = Infinity, nearNodes = []) {
     this.#progressDeadline = progressDeadline;
     this.#name = `${pool}/${instance}`;
     this.#path = `/v1/pools/${encodeURIComponent(pool)}/instances/${encodeURIComponent(instance)}`;
     // Not all instances begin at the first one.
     this.#nodes = nodes.map((node) => [Math.random(), node]).sort(([a], [b]) => a - b).map(([, node]) => node);
+    this.#nodes.sort((a, b) => nearNodes.includes(b) - nearNodes.includes(a));
     this.#nodes.sort((a, b) => isSocket(b) - isSocket(a)); // only an agent can watch the process
     this.#first = this.#nodes[0];
     this.#identity = { incarnation: String(incarnation) };
+    this.#patience = new Patience(Number(attributes.leaseTtlMs ?? 0));
     this.#attributes = attributes;
     this.#logger = logger;
   }
@@ -123,7 +126,9 @@ class MembershipStateMachine {
       } else if (this.#known) {
         body.holdingEpoch = '0';
       }
-      if (body.holdingEpoch && !prompt && !returns && !grant?.stop) {
+      const longPoll = Boolean(body.holdingEpoch && !prompt && !returns && !grant?.stop);
+      timeout = Math.min(timeout, this.#patience.timeout(longPoll, this.#failures));
+      if (longPoll) {
         // A delayed renewal counts only when its response arrives. So no wait outlasts the interval.
         wait = Math.floor(Math.min(this.#maxWait, timeout * 0.8, (grant ? this.#renewBy : this.#fitAt) - now));
         if (wait >= MIN_WAIT) verb += `?wait=${wait}ms`;
@@ -400,6 +405,7 @@ class MembershipStateMachine {
     this.inFlight = null;
     this.#failures = this.#released = 0;
     this.due = now + response.nextCheckIn;
+    this.#patience.record(response.nextCheckIn);
     const news = response.primary?.epoch !== this.#response?.primary?.epoch;
     this.#response = response;
     this.failure = null;

@@ -24,6 +24,7 @@ from ._limits import (
 from ._log import LOG, Log
 from ._primary_only import primary_only
 from ._process import ProcessWatch, process_identity, this_process
+from ._site import default_site, nodes_near, with_site
 from ._standalone import StandaloneNode
 from ._state_directory import StateDirectory
 from ._state_machine import MembershipStateMachine
@@ -124,6 +125,9 @@ class Member:
     `nodes`, `ca` and `token_file` replace its parts. The default is the variable COORDINATOR_CONNECTION_FILE, unless
     other nodes are named.
 
+    The label `site` names the site of this instance; the default is the variable COORDINATOR_SITE, or the site of the
+    connection file. The nodes of that site are used first.
+
     `nodes` are the URLs of the cluster, as a list or as one text; the default is the variable COORDINATOR_URLS.
 
     `ca`, `certificate`, `key` and `token_file` are paths of PEM files and of a file with an access token. They are read
@@ -183,7 +187,9 @@ class Member:
         self._state_dir = None if state_dir is None or standalone else os.fspath(state_dir)
         self._state: Optional[StateDirectory] = None
         self._spread, self._ends_with_process = spread, ends_with_process and not standalone
-        self._attributes = self._checked_attributes(address, priority or 0, labels)
+        self._site = default_site(connection)
+        self._near_nodes = nodes_near(with_site(labels, self._site), connection)
+        self._attributes = self._checked_attributes(address, priority or 0, {} if labels is None and self._site else labels)
         if lease_ttl is not None:
             self._attributes["leaseTtlMs"] = checked_lease_ttl(lease_ttl)
         if signed_tokens_for is not None:
@@ -228,7 +234,7 @@ class Member:
             watch = ProcessWatch(self._name, process_identity(), self._log) if self._ends_with_process else None
             self._machine = MembershipStateMachine(
                 self._pool, self._instance, self._nodes, incarnation, self._log, self._progress_deadline, dead, watch,
-                **self._attributes
+                self._near_nodes, **self._attributes
             )
             self._process = this_process()
             if isinstance(self._transport, StandaloneNode):
@@ -425,7 +431,7 @@ class Member:
     def _checked_attributes(
         self, address: Optional[str], priority: Optional[int], labels: Optional[Mapping[str, str]]
     ) -> Dict[str, Any]:
-        attributes = checked_attributes(address, priority, labels)
+        attributes = checked_attributes(address, priority, None if labels is None else with_site(labels, self._site))
         if self._spread and priority is not None:
             attributes["priority"] = spread_priority(self._pool, self._instance, attributes["priority"])
         return attributes

@@ -13,6 +13,7 @@ from ._checkpoints import Checkpoints, Write, not_primary
 from ._endpoints import is_socket
 from ._grant import Grant, StopReason
 from ._limits import shortened
+from ._patience import Patience
 from ._process import ProcessWatch
 from ._status import Primary, Status
 
@@ -96,6 +97,7 @@ class MembershipStateMachine:
         progress_deadline: float = math.inf,
         supersedes: Sequence[int] = (),
         process_watch: Optional[ProcessWatch] = None,
+        near_nodes: Sequence[str] = (),
         **attributes: Any
     ):
         self.grant: Optional[Grant] = None  # kept until its work has stopped and its writes have ended
@@ -110,6 +112,7 @@ class MembershipStateMachine:
         self._name = "%s/%s" % (pool, instance)
         self._path = "/v1/pools/%s/instances/%s" % (quote(pool, safe=""), quote(instance, safe=""))
         self._nodes = random.sample(nodes, len(nodes))  # not all instances begin at the first one
+        self._nodes.sort(key=lambda node: node not in near_nodes)
         self._nodes.sort(key=lambda node: not is_socket(node))  # only an agent can watch the process
         self._first = self._nodes[0]
         self._return_at = math.inf  # when to try that node again
@@ -117,6 +120,7 @@ class MembershipStateMachine:
         self._identity = {"incarnation": str(incarnation)}
         self._log = log  # must not block
         self._attributes = {name: value for name, value in attributes.items() if value}
+        self._patience = Patience(int(self._attributes.get("leaseTtlMs", 0)) / 1000)
         self._seq = 0
         self._nonce = 0
         self._challenges = 0
@@ -181,7 +185,9 @@ class MembershipStateMachine:
                 body.update(holdingEpoch=str(self._released), release=True)
             elif self._known:
                 body["holdingEpoch"] = "0"
-            if "holdingEpoch" in body and not prompt and not returns and not (grant and grant.stop):
+            long_poll = "holdingEpoch" in body and not prompt and not returns and not (grant and grant.stop)
+            timeout = min(timeout, self._patience.timeout(long_poll, self._failures))
+            if long_poll:
                 # A delayed renewal counts only when its response arrives. So no wait outlasts the interval.
                 wait = min(self._max_wait, timeout * 0.8, (self._renew_by if grant else self._fit_at) - now)
                 wait = wait if wait >= MIN_WAIT else 0.0
@@ -440,6 +446,7 @@ class MembershipStateMachine:
             self._role = response.role
         self.in_flight, self._failures, self._released = None, 0, 0
         self.due = now + response.next_check_in
+        self._patience.record(response.next_check_in)
         news = _epoch(response) != _epoch(self._response)
         self._response, self.failure, self._interval = response, None, self.due - request.sent
         if request.wait and now - request.sent >= request.wait:

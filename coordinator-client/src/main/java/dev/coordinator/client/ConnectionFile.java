@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * A connection file, which {@code coordctl setup} writes for each application. It has all that a client needs: the
@@ -130,6 +131,14 @@ public final class ConnectionFile {
      */
     public List<String> nodeSites() {
         return nodeSites;
+    }
+
+    /** Returns the gRPC endpoints of the nodes in a site. */
+    public List<Endpoint> endpointsIn(String nodeSite) {
+        return IntStream.range(0, nodeSites.size())
+                .filter(index -> !nodeSite.isEmpty() && nodeSites.get(index).equals(nodeSite))
+                .mapToObj(endpoints::get)
+                .toList();
     }
 
     /** Returns TLS settings that trust only the cluster's CA. */

@@ -44,7 +44,9 @@ final class ConnectionManager implements ConnectionListener {
 
     private static final BackgroundLog LOG = new BackgroundLog(ConnectionManager.class);
 
+    /** In the order in which they are tried. */
     private final List<Endpoint> endpoints;
+
     private final Function<Endpoint, ManagedChannel> channelFactory;
     private final Random random;
     private final EventLoop eventLoop;
@@ -66,6 +68,7 @@ final class ConnectionManager implements ConnectionListener {
     /** Whether the current connection has received a response: then its end alone is no outage. */
     private boolean currentHasResponded;
 
+    private boolean hasOpened;
     private boolean closed;
 
     ConnectionManager(
@@ -76,9 +79,8 @@ final class ConnectionManager implements ConnectionListener {
             MembershipCallbacks listener) {
         List<Endpoint> shuffled = new ArrayList<>(endpoints);
         Collections.shuffle(shuffled, random);
-        // Sockets first, because only an agent can watch the process.
-        shuffled.sort(Comparator.comparing(TcpEndpoint.class::isInstance));
-        this.endpoints = List.copyOf(shuffled);
+        this.endpoints = shuffled;
+        putFirst(List.of());
         this.outages = new OutageLog(this.endpoints);
         this.channelFactory = channelFactory;
         this.random = random;
@@ -93,6 +95,19 @@ final class ConnectionManager implements ConnectionListener {
 
         /** The next request will use another connection. */
         void connectionReplaced();
+    }
+
+    /** Begins with these nodes, and returns to one of them. No effect once a connection was opened. */
+    void prefer(List<Endpoint> near) {
+        if (!hasOpened) {
+            putFirst(near);
+        }
+    }
+
+    /** Sockets come before all others, because only an agent can watch the process. */
+    private void putFirst(List<Endpoint> near) {
+        endpoints.sort(Comparator.comparing((Endpoint each) -> each instanceof TcpEndpoint)
+                .thenComparing(each -> !near.contains(each)));
     }
 
     CheckInConnection current() {
@@ -244,6 +259,7 @@ final class ConnectionManager implements ConnectionListener {
         if (closed) {
             throw new IllegalStateException("the client is closed");
         }
+        hasOpened = true;
         currentHasResponded = false;
         if (streamsUnsupported.contains(endpoint())) {
             return openUnary(MAX_STREAM_RETRY);

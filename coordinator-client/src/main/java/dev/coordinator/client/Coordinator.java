@@ -53,13 +53,14 @@ public final class Coordinator implements AutoCloseable {
     private final DefaultMembership.ClientContext clientContext;
     private boolean closed;
 
-    Coordinator(CoordinatorBuilder settings, EventLoop eventLoop, Random random) {
+    Coordinator(CoordinatorBuilder settings, ClientSites sites, EventLoop eventLoop, Random random) {
         this.eventLoop = eventLoop;
         this.connectionManager = settings.connectionManager(eventLoop, random, new MembershipDispatcher());
         Executor callbacks = settings.callbacks().orElse(callbackThreads);
         this.clientContext = new DefaultMembership.ClientContext(
                 settings.clock(),
                 settings.host(),
+                sites,
                 eventLoop,
                 connectionManager,
                 settings.backoffPolicy(random),
@@ -119,7 +120,7 @@ public final class Coordinator implements AutoCloseable {
      * @throws IllegalArgumentException if the CA's certificate in the file is damaged
      */
     public static CoordinatorBuilder to(ConnectionFile file) {
-        return to(file.endpoints()).tls(file.tls()).token(file.token());
+        return to(file.endpoints()).tls(file.tls()).token(file.token()).sitesFrom(file);
     }
 
     /**
@@ -169,6 +170,7 @@ public final class Coordinator implements AutoCloseable {
      *     instance id has locked the member's state directory
      */
     public Membership join(Member member, Incarnation incarnation, PrimaryListener listener) {
+        Member labelled = clientContext.sites().labelled(member);
         InstanceIncarnation instanceIncarnation =
                 new InstanceIncarnation(member.pool(), member.instanceId(), incarnation.number());
         requireRoomFor(instanceIncarnation);
@@ -178,7 +180,7 @@ public final class Coordinator implements AutoCloseable {
         DefaultMembership membership = new DefaultMembership(
                 instanceIncarnation,
                 recordedIncarnation,
-                new ReportedState(member, Optional.empty()),
+                new ReportedState(labelled, Optional.empty()),
                 listener,
                 clientContext);
         try {
@@ -187,6 +189,7 @@ public final class Coordinator implements AutoCloseable {
             CompletableFuture<Void> unused = recordedIncarnation.end();
             throw e;
         }
+        eventLoop.execute(() -> connectionManager.prefer(clientContext.sites().nodesNear(labelled)));
         membership.start();
         return membership;
     }

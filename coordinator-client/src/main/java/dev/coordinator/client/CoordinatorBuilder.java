@@ -3,6 +3,7 @@ package dev.coordinator.client;
 import dev.coordinator.client.internal.ClientTime;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.internal.GrpcChannels;
+import dev.coordinator.client.internal.OwnSite;
 import dev.coordinator.client.internal.SimulatedClient;
 import dev.coordinator.client.internal.SimulatedClient.SimulationContext;
 import dev.coordinator.client.internal.StateStore;
@@ -31,6 +32,7 @@ public final class CoordinatorBuilder {
     private Duration closeTimeout = Duration.ofSeconds(10);
     private ChannelCredentials credentials = InsecureChannelCredentials.create();
     private Optional<ClientToken> token = Optional.empty();
+    private Optional<ConnectionFile> sitesFile = Optional.empty();
     private Time time = Time.system();
     private Optional<SimulationContext> simulated = Optional.empty();
     private Optional<SimulatedClient.Network> network = Optional.empty();
@@ -92,6 +94,18 @@ public final class CoordinatorBuilder {
         return this;
     }
 
+    /**
+     * Takes the sites from a connection file, as {@link Coordinator#to(ConnectionFile)} does. The client then uses the
+     * nodes in the site of its first member, and the others while these fail.
+     *
+     * <p>The site of a member is its label {@code site}. The default is the environment variable {@code
+     * COORDINATOR_SITE}, or else the line {@code site} of this file.
+     */
+    public CoordinatorBuilder sitesFrom(ConnectionFile file) {
+        this.sitesFile = Optional.of(file);
+        return this;
+    }
+
     static CoordinatorBuilder standalone() {
         return new CoordinatorBuilder(Endpoint.parseAll("standalone")).network(new StandaloneNode());
     }
@@ -117,12 +131,14 @@ public final class CoordinatorBuilder {
      *
      * @throws IllegalStateException if the versions of gRPC, Netty and Protocol Buffers on the class path don't work
      *     together
+     * @throws IllegalArgumentException if the name of the client's site is invalid
      */
     public Coordinator connect() {
+        ClientSites sites = sites();
         if (network.isEmpty()) {
             TransportCheck.require(endpoints, credentials);
         }
-        return new Coordinator(this, new ClientEventLoop(time), new SecureRandom());
+        return new Coordinator(this, sites, new ClientEventLoop(time), new SecureRandom());
     }
 
     private Coordinator connectSimulated(SimulationContext simulation) {
@@ -130,7 +146,7 @@ public final class CoordinatorBuilder {
         network(simulation.network());
         time(simulation.time());
         callbacks = Optional.of(simulation.callbacks());
-        return new Coordinator(this, simulation.eventLoop(), new Random(simulation.seed()));
+        return new Coordinator(this, ClientSites.NONE, simulation.eventLoop(), new Random(simulation.seed()));
     }
 
     ConnectionManager connectionManager(
@@ -147,6 +163,11 @@ public final class CoordinatorBuilder {
         // One for all channels, so that one thread at a time reads the token.
         Optional<ClientInterceptor> interceptor = token.map(ClientToken::interceptor);
         return endpoint -> GrpcChannels.openForCheckIns(endpoint, channelCredentials, interceptor);
+    }
+
+    private ClientSites sites() {
+        String variable = System.getenv().getOrDefault(OwnSite.VARIABLE, "");
+        return new ClientSites(OwnSite.of(variable, sitesFile.flatMap(ConnectionFile::site)), sitesFile);
     }
 
     ClientHost host() {

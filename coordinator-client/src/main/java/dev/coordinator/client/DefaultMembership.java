@@ -51,6 +51,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
     private final InstanceIncarnation instanceIncarnation;
     private final RecordedIncarnation recordedIncarnation;
     private final ClientHost host;
+    private final ClientSites sites;
     private final Optional<ProcessDeclaration> processDeclaration;
     private final MembershipStateMachine stateMachine;
     private final LeaseClock clock;
@@ -95,6 +96,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
         this.reportedState = reportedState;
         this.recordedIncarnation = recordedIncarnation;
         this.host = context.host();
+        this.sites = context.sites();
         this.processDeclaration = reportedState.member().endsWithProcess()
                 ? Optional.of(new ProcessDeclaration(
                         host.process().get(),
@@ -123,6 +125,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
     record ClientContext(
             LeaseClock clock,
             ClientHost host,
+            ClientSites sites,
             EventLoop eventLoop,
             ConnectionManager connectionManager,
             BackoffPolicy backoffPolicy,
@@ -458,7 +461,8 @@ final class DefaultMembership implements Membership, ResponseHandler {
                     "endsWithProcess and the state directory of a membership can't be changed: " + instanceIncarnation
                             + ". Derive the new member from membership.member()");
         }
-        updateReportedState(state -> state.withMember(member));
+        Member labelled = sites.labelled(member);
+        updateReportedState(state -> state.withMember(labelled));
     }
 
     @Override

@@ -56,6 +56,7 @@ final class DefaultMembershipTest {
                 new DefaultMembership.ClientContext(
                         clock,
                         ClientHost.real(new ManualTime()),
+                        ClientSites.NONE,
                         SAME_THREAD,
                         new ConnectionManager(
                                 Endpoint.parseAll("n1"),

@@ -33,7 +33,7 @@ public final class ManualClient {
     }
 
     Coordinator connect(CoordinatorBuilder builder) {
-        return new Coordinator(builder.time(time), new PauseSkippingLoop(), new NoRandom());
+        return new Coordinator(builder.time(time), ClientSites.NONE, new PauseSkippingLoop(), new NoRandom());
     }
 
     /** Like {@link Coordinator#standalone}. */

@@ -71,7 +71,7 @@ final class ClientSettings {
                                 : Endpoint.parseAll(properties.endpoints().toArray(String[]::new))));
         return file.map(found -> check(
                         "coordinator.connection-file",
-                        () -> builder.tls(found.tls()).token(found.token())))
+                        () -> builder.tls(found.tls()).token(found.token()).sitesFrom(found)))
                 .orElse(builder);
     }
 

@@ -14,6 +14,7 @@ import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.CoordinatorBuilder;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.internal.ClientTime;
+import dev.coordinator.client.internal.OwnSite;
 import dev.coordinator.client.internal.Secrets;
 import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.client.tls.ClientTls;
@@ -121,7 +122,24 @@ public final class CommandContext {
         try {
             resolved.tls().ifPresent(builder::tls);
             resolved.token().ifPresent(builder::token);
+            resolved.connectionFile().ifPresent(builder::sitesFrom);
+            site(); // Fails here if the name is invalid.
             return builder;
+        } catch (IllegalArgumentException invalid) {
+            throw new UsageException(invalid.getMessage() + ".");
+        }
+    }
+
+    /**
+     * Site of this machine, as the environment or the connection file names it.
+     *
+     * @throws UsageException if the name is invalid
+     */
+    public Optional<String> site() {
+        try {
+            return OwnSite.of(
+                    environmentVariable(OwnSite.VARIABLE),
+                    resolved.connectionFile().flatMap(ConnectionFile::site));
         } catch (IllegalArgumentException invalid) {
             throw new UsageException(invalid.getMessage() + ".");
         }

@@ -28,6 +28,7 @@ final class EnvironmentSource {
                     "EPOCH",
                     "REASON",
                     "TOKEN_FILE",
+                    "SITE",
                     "URLS",
                     "SITE",
                     "CONNECTION_FILE")

@@ -104,6 +104,7 @@ final class SourcesTest {
         for (Path file : List.of(
                 Path.of("../clients/examples/member.sh"),
                 Path.of("../clients/python/coordinator/_member.py"),
+                Path.of("../clients/python/coordinator/_site.py"),
                 Path.of("../clients/examples/systemd/coordinator-check-in"),
                 Path.of("../coordinator-cli/src/main/java/dev/coordinator/cli/daemon/run/ProcessSpec.java"))) {
             Pattern.compile("COORDINATOR_[A-Z_]+")

@@ -21,6 +21,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -126,7 +127,7 @@ public final class AgentCommand extends CliCommand {
                 Agent agent = Agent.start(
                         context.time(),
                         new Agent.UpstreamConfig(
-                                shuffled(cluster.endpoints()),
+                                nearFirst(cluster.endpoints()),
                                 cluster::openAnonymousChannel,
                                 context.token(),
                                 cluster.timeout()),
@@ -154,10 +155,14 @@ public final class AgentCommand extends CliCommand {
                 : PidfdMonitor.start(sockets, this::report);
     }
 
-    /** Not all agents begin at the first node. */
-    private static List<Endpoint> shuffled(List<Endpoint> endpoints) {
+    /** The nodes of this site come first. The order is random otherwise, so that not all agents begin at one node. */
+    private List<Endpoint> nearFirst(List<Endpoint> endpoints) {
+        List<Endpoint> near = context.site()
+                .flatMap(site -> context.connectionFile().map(file -> file.endpointsIn(site)))
+                .orElse(List.of());
         List<Endpoint> copy = new ArrayList<>(endpoints);
         Collections.shuffle(copy);
+        copy.sort(Comparator.comparing(endpoint -> !near.contains(endpoint)));
         return copy;
     }
 

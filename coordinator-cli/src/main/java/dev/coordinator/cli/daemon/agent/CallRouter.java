@@ -3,6 +3,10 @@ package dev.coordinator.cli.daemon.agent;
 import dev.coordinator.gateway.errors.ErrorStatuses;
 import dev.coordinator.gateway.http.CallerHeaders;
 import dev.coordinator.gateway.http.RawMarshaller;
+import dev.coordinator.v1.CheckInRequest;
+import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.SessionRequest;
+import dev.coordinator.v1.SessionResponse;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -82,6 +86,7 @@ final class CallRouter extends HandlerRegistry {
         private final Metadata headers;
         private final @Nullable Deadline deadline = Context.current().getDeadline();
         private @Nullable ClientCall<Q, A> nodeCall;
+        private @Nullable Channel connectedNode;
         private boolean halfClosed;
         private boolean cancelled;
         private boolean callerReadPending;
@@ -100,6 +105,7 @@ final class CallRouter extends HandlerRegistry {
             Channel channel = headers.containsKey(CallerHeaders.AUTHORIZATION) ? node : upstream.withToken(node);
             ClientCall<Q, A> call = channel.newCall(method, CallOptions.DEFAULT.withDeadline(deadline));
             nodeCall = call;
+            connectedNode = node;
             call.start(new NodeCallListener(node), headers);
             call.request(1);
             if (halfClosed) {
@@ -115,6 +121,9 @@ final class CallRouter extends HandlerRegistry {
                 return;
             }
             call.sendMessage(message);
+            if (connectedNode != null && (message instanceof SessionRequest || message instanceof CheckInRequest)) {
+                upstream.expectResponse(connectedNode);
+            }
             if (call.isReady()) {
                 callerCall.request(1);
             } else {
@@ -177,12 +186,23 @@ final class CallRouter extends HandlerRegistry {
 
             @Override
             public void onMessage(A message) {
+                if (message instanceof SessionResponse response && !response.hasNudge()) {
+                    upstream.recordResponse(node, response);
+                } else if (message instanceof CheckInResponse response) {
+                    upstream.recordResponse(
+                            node,
+                            SessionResponse.newBuilder().setCheckIn(response).build());
+                }
                 forward(message);
             }
 
             @Override
             public void onClose(io.grpc.Status status, Metadata trailers) {
-                upstream.recordResponse(node, status.getCode() != io.grpc.Status.Code.UNAVAILABLE);
+                // A call that the caller has given up says nothing about the node.
+                if (status.getCode() != io.grpc.Status.Code.CANCELLED
+                        && status.getCode() != io.grpc.Status.Code.DEADLINE_EXCEEDED) {
+                    upstream.recordResponse(node, status.getCode() != io.grpc.Status.Code.UNAVAILABLE);
+                }
                 callerCall.close(status, trailers);
             }
 

@@ -9,7 +9,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.inprocess.InProcessSocketAddress;
-import java.util.concurrent.TimeUnit;
 
 /**
  * How long the caller of a single check-in is known to wait. The agent passes that on, so that the node may let the
@@ -21,8 +20,7 @@ import java.util.concurrent.TimeUnit;
 final class CallerTimeout {
 
     /** A long poll waits longer than the agent itself waits for a node. */
-    private static final int LONG_POLL_MILLIS =
-            Math.toIntExact(TimeUnit.NANOSECONDS.toMillis(UpstreamConnection.NODE_TIMEOUT_NANOS));
+    private static final int LONG_POLL_MILLIS = Math.toIntExact(NodePatience.LONGEST.toMillis());
 
     private static final Context.Key<Integer> MILLIS = Context.keyWithDefault("caller-timeout", 0);
 

@@ -28,7 +28,7 @@ final class ExitReport {
     /** How long a first check-in may be on its way after its process has exited. */
     static final Duration CHECK_IN_DELAY = Duration.ofSeconds(15);
 
-    private static final Duration CALL_TIMEOUT = Duration.ofNanos(UpstreamConnection.NODE_TIMEOUT_NANOS);
+    private static final Duration CALL_TIMEOUT = NodePatience.LONGEST;
     private static final Duration FIRST_PAUSE = Duration.ofMillis(25);
     private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 

@@ -11,7 +11,6 @@ import io.grpc.Channel;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -29,7 +28,8 @@ final class SharedSession {
 
     static final int MAX_WAITING = 4096;
 
-    private static final Duration TICK = Duration.ofSeconds(1);
+    /** How often a silent node is looked for in the time that the agent waits for it. */
+    private static final int TICKS_PER_WAIT = 3;
 
     /** Listener for events that concern the streams of local clients. */
     interface SessionEventListener {
@@ -58,13 +58,14 @@ final class SharedSession {
     }
 
     private void scheduleTick() {
-        Future<?> unused = timer.schedule(TICK, () -> {
+        Future<?> unused = timer.schedule(upstream.patience().withoutResponse().dividedBy(TICKS_PER_WAIT), () -> {
             stream.ifPresent(NodeStream::tick);
             scheduleTick();
         });
     }
 
     void send(PendingRequest pending) {
+        stream.ifPresent(NodeStream::tick);
         if (unanswered + unsent.size() >= MAX_WAITING) {
             pending.fail(AgentErrors.overloaded(MAX_WAITING));
         } else if (stream.isPresent()) {
@@ -129,7 +130,10 @@ final class SharedSession {
         /** Abandons an unresponsive node, and follows when the agent connects to another node. */
         void tick() {
             boolean isSilent = !sent.isEmpty()
-                    && timer.time().nanoTime() - silentSinceNanos > UpstreamConnection.NODE_TIMEOUT_NANOS;
+                    && timer.time()
+                                    .since(silentSinceNanos)
+                                    .compareTo(upstream.patience().withoutResponse())
+                            > 0;
             boolean mayFinish = !sent.isEmpty() && upstream.wasLeftForFirstNode(channel);
             if (isSilent || (!upstream.isCurrent(channel) && !mayFinish)) {
                 abandon();
@@ -162,7 +166,7 @@ final class SharedSession {
             unanswered--;
             hasResponded = true;
             silentSinceNanos = timer.time().nanoTime();
-            upstream.recordResponse(channel, response.getError().getCode() != Code.UNAVAILABLE_VALUE);
+            upstream.recordResponse(channel, response);
             pending.complete(response);
         }
 

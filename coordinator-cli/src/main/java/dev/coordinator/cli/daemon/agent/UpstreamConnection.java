@@ -1,33 +1,27 @@
 package dev.coordinator.cli.daemon.agent;
 
+import com.google.rpc.Code;
 import com.google.rpc.Status;
 import dev.coordinator.cli.connection.EventLoopTimer;
-import dev.coordinator.cli.connection.FailedAttempt;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.internal.NodeProbe;
 import dev.coordinator.client.token.ClientToken;
-import dev.coordinator.v1.ClusterServiceGrpc;
-import dev.coordinator.v1.StatusRequest;
-import dev.coordinator.v1.StatusResponse;
-import io.grpc.CallOptions;
+import dev.coordinator.v1.SessionResponse;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -45,27 +39,26 @@ final class UpstreamConnection {
     /** Caller that waits for a node. */
     private record ConnectionCallback(Consumer<Channel> onConnected, Consumer<Status> onUnavailable) {}
 
-    /** Time after which a node without a response or a leader is abandoned; longer than an election. */
-    static final long NODE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
-
     private final List<Endpoint> endpoints;
     private final Function<Endpoint, ManagedChannel> channelFactory;
     private final Optional<ClientToken> token;
     private final EventLoopTimer timer;
     private final EventLoop loop;
-    private final Duration timeout;
+    private final Agent.UpstreamConfig config;
+    private final NodePatience patience;
     private final Consumer<String> reporter;
     private final Deque<ConnectionCallback> callbacks = new ArrayDeque<>();
-    private final List<String> failures = new ArrayList<>();
     private Optional<ManagedChannel> current = Optional.empty();
     private final List<ManagedChannel> draining = new ArrayList<>();
-    private Optional<ManagedChannel> connecting = Optional.empty();
+    private Optional<ConnectionRace> race = Optional.empty();
+    private Optional<Endpoint> abandoned = Optional.empty();
     private final Supplier<Duration> probePause;
     private OptionalLong nextProbeNanos = OptionalLong.empty();
     private Optional<ManagedChannel> probed = Optional.empty();
     private Optional<Channel> leftForFirstNode = Optional.empty();
     private int position;
     private OptionalLong unavailableSinceNanos = OptionalLong.empty();
+    private OptionalLong awaitedSinceNanos = OptionalLong.empty();
     private boolean closed;
     private String lastReport = "";
 
@@ -83,7 +76,8 @@ final class UpstreamConnection {
         this.endpoints = List.copyOf(config.endpoints());
         this.channelFactory = config.channelFactory();
         this.token = config.token();
-        this.timeout = config.timeout();
+        this.config = config;
+        this.patience = new NodePatience(timer.time());
         this.timer = timer;
         this.loop = timer.loop();
         this.reporter = reporter;
@@ -108,10 +102,9 @@ final class UpstreamConnection {
                 return;
             }
             callbacks.add(new ConnectionCallback(onConnected, onUnavailable));
-            if (connecting.isEmpty()) {
+            if (race.isEmpty()) {
                 current.ifPresent(this::disconnect);
-                failures.clear();
-                tryNext();
+                startRace();
             }
         });
     }
@@ -120,71 +113,32 @@ final class UpstreamConnection {
         return channel.getState(false) == ConnectivityState.READY;
     }
 
-    private void tryNext() {
-        if (closed || failures.size() == endpoints.size()) {
-            String why = closed ? "the agent is stopping" : String.join("; ", failures);
-            report("can't reach any node: " + why);
-            notifyCallbacks(callback -> callback.onUnavailable().accept(AgentErrors.noCoordinator(why)));
+    private void startRace() {
+        if (closed) {
+            raceFailed("the agent is stopping");
             return;
         }
-        ManagedChannel channel = channelFactory.apply(endpoint());
-        connecting = Optional.of(channel);
-        Future<?> tooLong =
-                timer.schedule(timeout.dividedBy(endpoints.size()), () -> giveUp(channel, "no response in time"));
-        awaitReady(channel, tooLong);
+        List<Endpoint> order = new ArrayList<>(endpoints);
+        Collections.rotate(order, -Math.floorMod(position, endpoints.size()));
+        ConnectionRace started =
+                new ConnectionRace(timer, config, patience.headStart(), this::raceWon, this::raceFailed);
+        race = Optional.of(started);
+        started.start(order, abandoned);
     }
 
-    private void awaitReady(ManagedChannel channel, Future<?> tooLong) {
-        if (connecting.filter(channel::equals).isEmpty()) {
-            return;
-        }
-        ConnectivityState state = channel.getState(true);
-        if (state == ConnectivityState.READY) {
-            tooLong.cancel(false);
-            connecting = Optional.empty();
-            current = Optional.of(channel);
-            report("connected to " + endpoint());
-            notifyCallbacks(callback -> callback.onConnected().accept(channel));
-        } else if (state == ConnectivityState.TRANSIENT_FAILURE) {
-            tooLong.cancel(false);
-            findConnectError(channel);
-        } else {
-            channel.notifyWhenStateChanged(state, () -> loop.execute(() -> awaitReady(channel, tooLong)));
-        }
+    private void raceWon(Endpoint endpoint, ManagedChannel channel) {
+        race = Optional.empty();
+        position = endpoints.indexOf(endpoint);
+        current = Optional.of(channel);
+        report("connected to " + endpoint);
+        notifyCallbacks(callback -> callback.onConnected().accept(channel));
     }
 
-    /** Abandons this endpoint and tries the next one. */
-    private void giveUp(ManagedChannel channel, String why) {
-        if (connecting.filter(channel::equals).isPresent()) {
-            connecting = Optional.empty();
-            failures.add(endpoint() + ": " + why);
-            channel.shutdownNow();
-            position++;
-            tryNext();
-        }
-    }
-
-    /** Finds the reason for a failed connection: gRPC only reports it to a call, which fails at once. */
-    private void findConnectError(ManagedChannel channel) {
-        ClientCalls.asyncUnaryCall(
-                channel.newCall(ClusterServiceGrpc.getStatusMethod(), CallOptions.DEFAULT),
-                StatusRequest.getDefaultInstance(),
-                new StreamObserver<StatusResponse>() {
-                    @Override
-                    public void onNext(StatusResponse connectedAfterAll) {}
-
-                    @Override
-                    public void onError(Throwable failure) {
-                        StatusRuntimeException reason =
-                                io.grpc.Status.fromThrowable(failure).asRuntimeException();
-                        loop.execute(() -> giveUp(channel, new FailedAttempt(endpoint(), reason, false).description()));
-                    }
-
-                    @Override
-                    public void onCompleted() {
-                        loop.execute(() -> giveUp(channel, "the connection was lost"));
-                    }
-                });
+    private void raceFailed(String why) {
+        race = Optional.empty();
+        abandoned = Optional.empty();
+        report("can't reach any node: " + why);
+        notifyCallbacks(callback -> callback.onUnavailable().accept(AgentErrors.noCoordinator(why)));
     }
 
     private void notifyCallbacks(Consumer<ConnectionCallback> action) {
@@ -194,23 +148,49 @@ final class UpstreamConnection {
     }
 
     /**
-     * Records a response. A node that can't serve because it sees no leader is abandoned if that lasts longer than an
-     * election. Thread-safe.
+     * Records a response. A node that can't serve because it sees no leader is abandoned if that lasts longer than the
+     * {@link NodePatience}. Thread-safe.
      */
     void recordResponse(Channel channel, boolean serves) {
         loop.execute(() -> {
             if (!isCurrent(channel)) {
                 return;
             }
+            awaitedSinceNanos = OptionalLong.empty();
             if (serves) {
                 unavailableSinceNanos = OptionalLong.empty();
                 returnToFirstNode(channel);
             } else if (unavailableSinceNanos.isEmpty()) {
                 unavailableSinceNanos = OptionalLong.of(timer.time().nanoTime());
-            } else if (timer.time().nanoTime() - unavailableSinceNanos.getAsLong() > NODE_TIMEOUT_NANOS) {
+            } else if (timer.time().since(unavailableSinceNanos.getAsLong()).compareTo(patience.withoutLeader()) > 0) {
                 disconnect(channel);
             }
         });
+    }
+
+    /** Records a response of a session or to a single check-in. Thread-safe. */
+    void recordResponse(Channel channel, SessionResponse response) {
+        recordResponse(channel, response.getError().getCode() != Code.UNAVAILABLE_VALUE);
+        loop.execute(() -> patience.record(response.getCheckIn()));
+    }
+
+    /** Abandons the node if it responds to nothing in time after a check-in that bypasses the shared session. Thread-safe. */
+    void expectResponse(Channel channel) {
+        loop.execute(() -> {
+            if (isCurrent(channel) && awaitedSinceNanos.isEmpty()) {
+                OptionalLong since = OptionalLong.of(timer.time().nanoTime());
+                awaitedSinceNanos = since;
+                Future<?> unused = timer.schedule(patience.withoutResponse(), () -> {
+                    if (awaitedSinceNanos.equals(since)) {
+                        disconnect(channel);
+                    }
+                });
+            }
+        });
+    }
+
+    NodePatience patience() {
+        return patience;
     }
 
     private void returnToFirstNode(Channel serving) {
@@ -264,6 +244,8 @@ final class UpstreamConnection {
             });
             current = Optional.empty();
             unavailableSinceNanos = OptionalLong.empty();
+            awaitedSinceNanos = OptionalLong.empty();
+            abandoned = Optional.of(endpoint());
             position++;
         }
     }
@@ -271,6 +253,8 @@ final class UpstreamConnection {
     /** Closes all connections, and returns the channels that are terminating. */
     List<ManagedChannel> close() {
         closed = true;
+        List<ManagedChannel> connecting = race.map(ConnectionRace::cancel).orElse(List.of());
+        race.ifPresent(cancelled -> raceFailed("the agent is stopping"));
         List<ManagedChannel> all = Stream.of(draining.stream(), connecting.stream(), probed.stream(), current.stream())
                 .flatMap(channels -> channels)
                 .toList();

@@ -14,6 +14,8 @@ import dev.coordinator.testing.Timeouts;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.netty.channel.DefaultEventLoop;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -55,6 +57,41 @@ final class UpstreamConnectionTest {
 
                 healthy.set(true);
                 await().until(() -> served(upstream).authority().equals(first.address()));
+                loop.submit(upstream::close).get().forEach(ManagedChannel::shutdownNow);
+            }
+        } finally {
+            var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void silentNodeDelaysTheNextOneOnlyByItsHeadStart() throws Exception {
+        ManualTime time = new ManualTime();
+        DefaultEventLoop loop = new DefaultEventLoop();
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                FakeNode other = new FakeNode()) {
+            List<Endpoint> endpoints = Endpoint.parseAll("127.0.0.1:" + silent.getLocalPort(), other.address());
+            try (ClusterClient cluster = new ClusterClient(time, endpoints, TIMEOUT)) {
+                var config =
+                        new Agent.UpstreamConfig(endpoints, cluster::openAnonymousChannel, Optional.empty(), TIMEOUT);
+                UpstreamConnection upstream =
+                        new UpstreamConnection(new EventLoopTimer(time, loop), config, message -> {});
+                CompletableFuture<Channel> connected = new CompletableFuture<>();
+                upstream.connect(connected::complete, why -> connected.completeExceptionally(new AssertionError(why)));
+                loop.submit(() -> {}).get();
+
+                time.advance(Duration.ofSeconds(1));
+
+                Channel channel = connected.get(Timeouts.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                assertThat(channel.authority()).isEqualTo(other.address());
+
+                upstream.expectResponse(channel);
+                loop.submit(() -> {}).get();
+                time.advance(NodePatience.LONGEST);
+
+                await("the agent leaves a node that ignores a forwarded check-in")
+                        .until(() ->
+                                !loop.submit(() -> upstream.isCurrent(channel)).get());
                 loop.submit(upstream::close).get().forEach(ManagedChannel::shutdownNow);
             }
         } finally {
