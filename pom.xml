@@ -118,7 +118,7 @@
          on the same processors as the nodes, where the optimizing compiler would occupy one of them. -->
     <run>none</run>
     <long.skip>true</long.skip>
-    <long.names>applications|benchmarks|console|crash|faults|figures|fuzz|hostile|jobs|leader-loss|liveness|membership|model|mutants|peers|scale|screenshots|site|soak|storm|upgrade</long.names>
+    <long.names>applications|benchmarks|console|crash|faults|figures|fuzz|hostile|jobs|leader-loss|liveness|membership|model|mutants|peers|scale|screenshots|site|site-layouts|soak|storm|upgrade</long.names>
     <long.applications>${test.jit}</long.applications>
     <long.benchmarks>-XX:+UseParallelGC</long.benchmarks>
     <long.console>${test.jit}</long.console>
@@ -137,6 +137,7 @@
     <long.scale>-XX:TieredStopAtLevel=1 -Xmx2g</long.scale>
     <long.screenshots>${test.jit}</long.screenshots>
     <long.site>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms4g -Xmx4g</long.site>
+    <long.site-layouts>${test.jit}</long.site-layouts>
     <long.soak>-XX:+UseParallelGC</long.soak>
     <long.storm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms2g -Xmx2g</long.storm>
     <long.upgrade>${test.jit}</long.upgrade>
@@ -1090,6 +1091,7 @@
     <profile><id>scale</id><properties><run>scale</run><long.skip>false</long.skip></properties></profile>
     <profile><id>screenshots</id><properties><run>screenshots</run><long.skip>false</long.skip></properties></profile>
     <profile><id>site</id><properties><run>site</run><long.skip>false</long.skip></properties></profile>
+    <profile><id>site-layouts</id><properties><run>site-layouts</run><long.skip>false</long.skip></properties></profile>
     <profile><id>soak</id><properties><run>soak</run><long.skip>false</long.skip></properties></profile>
     <profile><id>upgrade</id><properties><run>upgrade</run><long.skip>false</long.skip></properties></profile>
 

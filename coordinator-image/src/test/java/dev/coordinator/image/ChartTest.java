@@ -21,6 +21,7 @@ import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -121,7 +122,7 @@ final class ChartTest {
         NodeConfiguration configuration = configuration(objects);
         assertThat(configuration.cluster().nodes()).hasSize(5);
         assertThat(configuration.self().api()).hasToString("ha-0.ha-nodes.prod.svc:7400");
-        assertThat(configuration.raft().electionTimeout()).hasSeconds(1);
+        assertThat(configuration.raft().electionTimeout()).contains(Duration.ofSeconds(1));
         assertThat(configuration.api().tls().isOn()).isTrue();
     }
 

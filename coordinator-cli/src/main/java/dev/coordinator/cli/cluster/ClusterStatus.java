@@ -12,9 +12,12 @@ import dev.coordinator.cli.text.MessageJson;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.UnixEndpoint;
 import dev.coordinator.v1.ClusterServiceGrpc;
+import dev.coordinator.v1.Consistency;
+import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.NodeStanding;
+import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.StatusRequest;
 import dev.coordinator.v1.StatusResponse;
 import java.time.Duration;
@@ -26,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -40,6 +44,7 @@ public final class ClusterStatus {
     private final Map<String, StatusResponse> statuses = new LinkedHashMap<>();
     private final Map<String, Endpoint> endpointsByNode = new LinkedHashMap<>();
     private final Map<String, Node> listed = new LinkedHashMap<>();
+    private final Set<String> provingQuorum = new LinkedHashSet<>();
     private long rosterVersion = -1;
     private Duration duration = Duration.ZERO;
 
@@ -64,6 +69,39 @@ public final class ClusterStatus {
         return clusterStatus;
     }
 
+    /**
+     * Tries a read that needs a quorum through each node that has a leader, if too few nodes respond to this machine to
+     * confirm that leader.
+     */
+    public ClusterStatus proveQuorum(ClusterClient cluster, Duration timeout) {
+        List<NodeView> nodes = nodes();
+        QuorumStatus quorum = QuorumStatus.of(nodes);
+        long silent = nodes.stream()
+                .filter(node -> node.countsForQuorum() && node.status().isEmpty())
+                .count();
+        if (quorum.hasQuorum() || !quorum.isOneCluster() || quorum.followers() + silent <= quorum.voters() / 2) {
+            return this;
+        }
+        Map<Endpoint, String> withLeader = new LinkedHashMap<>();
+        nodes.stream()
+                .filter(node -> !node.leader().isEmpty() && !node.isOutsideCluster())
+                .forEach(node ->
+                        endpointOf(node.nodeId()).ifPresent(endpoint -> withLeader.put(endpoint, node.nodeId())));
+        ListPoolsRequest read = ListPoolsRequest.newBuilder()
+                .setPageSize(1)
+                .setConsistency(Consistency.CONSISTENCY_LINEARIZABLE)
+                .build();
+        long beganNanos = cluster.time().nanoTime();
+        cluster.callEach(withLeader.keySet(), PoolServiceGrpc.getListPoolsMethod(), read, timeout)
+                .forEach((endpoint, result) -> {
+                    if (result.response().isPresent()) {
+                        provingQuorum.add(Objects.requireNonNull(withLeader.get(endpoint)));
+                    }
+                });
+        duration = duration.plus(cluster.time().since(beganNanos));
+        return this;
+    }
+
     /** How long it took to ask all nodes. */
     public Duration duration() {
         return duration;
@@ -77,7 +115,10 @@ public final class ClusterStatus {
     /** All known nodes, those with problems first. */
     public List<NodeView> nodes() {
         List<NodeView> nodes = new ArrayList<>();
-        statuses.forEach((id, status) -> nodes.add(NodeView.responding(status, address(id), listed(id))));
+        statuses.forEach((id, status) -> {
+            NodeView node = NodeView.responding(status, address(id), listed(id));
+            nodes.add(provingQuorum.contains(id) ? node.provingQuorum() : node);
+        });
         Set<Endpoint> explained = new LinkedHashSet<>();
         listed.forEach((id, node) -> {
             if (!statuses.containsKey(id)) {

@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
             "Show warnings and the status of every node.",
             "",
             "Per node: log position, lag behind the leader, clock, disk space and latency, and",
-            "sessions. With TLS also the certificates that the nodes present.",
+            "sessions. Then the round trips between the nodes, and with TLS their certificates.",
         },
         footer = {
             "",
@@ -44,10 +44,11 @@ public final class ClusterStatusCommand extends CliCommand {
             lines.add("");
         }
         lines.addAll(NodeTable.health(clusterStatus, context.wide()).lines(context.layout()));
-        Table certificates = certificates(clusterStatus, now);
-        if (!certificates.isEmpty()) {
-            lines.add("");
-            lines.addAll(certificates.lines(context.layout()));
+        for (Table table : List.of(new LinkTable(clusterStatus.nodes()).table(), certificates(clusterStatus, now))) {
+            if (!table.isEmpty()) {
+                lines.add("");
+                lines.addAll(table.lines(context.layout()));
+            }
         }
         return lines;
     }

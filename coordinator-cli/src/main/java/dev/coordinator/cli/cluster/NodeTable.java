@@ -21,14 +21,16 @@ public final class NodeTable {
     private NodeTable() {}
 
     static Table of(List<NodeView> nodes, boolean wide) {
+        LinkTable links = new LinkTable(nodes);
         return new Columns<NodeView>()
                 .add("NODE", NodeView::nodeId)
+                .addIf(hasPlaces(nodes), "SITE", NodeTable::place)
                 .add("ROLE", NodeTable::role)
                 .add("TERM", node -> node.status().map(StatusResponse::getTerm))
                 .add("APPLIED", node -> node.status().map(StatusResponse::getAppliedIndex))
                 .add("VERSION", node -> node.status().map(StatusResponse::getVersion))
                 .add("API", NodeView::apiAddress)
-                .add("PROBLEM", NodeTable::problem)
+                .add("PROBLEM", node -> problem(node, links))
                 .addIf(wide, "COMMITTED", node -> node.status().map(StatusResponse::getCommittedIndex))
                 .addIf(wide, "STORED", node -> node.status().map(StatusResponse::getLastLogIndex))
                 .addIf(wide, "LEADER", node -> node.status().map(StatusResponse::getLeaderId))
@@ -36,6 +38,21 @@ public final class NodeTable {
                 .addIf(wide, "POOLS", node -> node.status().map(StatusResponse::getPools))
                 .addIf(wide, "INSTANCES", node -> node.status().map(StatusResponse::getInstances))
                 .of(nodes);
+    }
+
+    private static boolean hasPlaces(List<NodeView> nodes) {
+        return nodes.stream().anyMatch(node -> !place(node).isEmpty());
+    }
+
+    private static String place(NodeView node) {
+        return (node.site() + (node.isWitness() ? " (witness)" : "")).strip();
+    }
+
+    private static Cell problem(NodeView node, LinkTable links) {
+        List<String> reaching = links.reaching(node);
+        return reaching.isEmpty()
+                ? problem(node)
+                : new Cell(node.error() + ", but responds to " + String.join(", ", reaching), Style.WARNING);
     }
 
     public static Optional<String> uptime(NodeView node) {
@@ -110,6 +127,7 @@ public final class NodeTable {
         Optional<StatusResponse> leader = clusterStatus.leaderStatus();
         return new Columns<NodeView>()
                 .add("NODE", NodeView::nodeId)
+                .addIf(hasPlaces(clusterStatus.nodes()), "SITE", NodeTable::place)
                 .add("ROLE", NodeTable::role)
                 .add("TERM", node -> node.status().map(StatusResponse::getTerm))
                 .add("APPLIED", node -> node.status().map(StatusResponse::getAppliedIndex))

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * @param status empty if the node didn't respond
  * @param listed the node's entry in the newest list of nodes; empty if it is not in that list
  * @param error why the node didn't respond; empty if it did
+ * @param provesQuorum whether a read that needs a quorum has succeeded through the node
  */
 public record NodeView(
         String nodeId,
@@ -23,7 +24,8 @@ public record NodeView(
         Optional<StatusResponse> status,
         Optional<Node> listed,
         String error,
-        AddressKind kind) {
+        AddressKind kind,
+        boolean provesQuorum) {
 
     /** What is behind an address. */
     public enum AddressKind {
@@ -54,20 +56,43 @@ public record NodeView(
 
     /** An endpoint that doesn't respond and probably belongs to a listed node that doesn't respond either. */
     static NodeView unreachableAlias(String apiAddress, String error) {
-        return new NodeView("", apiAddress, Optional.empty(), Optional.empty(), error, AddressKind.ALIAS);
+        return new NodeView("", apiAddress, Optional.empty(), Optional.empty(), error, AddressKind.ALIAS, false);
     }
 
     /** An endpoint that doesn't respond and belongs to no listed node. */
     public static NodeView unknownEndpoint(String apiAddress, String error) {
-        return new NodeView("", apiAddress, Optional.empty(), Optional.empty(), error, AddressKind.UNKNOWN_ENDPOINT);
+        return new NodeView(
+                "", apiAddress, Optional.empty(), Optional.empty(), error, AddressKind.UNKNOWN_ENDPOINT, false);
     }
 
     public static NodeView responding(StatusResponse status, String apiAddress, Optional<Node> listed) {
-        return new NodeView(status.getNodeId(), apiAddress, Optional.of(status), listed, "", AddressKind.NODE);
+        return new NodeView(status.getNodeId(), apiAddress, Optional.of(status), listed, "", AddressKind.NODE, false);
     }
 
     public static NodeView unreachable(String nodeId, String apiAddress, Optional<Node> listed, String error) {
-        return new NodeView(nodeId, apiAddress, Optional.empty(), listed, error, AddressKind.NODE);
+        return new NodeView(nodeId, apiAddress, Optional.empty(), listed, error, AddressKind.NODE, false);
+    }
+
+    /** The same node after a read that needs a quorum has succeeded through it. */
+    public NodeView provingQuorum() {
+        return new NodeView(nodeId, apiAddress, status, listed, error, kind, true);
+    }
+
+    /** Its site; empty if it names none, or that is unknown. */
+    public String site() {
+        return ownEntry().map(Node::getSite).orElse("");
+    }
+
+    boolean isWitness() {
+        return ownEntry().filter(Node::getWitness).isPresent();
+    }
+
+    private Optional<Node> ownEntry() {
+        return status.stream()
+                .flatMap(own -> own.getNodesList().stream())
+                .filter(node -> node.getNodeId().equals(nodeId))
+                .findFirst()
+                .or(() -> listed);
     }
 
     /** Whether the node responded and is not, or no longer, part of the cluster. */
@@ -89,11 +114,12 @@ public record NodeView(
                 && status.filter(StatusResponse::getWaitingToBeAdded).isPresent();
     }
 
-    /** What the node reports about itself, and as the leader about the cluster and all nodes. */
+    /** What the node reports about itself and the links, and as the leader about the cluster and all nodes. */
     public Stream<Finding> findings() {
         return status.filter(own -> !hasLostData()).stream()
                 .flatMap(own -> own.getFindingsList().stream()
                         .filter(finding -> own.getRole() == NodeRole.NODE_ROLE_LEADER
+                                || finding.getCheck().equals("links")
                                 || finding.getNodeId().equals(nodeId)));
     }
 

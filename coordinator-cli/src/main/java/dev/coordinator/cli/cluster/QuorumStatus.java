@@ -1,5 +1,6 @@
 package dev.coordinator.cli.cluster;
 
+import dev.coordinator.v1.NodeLink;
 import dev.coordinator.v1.StatusResponse;
 import java.util.List;
 import java.util.Map;
@@ -11,10 +12,11 @@ import java.util.stream.Collectors;
  * Whether the cluster has a leader with a quorum, as derived from the status of all nodes.
  *
  * <p>A node that reports to be the leader may have lost leadership without knowing it. So there is a leader with a
- * quorum only if more than half of all known voters report the same leader in the same term.
+ * quorum only if more than half of all known voters report the same leader in the same term, or if a read that
+ * needs a quorum has succeeded. The second case is for a machine that reaches only some of the nodes.
  *
  * @param leader the leader that most nodes in the highest term report; empty if none does
- * @param followers number of voters that report this leader
+ * @param followers number of voters that report this leader, or are known to follow it
  * @param responding number of nodes that responded
  * @param outside number of these that are not part of the cluster
  * @param voters number of known voters
@@ -45,10 +47,15 @@ public record QuorumStatus(
                 .collect(Collectors.groupingBy(NodeView::leader, Collectors.counting()));
         Map.Entry<String, Long> max =
                 votes.entrySet().stream().max(Map.Entry.comparingByValue()).orElse(Map.entry("", 0L));
+        int followers = Math.toIntExact(max.getValue());
+        if (nodes.stream().anyMatch(node -> node.provesQuorum() && node.leader().equals(max.getKey()))) {
+            followers = Math.max(
+                    followers + silentFollowers(nodes, max.getKey()), count(nodes, NodeView::countsForQuorum) / 2 + 1);
+        }
         return new QuorumStatus(
                 max.getKey(),
                 term,
-                Math.toIntExact(max.getValue()),
+                followers,
                 count(nodes, node -> node.status().isPresent()),
                 count(nodes, NodeView::isOutsideCluster),
                 count(nodes, NodeView::countsForQuorum),
@@ -59,6 +66,19 @@ public record QuorumStatus(
                         .distinct()
                         .sorted()
                         .toList());
+    }
+
+    /** The voters that don't respond to this machine, but lead or respond to the leader. */
+    private static int silentFollowers(List<NodeView> nodes, String leader) {
+        LinkTable links = new LinkTable(nodes);
+        return count(
+                nodes,
+                node -> node.countsForQuorum()
+                        && node.status().isEmpty()
+                        && (node.nodeId().equals(leader)
+                                || links.link(leader, node.nodeId())
+                                        .filter(NodeLink::getReachable)
+                                        .isPresent()));
     }
 
     private static int count(List<NodeView> nodes, Predicate<NodeView> which) {

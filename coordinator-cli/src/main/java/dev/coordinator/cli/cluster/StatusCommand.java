@@ -6,6 +6,7 @@ import dev.coordinator.cli.command.ErrorReporter;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.connection.FailedAttempt;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 import picocli.CommandLine.Command;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Command;
             "  coordctl status",
             "  coordctl --endpoints n1:7400,n2:7400,n3:7400 status -o wide",
             "",
+            "If nodes name their sites, or a link between them is broken, it also shows the links.",
             "'coordctl cluster status' shows more details and warnings.",
             "",
             "Exit status: 0 if a majority of the voters follows one leader, 4 if not, 1 if nodes of different",
@@ -27,10 +29,17 @@ public final class StatusCommand extends CliCommand {
 
     @Override
     public Integer call() {
-        return report(
-                context,
-                (clusterStatus, quorum) ->
-                        NodeTable.of(clusterStatus.nodes(), context.wide()).lines(context.layout()));
+        return report(context, (clusterStatus, quorum) -> lines(clusterStatus.nodes()));
+    }
+
+    private List<String> lines(List<NodeView> nodes) {
+        List<String> lines = new ArrayList<>(NodeTable.of(nodes, context.wide()).lines(context.layout()));
+        LinkTable links = new LinkTable(nodes);
+        if (links.isNotable()) {
+            lines.add("");
+            lines.addAll(links.table().lines(context.layout()));
+        }
+        return lines;
     }
 
     /**
@@ -39,7 +48,8 @@ public final class StatusCommand extends CliCommand {
      * @param table makes the lines below the summary, for output as text
      */
     static int report(CommandContext context, BiFunction<ClusterStatus, QuorumStatus, List<String>> table) {
-        ClusterStatus clusterStatus = context.withCluster(ClusterStatus::collect);
+        ClusterStatus clusterStatus =
+                context.withCluster(cluster -> ClusterStatus.collect(cluster).proveQuorum(cluster, cluster.timeout()));
         List<NodeView> nodes = clusterStatus.nodes();
         QuorumStatus quorum = QuorumStatus.of(nodes);
         if (quorum.responding() == 0 && !context.json()) {

@@ -9,8 +9,16 @@ import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.doctor.ClockRateProbe.ClockRateMeasurement;
 import dev.coordinator.cli.doctor.InspectionData.PoolReadResult;
 import dev.coordinator.time.Time;
+import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.ListPoolsResponse;
+import dev.coordinator.v1.ListSitesRequest;
+import dev.coordinator.v1.ListSitesResponse;
+import dev.coordinator.v1.OverviewServiceGrpc;
+import dev.coordinator.v1.Site;
+import dev.coordinator.v1.StatusResponse;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -45,7 +53,7 @@ public final class ClusterInspector {
      */
     public InspectionData inspect(String version, String origin) {
         Time time = cluster.time();
-        ClusterStatus first = ClusterStatus.collect(cluster);
+        ClusterStatus first = collect();
         long began = time.nanoTime();
         PoolReadResult pools = readPools(first);
         long end = first.endpointsByNode().isEmpty() ? began : time.nanoTime() + span.toNanos();
@@ -55,10 +63,54 @@ public final class ClusterInspector {
                 .flatMap(leader -> new ClockRateProbe(cluster, leader).measureUntil(end));
         ClusterClient.sleep(time, Duration.ofNanos(end - time.nanoTime()));
         Duration between = time.since(began);
-        ClusterStatus second = ClusterStatus.collect(cluster);
+        ClusterStatus second = collect();
         List<NodeView> nodes = second.nodes();
+        Instant collected = time.instant();
         return new InspectionData(
-                time.instant(), version, origin, first.nodes(), nodes, second.duration(), between, clock, pools);
+                collected,
+                version,
+                origin,
+                first.nodes(),
+                nodes,
+                second.duration(),
+                between,
+                clock,
+                pools,
+                readSites(second));
+    }
+
+    private ClusterStatus collect() {
+        return ClusterStatus.collect(cluster).proveQuorum(cluster, cluster.timeout());
+    }
+
+    /** Asks the node that knows the most links first. The read is stale, because it matters most without a quorum. */
+    private List<Site> readSites(ClusterStatus status) {
+        List<NodeView> nodes = status.nodes();
+        if (nodes.stream().allMatch(node -> node.site().isEmpty())
+                || QuorumStatus.of(nodes).unreadableReason().isPresent()) {
+            return List.of();
+        }
+        ListSitesRequest request = ListSitesRequest.newBuilder()
+                .setConsistency(Consistency.CONSISTENCY_STALE)
+                .build();
+        List<StatusResponse> bestFirst = nodes.stream()
+                .filter(node -> !node.isOutsideCluster())
+                .flatMap(node -> node.status().stream())
+                .sorted(Comparator.comparing(
+                                (StatusResponse own) -> own.getLeaderId().isEmpty())
+                        .thenComparing(own -> -own.getLinksCount()))
+                .toList();
+        for (StatusResponse node : bestFirst) {
+            Optional<ListSitesResponse> response = Optional.ofNullable(
+                            status.endpointsByNode().get(node.getNodeId()))
+                    .flatMap(endpoint -> cluster.callNode(
+                                    endpoint, OverviewServiceGrpc.getListSitesMethod(), request, cluster.timeout())
+                            .response());
+            if (response.isPresent()) {
+                return response.get().getSitesList();
+            }
+        }
+        return List.of();
     }
 
     private PoolReadResult readPools(ClusterStatus status) {

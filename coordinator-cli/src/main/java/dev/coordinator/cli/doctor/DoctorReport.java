@@ -32,6 +32,8 @@ public record DoctorReport(List<CheckFinding> entries) {
             new DoctorCheck("quorum", NodeChecks::quorum),
             new DoctorCheck("one-cluster", NodeChecks::oneCluster),
             new DoctorCheck("reachability", NodeChecks::reachability),
+            new DoctorCheck("links", SiteChecks::links),
+            new DoctorCheck("site-loss", SiteChecks::siteLoss),
             new DoctorCheck("steadiness", NodeChecks::stability),
             new DoctorCheck("leader-agreement", NodeChecks::leaderAgreement),
             new DoctorCheck("same-log", NodeChecks::divergedLogs),

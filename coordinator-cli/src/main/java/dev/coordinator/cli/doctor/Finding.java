@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * Result of a check for one node, pool or the cluster.
  *
- * @param subject a node's id, an endpoint, "pool orders" or "cluster"
+ * @param subject a node's id, an endpoint, "pool orders", "site fra" or "cluster"
  * @param message the finding, as text that follows the subject and a colon
  * @param remedy the remedy, if possible a command; empty if there is nothing to do
  */
@@ -16,6 +16,9 @@ record Finding(Severity severity, String subject, String message, String remedy)
 
     static final String CLUSTER = "cluster";
     static final String POOLS = "pools";
+
+    /** Precedes the name of a site. */
+    static final String SITE = "site ";
 
     private static final String POOL = "pool ";
 

@@ -6,6 +6,7 @@ import dev.coordinator.cli.doctor.ClockRateProbe.ClockRateMeasurement;
 import dev.coordinator.cli.doctor.InspectionData.PoolReadResult;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.Pool;
+import dev.coordinator.v1.Site;
 import dev.coordinator.v1.StatusResponse;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
  * @param laterAge maximum age of the second status at {@code time}
  * @param elapsed minimum time between the two statuses
  * @param clock empty if there was no leader with a quorum whose clock could be read twice
+ * @param sites with the verdicts on their loss; empty if no node names a site, or none has answered
  */
 public record InspectionData(
         Instant time,
@@ -34,11 +36,13 @@ public record InspectionData(
         Duration laterAge,
         Duration elapsed,
         Optional<ClockRateMeasurement> clock,
-        PoolReadResult pools) {
+        PoolReadResult pools,
+        List<Site> sites) {
 
     public InspectionData {
         earlier = List.copyOf(earlier);
         later = List.copyOf(later);
+        sites = List.copyOf(sites);
     }
 
     /** The quorum status, from the second status of the nodes. */

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.doctor;
 
+import dev.coordinator.cli.cluster.LinkTable;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
 import dev.coordinator.cli.text.Formats;
@@ -27,14 +28,15 @@ final class NodeChecks {
         List<NodeView> silent =
                 data.later().stream().filter(node -> node.status().isEmpty()).toList();
         long responding = data.respondingNodes().count();
+        LinkTable links = new LinkTable(data.later());
         if (responding == 0) {
             Finding nothing = Finding.problem(
                     Finding.CLUSTER,
                     "no node responds; the endpoints are from " + data.endpointsSource(),
                     "check the endpoints (coordctl --endpoints HOST:PORT,... doctor), or start the nodes");
-            return Stream.concat(Stream.of(nothing), silent.stream().map(NodeChecks::unreachable));
+            return Stream.concat(Stream.of(nothing), silent.stream().map(node -> unreachable(node, links)));
         }
-        Stream<Finding> unreachable = silent.stream().map(NodeChecks::unreachable);
+        Stream<Finding> unreachable = silent.stream().map(node -> unreachable(node, links));
         if (silent.stream().allMatch(NodeView::isUnknownEndpoint)) {
             String nodes = Formats.count(data.respondingMembers().count(), "node");
             return Stream.concat(unreachable, Stream.of(Finding.ok(Finding.CLUSTER, "all nodes respond: " + nodes)));
@@ -42,7 +44,7 @@ final class NodeChecks {
         return unreachable;
     }
 
-    private static Finding unreachable(NodeView node) {
+    private static Finding unreachable(NodeView node, LinkTable links) {
         if (node.isUnknownEndpoint()) {
             return Finding.warning(
                     node.name(),
@@ -51,11 +53,22 @@ final class NodeChecks {
         }
         String what =
                 "does not respond" + (node.nodeId().isEmpty() ? "" : " at " + node.apiAddress()) + ": " + node.error();
-        return Finding.problem(node.name(), what, remedy(node.error()));
+        List<String> reaching = links.reaching(node);
+        if (reaching.isEmpty() || isAboutTls(node.error())) {
+            return Finding.problem(node.name(), what, remedy(node.error()));
+        }
+        return Finding.problem(
+                node.name(),
+                what + "; but it runs, and responds to " + String.join(", ", reaching),
+                "check routes and firewalls between this machine and that address");
+    }
+
+    private static boolean isAboutTls(String problem) {
+        return problem.contains("certificate") || problem.contains("TLS");
     }
 
     private static String remedy(String problem) {
-        if (problem.contains("certificate") || problem.contains("TLS")) {
+        if (isAboutTls(problem)) {
             return "check --ca, --cert and --key; on the node's machine run: openssl x509 -text on its certificate";
         }
         return switch (problem) {
@@ -124,6 +137,16 @@ final class NodeChecks {
                                             + quorum.voters() + " voters follow " + quorum.leader(),
                                     "repair the nodes listed here before any maintenance"));
         }
+        Optional<Finding> ofLinks = data.leader()
+                .filter(leader -> leader.getCriticalNodeIdsCount() > 0)
+                .flatMap(leader -> quorumProblem(data.later()));
+        if (ofLinks.isPresent()) {
+            return ofLinks.stream();
+        }
+        int tolerated = data.respondingMembers()
+                .mapToInt(status -> status.getCriticalNodeIdsCount() - 1)
+                .filter(losses -> losses >= 0)
+                .reduce(spare, Math::min);
         // A node follows the leader even if its responses are lost. Only the leader sees that, but a new leader
         // reports the same until the first responses arrive.
         return Stream.of(quorumProblem(data.earlier())
@@ -131,7 +154,7 @@ final class NodeChecks {
                 .orElseGet(() -> Finding.ok(
                         Finding.CLUSTER,
                         quorum.leader() + " is the leader in term " + quorum.term() + "; the cluster tolerates "
-                                + Formats.count(spare, "more lost node"))));
+                                + Formats.count(tolerated, "more lost node"))));
     }
 
     /** The problem that the leader reports about its quorum. */

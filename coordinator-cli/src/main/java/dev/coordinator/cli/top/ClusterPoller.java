@@ -67,7 +67,7 @@ final class ClusterPoller {
     }
 
     ClusterSnapshot poll(ClusterSnapshot before, String opened) {
-        ClusterStatus status = ClusterStatus.collect(cluster, timeout);
+        ClusterStatus status = ClusterStatus.collect(cluster, timeout).proveQuorum(cluster, timeout);
         List<NodeView> nodes = withKnownNames(status);
         QuorumStatus quorum = QuorumStatus.of(nodes);
         PoolListing listing = before.poolListing();

@@ -9,13 +9,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.cli.GoldenFiles;
 import dev.coordinator.cli.Samples;
 import dev.coordinator.cli.cluster.NodeView;
+import dev.coordinator.cli.cluster.QuorumStatus;
 import dev.coordinator.cli.doctor.ClockRateProbe.ClockRateMeasurement;
 import dev.coordinator.cli.doctor.Finding.Severity;
 import dev.coordinator.cli.doctor.InspectionData.PoolReadResult;
 import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.v1.Node;
+import dev.coordinator.v1.NodeLink;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.Pool;
+import dev.coordinator.v1.Site;
 import dev.coordinator.v1.StatusResponse;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,6 +39,7 @@ class DoctorChecksTest {
     private List<NodeView> earlier = nodes(status("n1"), status("n2"), status("n3"));
     private List<NodeView> later = earlier;
     private final List<Pool> pools = new ArrayList<>(List.of(Samples.HELD));
+    private final List<Site> sites = new ArrayList<>();
     private Optional<ClockRateMeasurement> clock = Optional.empty();
 
     @Test
@@ -70,6 +74,38 @@ class DoctorChecksTest {
         assertThat(report().entries().get(0).finding().remedy())
                 .startsWith("start n3, and check that the nodes reach each other")
                 .doesNotContain("recover");
+    }
+
+    @Test
+    void readThroughAThirdNodeProvesTheQuorumOfALeaderThatThisMachineDoesNotReach() {
+        StatusResponse.Builder bridge = status("n3")
+                .addLinks(NodeLink.newBuilder().setFrom("n3").setTo("n1").setReachable(true));
+        StatusResponse.Builder cutOff =
+                status("n2").setRole(NodeRole.NODE_ROLE_CANDIDATE).setLeaderId("");
+        NodeView leader = NodeView.unreachable("n1", "n1:7400", Optional.of(bridge.getNodes(0)), "timed out");
+        later = nodes(leader, cutOff, bridge);
+        assertThat(QuorumStatus.of(later).hasQuorum()).isFalse();
+
+        later = nodes(leader, cutOff, later.get(2).provingQuorum());
+        earlier = later;
+
+        assertThat(QuorumStatus.of(later).hasQuorum()).isTrue();
+        assertFindings("problem quorum cluster", "problem reachability n1", "warning leader-agreement n2");
+    }
+
+    @Test
+    void eachSiteHasItsVerdict() {
+        StatusResponse.Builder named = status("n1");
+        named.getNodesBuilder(0).setSite("fra");
+        later = nodes(named, status("n2"), status("n3"));
+        sites.add(Site.newBuilder()
+                .setName("fra")
+                .setVerdict(dev.coordinator.v1.Finding.newBuilder()
+                        .setSeverity(dev.coordinator.v1.Severity.SEVERITY_PROBLEM)
+                        .setText("without fra: maybe no quorum, because n2 names no site"))
+                .build());
+
+        assertFindings("problem site-loss site fra", "warning site-loss n2", "warning site-loss n3");
     }
 
     private static NodeView former(int number) {
@@ -349,6 +385,7 @@ class DoctorChecksTest {
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(2),
                 clock,
-                reading);
+                reading,
+                sites);
     }
 }

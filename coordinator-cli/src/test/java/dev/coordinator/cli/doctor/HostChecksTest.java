@@ -58,6 +58,7 @@ final class HostChecksTest {
                 Duration.ZERO,
                 Duration.ofSeconds(2),
                 Optional.empty(),
-                noPools);
+                noPools,
+                List.of());
     }
 }

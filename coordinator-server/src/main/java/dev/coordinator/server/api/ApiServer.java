@@ -189,7 +189,14 @@ public final class ApiServer {
                 authInterceptor.guard(new PolicyEndpoint(queries, commands, executors)),
                 authInterceptor.guard(new JobEndpoint(state.stateReader(), queries, commands, executors, time)),
                 authInterceptor.guard(new OverviewEndpoint(
-                        state, queries, changes, reporter, executors, settings.requiredPools(), time)),
+                        state,
+                        queries,
+                        changes,
+                        reporter,
+                        nodes.peerStatusTracker()::links,
+                        executors,
+                        settings.requiredPools(),
+                        time)),
                 authInterceptor.guard(new EventEndpoint(state, queries, executors, time)),
                 authInterceptor.guard(cluster),
                 authInterceptor.guard(new ClusterOperationEndpoint(

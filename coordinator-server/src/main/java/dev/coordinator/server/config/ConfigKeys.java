@@ -153,12 +153,12 @@ final class ConfigKeys {
             .declare("Private key of that certificate, PEM, not encrypted.");
     static final ConfigKey<Path> RAFT_TLS_CA = ConfigKey.derived("raft.tls.ca", ValueFormats.file(), "none")
             .declare("Authorities of the nodes' certificates, PEM.");
-    static final ConfigKey<Duration> ELECTION_TIMEOUT = ConfigKey.of(
+    static final ConfigKey<Duration> ELECTION_TIMEOUT = ConfigKey.derived(
                     "raft.election_timeout",
                     ValueFormats.duration(Duration.ofMillis(200), Duration.ofSeconds(30)),
-                    Duration.ofMillis(600))
+                    "600ms, more over slow links")
             .declare(
-                    "Silence of the leader after which another node takes over. The same on every node, and well above the slowest disk and round trip.");
+                    "Silence of the leader after which another node takes over. If you set it, it doesn't follow the links: then use the same on every node, well above the slowest disk and round trip. See links.md.");
     static final ConfigKey<Duration> SNAPSHOT_INTERVAL = ConfigKey.of(
                     "raft.snapshot_interval",
                     ValueFormats.duration(Duration.ofSeconds(10), Duration.ofHours(24)),

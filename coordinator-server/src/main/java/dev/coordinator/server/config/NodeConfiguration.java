@@ -182,12 +182,16 @@ public record NodeConfiguration(
      * Settings of the replicated log.
      *
      * @param listen address on which the node accepts the other nodes
-     * @param electionTimeout silence of the leader after which the others elect a new one; the same on all nodes
+     * @param electionTimeout silence of the leader after which the others elect a new one; empty: it follows the links
      * @param snapshotInterval time between two snapshots, if anything was applied
      * @param snapshotEntries number of entries since the last snapshot after which the next one is taken early
      */
     public record RaftSettings(
-            HostPort listen, RaftTls tls, Duration electionTimeout, Duration snapshotInterval, int snapshotEntries) {}
+            HostPort listen,
+            RaftTls tls,
+            Optional<Duration> electionTimeout,
+            Duration snapshotInterval,
+            int snapshotEntries) {}
 
     /**
      * TLS settings between nodes, which authenticate each other by certificate; off unless all three are set.

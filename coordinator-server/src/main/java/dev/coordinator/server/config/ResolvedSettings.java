@@ -142,7 +142,7 @@ final class ResolvedSettings {
                         find(ConfigKeys.RAFT_TLS_CERTIFICATE),
                         find(ConfigKeys.RAFT_TLS_KEY),
                         find(ConfigKeys.RAFT_TLS_CA)),
-                get(ConfigKeys.ELECTION_TIMEOUT),
+                find(ConfigKeys.ELECTION_TIMEOUT),
                 get(ConfigKeys.SNAPSHOT_INTERVAL),
                 get(ConfigKeys.SNAPSHOT_ENTRIES));
     }

@@ -1,5 +1,6 @@
 package dev.coordinator.server.membership;
 
+import dev.coordinator.common.text.SiteName;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
@@ -10,6 +11,7 @@ import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.cluster.RosterUpdate;
 import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult.MembershipRejection;
+import dev.coordinator.server.membership.NodeInfo.LeaderChoice;
 import dev.coordinator.server.membership.VoterConfiguration.VoterView;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
@@ -39,6 +41,7 @@ public final class ClusterMembershipService {
     private final VoterConfiguration voterConfiguration;
     private final Supplier<LogStatus> status;
     private final Executor executor;
+    private volatile Optional<LeaderChoice> leaderChoice = Optional.empty();
 
     /** @param executor a single thread, which may block on the lock of the JRaft node */
     public ClusterMembershipService(
@@ -203,12 +206,54 @@ public final class ClusterMembershipService {
     }
 
     /**
-     * Starts a transfer of leadership. {@link LogStatus} shows the result.
+     * Starts a transfer of leadership for an operator. {@link LogStatus} shows the result.
      *
      * @param self this node, the present leader
      * @param to empty: the most up-to-date node that is not being drained
      */
     public void transferLeadership(NodeId self, Optional<NodeId> to, Consumer<MembershipResult> callback) {
+        queryCandidates(self, to, callback, (roster, candidates) -> {
+            Optional<ClusterMember> best = candidates.best();
+            if (best.filter(candidates::isWitness).isPresent()) {
+                String others = candidates.describeUnavailable();
+                reject(
+                        callback,
+                        MembershipRejection.WITNESS,
+                        "node " + best.get().id() + " is a witness and would transfer leadership away immediately"
+                                + (others.isEmpty() ? "" : "; " + others));
+                return;
+            }
+            best.ifPresent(chosen -> leaderChoice =
+                    Optional.of(new LeaderChoice(chosen.id(), status.get().term() + 1)));
+            transferLeadership(roster, to, best, candidates, callback);
+        });
+    }
+
+    /**
+     * Starts a transfer of leadership for the {@link LeaderPlacement}. It may go to a witness.
+     *
+     * @param to empty: the best node that is not being drained
+     */
+    public void handOver(
+            NodeId self, Optional<NodeId> to, Optional<SiteName> preferred, Consumer<MembershipResult> callback) {
+        queryCandidates(
+                self,
+                to,
+                callback,
+                (roster, candidates) ->
+                        transferLeadership(roster, to, candidates.best(preferred), candidates, callback));
+    }
+
+    /** The last transfer that an operator has requested from this node. */
+    public Optional<LeaderChoice> leaderChoice() {
+        return leaderChoice;
+    }
+
+    private void queryCandidates(
+            NodeId self,
+            Optional<NodeId> to,
+            Consumer<MembershipResult> callback,
+            BiConsumer<Roster, LeaderCandidates> then) {
         whenStable(
                 callback,
                 MembershipRejection.NOT_NOW,
@@ -227,9 +272,7 @@ public final class ClusterMembershipService {
                     } else {
                         List<ClusterMember> candidates =
                                 named.map(List::of).orElseGet(() -> voterView.candidatesExcept(self, roster));
-                        new LeaderCandidates(
-                                        candidates,
-                                        leaderCandidates -> transferLeadership(roster, to, leaderCandidates, callback))
+                        new LeaderCandidates(candidates, leaderCandidates -> then.accept(roster, leaderCandidates))
                                 .query(voterConfiguration, executor);
                     }
                 });
@@ -238,9 +281,9 @@ public final class ClusterMembershipService {
     private void transferLeadership(
             Roster roster,
             Optional<NodeId> to,
+            Optional<ClusterMember> best,
             LeaderCandidates leaderCandidates,
             Consumer<MembershipResult> callback) {
-        Optional<ClusterMember> best = leaderCandidates.mostUpToDate();
         if (best.isPresent()) {
             voterConfiguration
                     .transferLeadership(best.get())
@@ -419,6 +462,8 @@ public final class ClusterMembershipService {
             NOT_REACHED,
             /** The node is being drained, and would transfer leadership away immediately. */
             DRAINED,
+            /** The node is a witness, and would transfer leadership away immediately. */
+            WITNESS,
             /** Another node than the named one responds at the raft address. */
             OTHER_NODE_THERE,
             /** JRaft rejects it at the moment, for the reason it gives. */

@@ -1,7 +1,9 @@
 package dev.coordinator.server.membership;
 
+import dev.coordinator.common.text.SiteName;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.membership.LeaderPlacement.LeaderRank;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -58,11 +60,30 @@ public final class LeaderCandidates {
         }
     }
 
-    /** The most up-to-date candidate that responded and is not being drained; on a tie the first by name. */
-    Optional<ClusterMember> mostUpToDate() {
+    /** As {@link #best(Optional)}, whatever their sites are. */
+    Optional<ClusterMember> best() {
+        return best(Optional.empty());
+    }
+
+    /**
+     * Of the candidates that responded and are not being drained, one of the best rank: the most up-to-date, and on a tie
+     * the first by name.
+     */
+    Optional<ClusterMember> best(Optional<SiteName> preferred) {
         return candidates.stream()
                 .filter(each -> ready.containsKey(each.id()))
-                .reduce((one, other) -> lastLogIndex(other) > lastLogIndex(one) ? other : one);
+                .min(Comparator.comparing((ClusterMember each) -> rank(each, preferred))
+                        .thenComparing(this::lastLogIndex, Comparator.reverseOrder()));
+    }
+
+    boolean isWitness(ClusterMember candidate) {
+        return rank(candidate, Optional.empty()) == LeaderRank.WITNESS;
+    }
+
+    private LeaderRank rank(ClusterMember candidate, Optional<SiteName> preferred) {
+        return Optional.ofNullable(ready.get(candidate.id()))
+                .map(info -> LeaderRank.of(info.placement(), preferred))
+                .orElse(LeaderRank.ORDINARY);
     }
 
     private long lastLogIndex(ClusterMember candidate) {
@@ -73,7 +94,7 @@ public final class LeaderCandidates {
 
     /**
      * All candidates, in the order in which a stopping node offers them leadership: first those that are ready, the
-     * most up-to-date first; then those that have not responded; last those that are being drained. Can be called at
+     * most up-to-date first and witnesses last; then those that have not responded; last those that are being drained. Can be called at
      * any time after {@link #query}.
      *
      * <p>A node that is being drained is included, unlike in a transfer from a leader that continues to run: it
@@ -83,6 +104,7 @@ public final class LeaderCandidates {
         return candidates.stream()
                 .sorted(Comparator.comparing((ClusterMember each) -> isBeingDrained(each.id()))
                         .thenComparing(each -> !ready.containsKey(each.id()))
+                        .thenComparing(this::isWitness)
                         .thenComparing(this::lastLogIndex, Comparator.reverseOrder()))
                 .toList();
     }

@@ -168,7 +168,7 @@ public final class MembershipReconciler {
     private void transferLeadership(Roster roster, VoterView voterView) {
         new LeaderCandidates(voterView.candidatesExcept(self, roster), leaderCandidates -> {
                     Optional<String> error = leaderCandidates
-                            .mostUpToDate()
+                            .best()
                             .map(voterConfiguration::transferLeadership)
                             .orElseGet(() ->
                                     Optional.of("no other voter can lead: " + leaderCandidates.describeUnavailable()));

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param newestRules the newest version of the lease rules that it supports; 1 if its release does not report it
  * @param progress empty if its release does not report it
  * @param report its figures for the API of the other nodes, without spaces; empty if its release does not report them
+ * @param links empty if its release does not report them
  */
 public record NodeInfo(
         NodeId node,
@@ -28,7 +29,9 @@ public record NodeInfo(
         int newestRules,
         Optional<NodeProgress> progress,
         String report,
-        NodePlacement placement) {
+        NodePlacement placement,
+        Optional<LinkReport> links,
+        Succession succession) {
 
     /**
      * A node's progress, see {@link ProgressRule}.
@@ -38,26 +41,76 @@ public record NodeInfo(
      */
     public record NodeProgress(Duration promptFor, boolean stalled) {}
 
+    /**
+     * What a node contributes to the {@link LeaderPlacement}.
+     *
+     * @param yields whether it leaves elections to the others, because it was stalled or unreachable lately
+     * @param choice the last transfer that an operator has requested from it
+     */
+    public record Succession(boolean yields, Optional<LeaderChoice> choice) {
+        public static final Succession NONE = new Succession(false, Optional.empty());
+    }
+
+    /** An operator wants this node to lead in this term. */
+    public record LeaderChoice(NodeId node, long term) {}
+
     /** For a node of an older release, which reports no more. */
     public NodeInfo(NodeId node, StorageId storageId, long lastLogIndex, boolean draining) {
-        this(node, storageId, lastLogIndex, draining, Optional.empty(), 1, Optional.empty(), "", NodePlacement.NONE);
+        this(node, storageId, lastLogIndex, draining, Optional.empty(), 1);
     }
 
     /** For a node of this release. */
     public NodeInfo(NodeId node, StorageId storageId, long lastLogIndex, boolean draining, LogChecksum applied) {
+        this(node, storageId, lastLogIndex, draining, Optional.of(applied), RulesVersion.latestNumber());
+    }
+
+    private NodeInfo(
+            NodeId node,
+            StorageId storageId,
+            long lastLogIndex,
+            boolean draining,
+            Optional<LogChecksum> applied,
+            int newestRules) {
         this(
                 node,
                 storageId,
                 lastLogIndex,
                 draining,
-                Optional.of(applied),
-                RulesVersion.latestNumber(),
+                applied,
+                newestRules,
                 Optional.empty(),
                 "",
-                NodePlacement.NONE);
+                NodePlacement.NONE,
+                Optional.empty(),
+                Succession.NONE);
     }
 
     public NodeInfo with(NodeProgress reported) {
+        return with(Optional.of(reported), report, placement, links, succession);
+    }
+
+    public NodeInfo withReport(String text) {
+        return with(progress, text, placement, links, succession);
+    }
+
+    public NodeInfo with(NodePlacement place) {
+        return with(progress, report, place, links, succession);
+    }
+
+    public NodeInfo with(LinkReport measured) {
+        return with(progress, report, placement, Optional.of(measured), succession);
+    }
+
+    public NodeInfo with(Succession next) {
+        return with(progress, report, placement, links, next);
+    }
+
+    private NodeInfo with(
+            Optional<NodeProgress> progress,
+            String report,
+            NodePlacement placement,
+            Optional<LinkReport> links,
+            Succession succession) {
         return new NodeInfo(
                 node,
                 storageId,
@@ -65,21 +118,25 @@ public record NodeInfo(
                 draining,
                 applied,
                 newestRules,
-                Optional.of(reported),
+                progress,
                 report,
-                placement);
-    }
-
-    public NodeInfo withReport(String text) {
-        return new NodeInfo(node, storageId, lastLogIndex, draining, applied, newestRules, progress, text, placement);
-    }
-
-    public NodeInfo with(NodePlacement place) {
-        return new NodeInfo(node, storageId, lastLogIndex, draining, applied, newestRules, progress, report, place);
+                placement,
+                links,
+                succession);
     }
 
     /** Whether it has reported that it is stalled. */
     public boolean isStalled() {
         return progress.filter(NodeProgress::stalled).isPresent();
+    }
+
+    /** Whether it has had no slow work lately. A node that doesn't report its progress is taken to be prompt. */
+    boolean isPrompt() {
+        return progress.map(NodeInfo::isPrompt).orElse(true);
+    }
+
+    /** Whether a node with this progress has had no slow work lately. */
+    public static boolean isPrompt(NodeProgress progress) {
+        return !progress.stalled() && progress.promptFor().compareTo(Duration.ofSeconds(2)) >= 0;
     }
 }

@@ -9,9 +9,13 @@ import dev.coordinator.server.replication.LogChecksumHistory;
 import dev.coordinator.server.replication.LogChecksumHistory.LogChecksum;
 import dev.coordinator.time.Time;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -20,45 +24,69 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Tracker of the status that other nodes report: their replication lag, the lease rules that they support, and whether
- * they have applied the same log.
+ * Tracker of the status that other nodes report: their replication lag, the lease rules that they support, whether they
+ * have applied the same log, and their links. The same requests measure this node's links.
  *
- * <p>Requests it every few seconds, at most once a second while a client reads it, and less often from nodes that do
- * not respond. Thread-safe and non-blocking.
+ * <p>Requests it every two seconds, and more often while a client reads it or the leader changes. Thread-safe and
+ * non-blocking.
  */
 public final class PeerStatusTracker {
 
+    private static final long URGENT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long REPORT_VALID_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-    /** The longest time from the end of a request, also of one that has failed, until the next one to the same node. */
-    public static final Duration LONGEST_PAUSE = Duration.ofNanos(BACKOFF_NANOS + INTERVAL_NANOS);
 
     /**
-     * A running machine refuses a connection to a stopped node faster than this; a machine that is down does not
-     * respond at all.
+     * The longest time from the end of a request until the next one to the same node. Nodes of release 1.1.0 pause this
+     * long after one that has failed.
      */
-    private static final long REFUSED_WITHIN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    public static final Duration LONGEST_PAUSE = Duration.ofSeconds(12);
 
     /**
      * The latest report of one node.
      *
-     * @param nodeInfo empty: it did not respond
      * @param lag in log entries
-     * @param tookNanos time until the response or the failure
+     * @param isLatest false if a later request has failed
      */
-    private record Report(Optional<NodeInfo> nodeInfo, long lag, long atNanos, long tookNanos) {}
+    private record Report(NodeInfo nodeInfo, long lag, long atNanos, boolean isLatest) {}
+
+    /**
+     * What another node has reported.
+     *
+     * @param lag in log entries
+     * @param age time since the response
+     */
+    record PeerStatus(NodeInfo info, long lag, Duration age) {}
+
+    /** This node as an end of its links. No method may block. */
+    public interface LinkOwner {
+
+        NodePlacement placement();
+
+        ElectionTimeout electionTimeout();
+
+        /** Whether this node has had no slow work lately. */
+        boolean isPrompt();
+
+        /**
+         * Called after each response.
+         *
+         * @param roundTrip of the slowest link. A node that doesn't respond at present counts with its last one
+         * @param witnesses the other nodes that are
+         */
+        void linksMeasured(Duration roundTrip, Set<NodeId> witnesses);
+    }
 
     private final NodeId self;
+    private final LinkOwner owner;
     private final RosterHolder rosterHolder;
     private final VoterConfiguration voterConfiguration;
     private final LongSupplier committed;
     private final Time time;
     private final LogDivergenceDetector divergenceDetector;
     private final Map<NodeId, Report> reports = new ConcurrentHashMap<>();
-    private final Map<NodeId, NodePlacement> placements = new ConcurrentHashMap<>();
+    private final Map<NodeId, LinkMeter> meters = new ConcurrentHashMap<>();
     private final AtomicLong lastRound;
 
     /**
@@ -69,6 +97,7 @@ public final class PeerStatusTracker {
      */
     public PeerStatusTracker(
             NodeId self,
+            LinkOwner owner,
             RosterHolder rosterHolder,
             VoterConfiguration voterConfiguration,
             LongSupplier committed,
@@ -76,6 +105,7 @@ public final class PeerStatusTracker {
             Consumer<String> onDiverged,
             Time time) {
         this.self = self;
+        this.owner = owner;
         this.rosterHolder = rosterHolder;
         this.voterConfiguration = voterConfiguration;
         this.committed = committed;
@@ -93,20 +123,22 @@ public final class PeerStatusTracker {
         divergenceDetector.tick(rosterHolder.current());
     }
 
+    /** Requests the status unless that has just happened. A lost leader may be the first sign of a slower link. */
+    public void refresh() {
+        requestIfOlderThan(URGENT_INTERVAL_NANOS);
+    }
+
     private void requestIfOlderThan(long pauseNanos) {
         long now = time.nanoTime();
         long last = lastRound.get();
         if (Pace.isDue(now - last, pauseNanos) && lastRound.compareAndSet(last, now)) {
-            others().stream()
-                    .filter(clusterMember -> !isBackingOff(clusterMember.id(), now))
-                    .forEach(clusterMember -> request(clusterMember));
+            Map<NodeId, ClusterMember> members = rosterHolder.current().members();
+            meters.keySet().retainAll(members.keySet());
+            reports.keySet().retainAll(members.keySet());
+            members.values().stream()
+                    .filter(clusterMember -> !clusterMember.id().equals(self))
+                    .forEach(clusterMember -> request(clusterMember, LinkMeter.SAMPLES - 1));
         }
-    }
-
-    private List<ClusterMember> others() {
-        return rosterHolder.current().members().values().stream()
-                .filter(clusterMember -> !clusterMember.id().equals(self))
-                .toList();
     }
 
     /**
@@ -130,63 +162,117 @@ public final class PeerStatusTracker {
      */
     public Map<NodeId, Integer> newestRules() {
         Map<NodeId, Integer> newest = new TreeMap<>();
-        recent().forEach((node, report) -> report.nodeInfo().ifPresent(found -> newest.put(node, found.newestRules())));
+        recent().forEach((node, report) -> newest.put(node, report.nodeInfo().newestRules()));
         return newest;
     }
 
     /** {@link NodeInfo#report} by node. Nodes that have not responded for 10 s are missing. */
     public Map<NodeId, String> reportsByNode() {
         Map<NodeId, String> texts = new TreeMap<>();
-        recent().forEach((node, report) -> report.nodeInfo().ifPresent(found -> texts.put(node, found.report())));
+        recent().forEach((node, report) -> texts.put(node, report.nodeInfo().report()));
         return texts;
     }
 
-    /** The place that another node has reported last, however long ago. */
-    public Optional<NodePlacement> placementOf(NodeId node) {
-        return Optional.ofNullable(placements.get(node));
+    /** Of the nodes that have responded to the last request. */
+    List<PeerStatus> statuses() {
+        return recent().values().stream()
+                .map(report -> new PeerStatus(report.nodeInfo(), report.lag(), time.since(report.atNanos())))
+                .toList();
+    }
+
+    /** Whether this node or another one names its site. */
+    public boolean hasSites() {
+        return owner.placement().site().isPresent()
+                || reports.values().stream()
+                        .anyMatch(report -> report.nodeInfo().placement().site().isPresent());
+    }
+
+    /** The links from this node, for the other nodes. */
+    public LinkReport ownLinks() {
+        long now = time.nanoTime();
+        List<LinkState> links = new ArrayList<>();
+        meters.values().forEach(meter -> links.add(meter.state(now)));
+        ElectionTimeout timeout = owner.electionTimeout();
+        return new LinkReport(links, timeout.current(), timeout.isFixed());
+    }
+
+    /** The links between all nodes. */
+    public LinkMatrix links() {
+        LinkReport own = ownLinks();
+        Map<NodeId, LinkReport> all = new HashMap<>();
+        all.put(self, own);
+        for (LinkState link : own.links()) {
+            Report report = reports.get(link.to());
+            if (report != null && link.reachable()) {
+                report.nodeInfo().links().ifPresent(its -> all.put(link.to(), its.after(time.since(report.atNanos()))));
+            }
+        }
+        return new LinkMatrix(
+                self,
+                owner.placement(),
+                List.copyOf(rosterHolder.current().members().values()),
+                all);
     }
 
     private Map<NodeId, Report> recent() {
         long now = time.nanoTime();
         Map<NodeId, Report> recent = new TreeMap<>(reports);
-        recent.values().removeIf(report -> report.nodeInfo().isEmpty() || now - report.atNanos() >= REPORT_VALID_NANOS);
+        recent.values().removeIf(report -> !report.isLatest() || now - report.atNanos() >= REPORT_VALID_NANOS);
         return recent;
     }
 
     /**
-     * Whether to pause requests to the node: connecting to a machine that is down blocks a thread that others need.
-     */
-    private boolean isBackingOff(NodeId node, long now) {
-        Report report = reports.get(node);
-        return report != null
-                && report.nodeInfo().isEmpty()
-                && report.tookNanos() > REFUSED_WITHIN_NANOS
-                && now - report.atNanos() < BACKOFF_NANOS;
-    }
-
-    /**
      * Computes the lag against the entries committed before the request, because later ones are not the node's lag.
+     *
+     * @param repeats how many more requests may follow at once, to confirm that the link has become slower
      */
-    private void request(ClusterMember clusterMember) {
+    private void request(ClusterMember clusterMember, int repeats) {
+        NodeId node = clusterMember.id();
         long before = committed.getAsLong();
         long asked = time.nanoTime();
         voterConfiguration.requestNodeInfo(clusterMember.raft(), found -> {
-            Optional<NodeInfo> same = found.filter(info -> info.node().equals(clusterMember.id()));
-            long behind = Math.max(0, before - same.map(NodeInfo::lastLogIndex).orElse(before));
+            LinkMeter meter = meters.computeIfAbsent(node, first -> new LinkMeter(first, asked));
+            Optional<NodeInfo> same = found.filter(info -> info.node().equals(node));
+            if (same.isEmpty()) {
+                meter.recordFailure();
+                // Requests overlap: one that was sent before the last response says nothing new.
+                reports.computeIfPresent(
+                        node,
+                        (key, last) -> last.atNanos() - asked > 0
+                                ? last
+                                : new Report(last.nodeInfo(), last.lag(), last.atNanos(), false));
+                divergenceDetector.recordNoResponse(node);
+                return;
+            }
+            NodeInfo info = same.get();
             long now = time.nanoTime();
-            reports.put(clusterMember.id(), new Report(same, behind, now, now - asked));
-            if (same.isPresent()) {
-                placements.put(clusterMember.id(), same.get().placement());
-                divergenceDetector.recordReport(clusterMember.id(), checksum(clusterMember, same));
-            } else {
-                divergenceDetector.recordNoResponse(clusterMember.id());
+            reports.put(node, new Report(info, Math.max(0, before - info.lastLogIndex()), now, true));
+            divergenceDetector.recordReport(node, checksum(clusterMember, info));
+            boolean mayBeSlower = meter.recordResponse(
+                    info.placement(), Duration.ofNanos(now - asked), info.isPrompt() && owner.isPrompt(), now);
+            notifyOwner();
+            if (mayBeSlower && repeats > 0) {
+                request(clusterMember, repeats - 1);
             }
         });
     }
 
+    private void notifyOwner() {
+        Duration slowest = Duration.ZERO;
+        Set<NodeId> witnesses = new HashSet<>();
+        for (Map.Entry<NodeId, LinkMeter> meter : meters.entrySet()) {
+            Duration roundTrip = meter.getValue().confirmedRoundTrip().orElse(Duration.ZERO);
+            slowest = roundTrip.compareTo(slowest) > 0 ? roundTrip : slowest;
+            Report report = reports.get(meter.getKey());
+            if (report != null && report.nodeInfo().placement().witness()) {
+                witnesses.add(meter.getKey());
+            }
+        }
+        owner.linksMeasured(slowest, witnesses);
+    }
+
     /** Empty for a node on another data directory: it is not the voter in the roster. */
-    private static Optional<LogChecksum> checksum(ClusterMember clusterMember, Optional<NodeInfo> found) {
-        return found.filter(info -> info.storageId().equals(clusterMember.storageId()))
-                .flatMap(NodeInfo::applied);
+    private static Optional<LogChecksum> checksum(ClusterMember clusterMember, NodeInfo info) {
+        return info.storageId().equals(clusterMember.storageId()) ? info.applied() : Optional.empty();
     }
 }

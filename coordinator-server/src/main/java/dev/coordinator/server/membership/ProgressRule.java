@@ -50,6 +50,9 @@ public final class ProgressRule {
     private static final Comparator<NodeInfo> LONGEST_LOG_FIRST =
             Comparator.comparingLong(NodeInfo::lastLogIndex).reversed().thenComparing(NodeInfo::node);
 
+    private static final Comparator<NodeInfo> WITNESSES_LAST =
+            Comparator.comparing((NodeInfo peer) -> peer.placement().witness()).thenComparing(NodeInfo::node);
+
     private final long limitNanos;
     private final long yieldNanos;
     private final Map<StallCause, StallMeter> meters = new EnumMap<>(StallCause.class);
@@ -182,7 +185,7 @@ public final class ProgressRule {
         boolean allDrain = healthy.stream().allMatch(NodeInfo::draining);
         List<NodeInfo> successors = healthy.stream()
                 .filter(peer -> allDrain || !peer.draining())
-                .sorted(isUnreachable() ? LONGEST_LOG_FIRST : Comparator.comparing(NodeInfo::node))
+                .sorted(isUnreachable() ? LONGEST_LOG_FIRST : WITNESSES_LAST)
                 .toList();
         // The second half of the time is for another successor.
         return new ProgressVerdict.HandOver(

@@ -36,6 +36,7 @@ public final class MetricsRegistry {
     private final StorageMetrics storage = new StorageMetrics(metrics);
     private final AccessMetrics access = new AccessMetrics(metrics);
     private final WebhookMetrics webhooks = new WebhookMetrics(metrics);
+    private final LinkMetrics links = new LinkMetrics(metrics);
     private final Counter fencingTokens = metrics.counter(
             "coordinator_fencing_tokens_total",
             "Signed fencing tokens that primaries requested, by outcome.",
@@ -68,6 +69,10 @@ public final class MetricsRegistry {
 
     public StateMetrics state() {
         return state;
+    }
+
+    public LinkMetrics links() {
+        return links;
     }
 
     public WebhookMetrics webhooks() {

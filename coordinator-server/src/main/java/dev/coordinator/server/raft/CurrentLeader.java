@@ -23,6 +23,7 @@ final class CurrentLeader {
     private final Time time;
 
     private volatile Optional<PeerId> leader = Optional.empty();
+    private volatile Optional<PeerId> latest = Optional.empty();
     private volatile long lastContactNanos;
     private volatile long changedNanos;
     private volatile Runnable knownListener = () -> {};
@@ -46,6 +47,11 @@ final class CurrentLeader {
 
     Optional<PeerId> current() {
         return leader;
+    }
+
+    /** The current leader, or else the last one. */
+    Optional<PeerId> latest() {
+        return latest;
     }
 
     /** Records a message from another node that leads. */
@@ -74,6 +80,7 @@ final class CurrentLeader {
     void set(Optional<PeerId> now) {
         synchronized (this) {
             leader = now;
+            latest = now.isPresent() ? now : latest;
             lastContactNanos = time.nanoTime();
             changedNanos = lastContactNanos;
             notifyAll();

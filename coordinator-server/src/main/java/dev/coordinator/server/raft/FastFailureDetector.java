@@ -1,6 +1,7 @@
 package dev.coordinator.server.raft;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import dev.coordinator.server.membership.ElectionTimeout;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +32,7 @@ final class FastFailureDetector {
     private final PeerId self;
     private final Supplier<List<PeerId>> members;
     private final CurrentLeader currentLeader;
-    private final Duration electionTimeout;
+    private final ElectionTimeout electionTimeout;
     private final LeaderTimeouts leaderTimeouts;
     private final Executor executor;
     private final Time time;
@@ -59,7 +60,7 @@ final class FastFailureDetector {
             PeerId self,
             Supplier<List<PeerId>> members,
             CurrentLeader currentLeader,
-            Duration electionTimeout,
+            ElectionTimeout electionTimeout,
             LeaderTimeouts leaderTimeouts,
             Executor executor,
             Time time) {
@@ -87,10 +88,22 @@ final class FastFailureDetector {
             return;
         }
         shortened = true;
-        Duration timeout = electionTimeout.dividedBy(TIMEOUT_DIVISOR);
+        Duration timeout = electionTimeout.current().dividedBy(TIMEOUT_DIVISOR);
         leaderTimeouts.set(timeout.multipliedBy(1 + survivorsBefore(lostLeader)), timeout);
         LOG.info("event=leader-connection-closed leader={}", lostLeader.getEndpoint());
-        var unused = time.schedule(electionTimeout, () -> executor.execute(this::restoreTimeouts));
+        var unused = time.schedule(electionTimeout.current(), () -> executor.execute(this::restoreTimeouts));
+    }
+
+    /** Called when the election timeout has changed. */
+    void timeoutChanged() {
+        executor.execute(this::setUsualTimeouts);
+    }
+
+    /** Over slow links a follower checks as often as on one network, so it needs little more than one timeout. */
+    private synchronized void setUsualTimeouts() {
+        if (!shortened) {
+            leaderTimeouts.set(electionTimeout.base(), electionTimeout.current());
+        }
     }
 
     /** How many surviving nodes check before this one. */
@@ -104,7 +117,7 @@ final class FastFailureDetector {
     private synchronized void restoreTimeouts() {
         if (shortened) {
             shortened = false;
-            leaderTimeouts.set(electionTimeout, electionTimeout);
+            setUsualTimeouts();
         }
     }
 }

@@ -16,6 +16,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.google.protobuf.Message;
+import dev.coordinator.server.membership.ElectionTimeout;
 import dev.coordinator.server.membership.ProgressRule;
 import dev.coordinator.server.raft.transport.PeerClient;
 import dev.coordinator.time.Time;
@@ -38,11 +39,15 @@ import java.util.random.RandomGenerator;
  * <ul>
  *   <li>5 without a leader, for a node that is drained or was stalled: {@link ProgressRule#yieldTime}
  *   <li>50 without a leader, for a former leader that the others still don't reach: {@link LeaderReachability}
+ *   <li>2 without a leader, for a witness and for a node whose turn has not come: {@link CandidacyOrder}
  *   <li>1 after a slow write of term or vote: {@link SlowVotes#isSettling}
  *   <li>1 after two candidacies in a row: {@link CandidacyBackoff}
  *   <li>5 for each rival that writes its own vote, once per term: {@link RivalCandidates}
  *   <li>10 for a candidate that waits for a vote: {@link SlowVotes#isAwaitingVote}, {@link VoteTimer}
  * </ul>
+ *
+ * <p>These are timeouts of one network. Slow links add their {@linkplain ElectionTimeout#extension extension} once to each
+ * of the first three.
  */
 final class JRaftWorkarounds {
 
@@ -56,9 +61,13 @@ final class JRaftWorkarounds {
     private final CurrentLeader currentLeader;
     private final SlowVotes slowVotes;
     private final CandidacyBackoff candidacyBackoff;
+    private final ElectionTimeout electionTimeout;
     private final Duration drainDelay;
     private final Duration unreachableDelay;
     private final Time time;
+
+    /** Whether this node has denied a pre-vote since it lost the leader. The rival's turn is over then. */
+    private volatile boolean hasDeniedRival;
 
     /** What the workarounds need to know about this node. No method may block. */
     interface NodeCondition {
@@ -76,6 +85,9 @@ final class JRaftWorkarounds {
         /** See {@link ProgressRule#electionDelay}. */
         Duration electionDelay();
 
+        /** See {@link CandidacyOrder#delay}. */
+        Duration turnDelay();
+
         /** See {@link ProgressRule#mustStopHeartbeats}. */
         boolean mustStopHeartbeats();
 
@@ -88,16 +100,17 @@ final class JRaftWorkarounds {
             NodeCondition condition,
             CurrentLeader currentLeader,
             SlowVotes slowVotes,
-            Duration electionTimeout,
+            ElectionTimeout electionTimeout,
             RandomGenerator random,
             Time time) {
         this.node = node;
         this.condition = condition;
         this.currentLeader = currentLeader;
         this.slowVotes = slowVotes;
-        this.candidacyBackoff = new CandidacyBackoff(electionTimeout, random);
-        this.drainDelay = ProgressRule.yieldTime(electionTimeout);
-        this.unreachableDelay = electionTimeout.multipliedBy(TIMEOUTS_YIELDED_IF_UNREACHABLE);
+        this.candidacyBackoff = new CandidacyBackoff(electionTimeout.base(), random);
+        this.electionTimeout = electionTimeout;
+        this.drainDelay = ProgressRule.yieldTime(electionTimeout.base());
+        this.unreachableDelay = electionTimeout.base().multipliedBy(TIMEOUTS_YIELDED_IF_UNREACHABLE);
         this.time = time;
     }
 
@@ -154,7 +167,8 @@ final class JRaftWorkarounds {
                 condition.electionDelay(),
                 condition.isDraining() ? drainDelay : Duration.ZERO,
                 condition.wasUnreachableAsLeader() ? unreachableDelay : Duration.ZERO));
-        boolean mayStand = currentLeader.isSilentFor(withoutLeader) && !slowVotes.isSettling();
+        Duration withLinks = withoutLeader.isZero() ? withoutLeader : withoutLeader.plus(electionTimeout.extension());
+        boolean mayStand = currentLeader.isSilentFor(withLinks) && hasTurn() && !slowVotes.isSettling();
         Duration delay = candidacyBackoff.delay(time.nanoTime());
         if (delay.isZero()) {
             return CompletableFuture.completedFuture(mayStand);
@@ -164,6 +178,33 @@ final class JRaftWorkarounds {
         return delayed;
     }
 
+    /** The apply thread reports the loss of the leader a moment after JRaft's first request, or never if it hangs. */
+    private boolean hasTurn() {
+        Duration delay = condition.turnDelay();
+        if (delay.isZero()) {
+            return true;
+        }
+        return currentLeader.current().isPresent()
+                ? currentLeader.isSilentFor(electionTimeout.current().plus(delay))
+                : hasDeniedRival || currentLeader.isSilentFor(delay);
+    }
+
+    /** To be called whenever the leader changes. */
+    void leaderChanged() {
+        hasDeniedRival = false;
+    }
+
+    /**
+     * The time for a request of JRaft. A replicator keeps the timeout with which its node has started, and gives a
+     * heartbeat half of that. It ignores a later response.
+     */
+    long timeoutMillis(Object request, long ofJRaft) {
+        return request instanceof AppendEntriesRequest
+                        && !electionTimeout.extension().isZero()
+                ? Math.max(ofJRaft, electionTimeout.current().toMillis() / 2)
+                : ofJRaft;
+    }
+
     /**
      * Responds to another node's request for a pre-vote.
      *
@@ -171,7 +212,8 @@ final class JRaftWorkarounds {
      */
     Message respondToPreVote(RequestVoteRequest request, Supplier<Message> responseOfJRaft) {
         // A node that was removed and still runs keeps asking, but no candidate asks it.
-        if (condition.isMember(PeerId.parsePeer(request.getServerId()))) {
+        boolean isMember = condition.isMember(PeerId.parsePeer(request.getServerId()));
+        if (isMember) {
             slowVotes.recordPreVoteOfRival(request);
         }
         Message response = responseOfJRaft.get();
@@ -179,6 +221,9 @@ final class JRaftWorkarounds {
             return response;
         }
         boolean grants = vote.getGranted() || (request.getTerm() >= vote.getTerm() && supportsNewVoter(request));
+        if (isMember && !grants && currentLeader.current().isEmpty()) {
+            hasDeniedRival = true;
+        }
         return vote.toBuilder().setGranted(grants && !slowVotes.isSettling()).build();
     }
 

@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
 import com.google.common.base.Throwables;
+import com.google.common.collect.Sets;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
@@ -18,7 +19,12 @@ import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.cluster.Pace;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.cluster.StorageId;
+import dev.coordinator.server.membership.ElectionTimeout;
+import dev.coordinator.server.membership.LinkReport;
 import dev.coordinator.server.membership.NodeInfo;
+import dev.coordinator.server.membership.NodeInfo.LeaderChoice;
+import dev.coordinator.server.membership.NodeInfo.Succession;
+import dev.coordinator.server.membership.PeerStatusTracker.LinkOwner;
 import dev.coordinator.server.membership.ProgressRule;
 import dev.coordinator.server.membership.ProgressRule.StallCause;
 import dev.coordinator.server.membership.VoterConfiguration;
@@ -56,15 +62,17 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A node of the Raft group: its log, and its connections to the other nodes. */
-public final class RaftNode implements ReplicatedLog {
+public final class RaftNode implements ReplicatedLog, LinkOwner {
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 
     private static final Duration NODE_INFO_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration CONNECT_INTERVAL = Duration.ofSeconds(2);
 
     private final DataDirectory directory;
     private final PeerAddressResolver peerAddressResolver;
@@ -75,6 +83,7 @@ public final class RaftNode implements ReplicatedLog {
     private final FatalErrorLatch fatalErrorLatch;
     private final PendingEntries pending;
     private final CurrentLeader currentLeader;
+    private final ElectionTimeout electionTimeout;
     private final Pace pace;
     private final RaftExecutors executors = new RaftExecutors();
     private final VerifyingStorageFactory storage;
@@ -94,7 +103,11 @@ public final class RaftNode implements ReplicatedLog {
     private final Time time;
     private volatile boolean draining;
     private volatile String report = "";
+    private volatile Set<NodeId> otherWitnesses = Set.of();
+    private volatile Supplier<Optional<LinkReport>> links = Optional::empty;
+    private volatile Supplier<Optional<LeaderChoice>> leaderChoice = Optional::empty;
     private volatile boolean stopping;
+    private long connectedAtNanos;
     private boolean initialized;
     private boolean closed;
 
@@ -111,7 +124,10 @@ public final class RaftNode implements ReplicatedLog {
         pace = new Pace(time);
         currentLeader = new CurrentLeader(time);
         reachability = new LeaderReachability(time);
-        currentLeader.onChange(pace::alert);
+        connectedAtNanos = time.nanoTime();
+        electionTimeout = settings.followsLinks()
+                ? ElectionTimeout.followingLinks(settings.electionTimeout())
+                : ElectionTimeout.fixed(settings.electionTimeout());
         peerAddressResolver = new PeerAddressResolver(rosterHolder);
         options = JRaftConfig.nodeOptions(settings, directory, peerAddressResolver);
         rosterFile = new RosterFile(directory.roster(), rosterHolder);
@@ -146,18 +162,16 @@ public final class RaftNode implements ReplicatedLog {
                 self,
                 peerAddressResolver::peerIds,
                 currentLeader,
-                settings.electionTimeout(),
+                electionTimeout,
                 this::setLeaderTimeouts,
                 executors.requests(),
                 time);
         workarounds = new JRaftWorkarounds(
-                node,
-                new Condition(),
-                currentLeader,
-                slowVotes,
-                settings.electionTimeout(),
-                new SplittableRandom(),
-                time);
+                node, new Condition(), currentLeader, slowVotes, electionTimeout, new SplittableRandom(), time);
+        currentLeader.onChange(() -> {
+            pace.alert();
+            workarounds.leaderChanged();
+        });
         progressMonitor = new ProgressMonitor(
                 settings.electionTimeout(),
                 new MonitoredNode(),
@@ -264,12 +278,37 @@ public final class RaftNode implements ReplicatedLog {
         pace.alert();
     }
 
-    public NodeId id() {
-        return name;
-    }
-
+    @Override
     public NodePlacement placement() {
         return placement;
+    }
+
+    @Override
+    public ElectionTimeout electionTimeout() {
+        return electionTimeout;
+    }
+
+    @Override
+    public boolean isPrompt() {
+        return NodeInfo.isPrompt(progressMonitor.progress());
+    }
+
+    @Override
+    public void linksMeasured(Duration roundTrip, Set<NodeId> witnesses) {
+        otherWitnesses = witnesses;
+        if (!stopping && electionTimeout.follow(roundTrip)) {
+            LOG.info(
+                    "event=election-timeout-changed timeout_ms={} round_trip_ms={}",
+                    electionTimeout.current().toMillis(),
+                    roundTrip.toMillis());
+            failureDetector.timeoutChanged();
+        }
+    }
+
+    /** Sets what other nodes receive with the info of this node. The suppliers must not block. */
+    public void publish(Supplier<LinkReport> ownLinks, Supplier<Optional<LeaderChoice>> choice) {
+        links = () -> Optional.of(ownLinks.get());
+        leaderChoice = choice;
     }
 
     /** Whether this node is being drained. */
@@ -278,8 +317,8 @@ public final class RaftNode implements ReplicatedLog {
     }
 
     /**
-     * Runs periodic work; to be called at the {@link #pace}, on a thread that may block. While there has been no leader
-     * for a short time, this connects to the other nodes: a candidate waits only briefly for each, and a first
+     * Runs periodic work; to be called at the {@link #pace}, on one thread that may block. This keeps JRaft's
+     * connections to the other nodes open, also between followers: a candidate waits only briefly for each, and a
      * handshake takes longer.
      */
     public void tick() {
@@ -290,7 +329,9 @@ public final class RaftNode implements ReplicatedLog {
             if (currentLeader.isStable() && !mayHaveOutdatedRoster()) {
                 server.disconnectFormerNodes(true);
             }
-            if (currentLeader.current().isEmpty() && !currentLeader.isSilentForLong()) {
+            boolean isElecting = currentLeader.current().isEmpty() && !currentLeader.isSilentForLong();
+            if (isElecting || Pace.isDue(time.nanoTime() - connectedAtNanos, CONNECT_INTERVAL.toNanos())) {
+                connectedAtNanos = time.nanoTime();
                 options.connectTo(peerAddressResolver.peerIds().stream()
                         .filter(peer -> !peer.getIp().equals(self.getIp()))
                         .toList());
@@ -337,7 +378,8 @@ public final class RaftNode implements ReplicatedLog {
     }
 
     private NodeInfo nodeInfo() {
-        return new NodeInfo(
+        boolean yields = !progressMonitor.electionDelay().isZero() || reachability.hasFailedAsLeader();
+        NodeInfo info = new NodeInfo(
                         name,
                         directory.storageId(),
                         status().lastLogIndex(),
@@ -345,7 +387,9 @@ public final class RaftNode implements ReplicatedLog {
                         stateMachine.checksum().latest())
                 .with(progressMonitor.progress())
                 .with(placement)
+                .with(new Succession(yields, leaderChoice.get()))
                 .withReport(report);
+        return links.get().map(info::with).orElse(info);
     }
 
     /** Sets the text that other nodes receive with the info of this node. */
@@ -446,7 +490,8 @@ public final class RaftNode implements ReplicatedLog {
         }
         options.setFsm(stateMachine);
         options.setPermission(workarounds::maySend);
-        options.setInterceptor(slowVotes);
+        options.setInterceptor((request, callback, timeoutMillis, connection) ->
+                slowVotes.send(request, callback, workarounds.timeoutMillis(request, timeoutMillis), connection));
         options.setServiceFactory(storage);
         options.setAppendEntriesExecutors(executors.senders());
         NodeManager.getInstance().addAddress(self.getEndpoint());
@@ -597,6 +642,18 @@ public final class RaftNode implements ReplicatedLog {
         @Override
         public Duration electionDelay() {
             return progressMonitor.electionDelay();
+        }
+
+        @Override
+        public Duration turnDelay() {
+            return CandidacyOrder.delay(
+                    name,
+                    peerAddressResolver.votersExcept(name).stream()
+                            .map(ClusterMember::id)
+                            .toList(),
+                    currentLeader.latest().flatMap(PeerAddressResolver::nodeIdOf),
+                    placement.witness() ? Sets.union(otherWitnesses, Set.of(name)) : otherWitnesses,
+                    electionTimeout);
         }
 
         @Override

@@ -24,9 +24,10 @@ import java.util.regex.Pattern;
  * @param members the nodes of a new cluster with the addresses of their raft ports, this node included; the first
  *     configuration of an empty log, ignored for any other log and for a node that joins
  * @param tls between nodes; empty: plaintext, and any client that reaches the port can write the log
- * @param electionTimeout 100 ms to 1 min, equal on all nodes; a follower waits this long and up to a second more
+ * @param electionTimeout 100 ms to 1 min; a follower waits this long, and up to as long again
  * @param snapshotInterval at least 1 s; a snapshot is taken this often if entries were applied
  * @param snapshotEntries at least 1; a snapshot is also taken after this many entries
+ * @param followsLinks whether slow links extend the election timeout
  */
 public record RaftNodeConfig(
         String clusterId,
@@ -38,7 +39,8 @@ public record RaftNodeConfig(
         Duration electionTimeout,
         Duration snapshotInterval,
         long snapshotEntries,
-        NodePlacement placement) {
+        NodePlacement placement,
+        boolean followsLinks) {
 
     private static final Pattern CLUSTER_ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     private static final Duration MIN_ELECTION = Duration.ofMillis(100);
@@ -58,7 +60,7 @@ public record RaftNodeConfig(
         require(snapshotEntries >= 1, "snapshots are taken after at least 1 entry, not " + snapshotEntries);
     }
 
-    /** For a node without a site. */
+    /** For a node without a site, and with a fixed election timeout. */
     public RaftNodeConfig(
             String clusterId,
             NodeId self,
@@ -79,7 +81,8 @@ public record RaftNodeConfig(
                 electionTimeout,
                 snapshotInterval,
                 snapshotEntries,
-                NodePlacement.NONE);
+                NodePlacement.NONE,
+                false);
     }
 
     static void requireClusterId(String clusterId) {

@@ -7,12 +7,12 @@ import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.cluster.RosterUpdate;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.ClusterMembershipService;
+import dev.coordinator.server.membership.FakeLinkOwner;
 import dev.coordinator.server.membership.MembershipReconciler.ChangeProgress;
 import dev.coordinator.server.membership.NodeInfo;
 import dev.coordinator.server.membership.PeerStatusTracker;
@@ -53,7 +53,7 @@ public final class TestNodes implements VoterConfiguration, LocalNode {
     public boolean draining;
     public String metrics = "";
     String report = "";
-    public NodePlacement placement = NodePlacement.NONE;
+    public final FakeLinkOwner linkOwner = new FakeLinkOwner();
 
     public TestNodes() {
         for (String name : List.of("n1", "n2")) {
@@ -70,7 +70,14 @@ public final class TestNodes implements VoterConfiguration, LocalNode {
                 () -> changeProgress,
                 this,
                 new PeerStatusTracker(
-                        new NodeId("n1"), rosterHolder, this, () -> committed, checksum, why -> {}, log.time),
+                        new NodeId("n1"),
+                        linkOwner,
+                        rosterHolder,
+                        this,
+                        () -> committed,
+                        checksum,
+                        why -> {},
+                        log.time),
                 List::of);
     }
 
@@ -116,16 +123,6 @@ public final class TestNodes implements VoterConfiguration, LocalNode {
     @Override
     public void requestNodeInfo(HostPort raft, Consumer<Optional<NodeInfo>> response) {
         response.accept(Optional.ofNullable(nodeInfos.get(raft)).or(() -> listening));
-    }
-
-    @Override
-    public NodeId id() {
-        return new NodeId("n1");
-    }
-
-    @Override
-    public NodePlacement placement() {
-        return placement;
     }
 
     @Override

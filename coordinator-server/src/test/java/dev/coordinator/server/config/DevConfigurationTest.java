@@ -9,7 +9,6 @@ import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
 import dev.coordinator.server.config.NodeConfiguration.NodeSettings;
 import dev.coordinator.server.config.NodeConfiguration.QueueSettings;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -32,7 +31,7 @@ final class DevConfigurationTest {
         assertThat(dev.node()).isEqualTo(new NodeSettings("dev", Path.of("data"), Optional.empty(), false));
         assertThat(dev.http().listen()).contains(new HostPort("127.0.0.1", 7402));
         assertThat(dev.insecure()).isFalse();
-        assertThat(dev.raft().electionTimeout()).isEqualTo(Duration.ofMillis(600));
+        assertThat(dev.raft().electionTimeout()).isEmpty();
         assertThat(dev.queue()).isEqualTo(new QueueSettings(200_000, 64L << 20));
     }
 

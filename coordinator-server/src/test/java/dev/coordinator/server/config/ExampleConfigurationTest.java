@@ -80,6 +80,7 @@ final class ExampleConfigurationTest {
                 .usingRecursiveComparison()
                 .ignoringFields(
                         "node.site",
+                        "raft.electionTimeout",
                         "cluster.name",
                         "api.tls",
                         "raft.tls",

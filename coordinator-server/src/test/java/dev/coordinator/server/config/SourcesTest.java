@@ -32,18 +32,18 @@ final class SourcesTest {
 
     @Test
     void fileOverridesTheDefault() throws Exception {
-        assertThat(with(FILE).load().raft().electionTimeout()).isEqualTo(Duration.ofSeconds(2));
+        assertThat(with(FILE).load().raft().electionTimeout()).contains(Duration.ofSeconds(2));
     }
 
     @Test
     void environmentOverridesTheFile() throws Exception {
-        assertThat(with(FILE).load(VARIABLE).raft().electionTimeout()).isEqualTo(Duration.ofSeconds(3));
+        assertThat(with(FILE).load(VARIABLE).raft().electionTimeout()).contains(Duration.ofSeconds(3));
     }
 
     @Test
     void flagOverridesTheEnvironment() throws Exception {
         assertThat(with(FILE).load(VARIABLE, "raft.election_timeout=4s").raft().electionTimeout())
-                .isEqualTo(Duration.ofSeconds(4));
+                .contains(Duration.ofSeconds(4));
     }
 
     @Test
@@ -52,7 +52,7 @@ final class SourcesTest {
                         .load(VARIABLE)
                         .raft()
                         .electionTimeout())
-                .isEqualTo(Duration.ofSeconds(3));
+                .contains(Duration.ofSeconds(3));
     }
 
     @Test

@@ -5,10 +5,12 @@ import static dev.coordinator.server.membership.FakeVoterConfiguration.id;
 import static dev.coordinator.server.membership.FakeVoterConfiguration.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.common.text.SiteName;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.NodeChange;
+import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHistory;
 import dev.coordinator.server.cluster.RosterHistory.RecordedChange;
@@ -16,6 +18,7 @@ import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult;
 import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult.MembershipRejection;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
+import dev.coordinator.server.replication.LogChecksumHistory;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
@@ -27,6 +30,8 @@ import org.junit.jupiter.api.Test;
 
 /** Operations on cluster membership, and rejection of those that would put the quorum at risk. */
 final class ClusterMembershipServiceTest {
+
+    private static final NodePlacement WITNESS = new NodePlacement(Optional.empty(), true);
 
     private static final Requester ALICE = new Requester("alice from 10.0.0.9", "new machine");
 
@@ -265,28 +270,84 @@ final class ClusterMembershipServiceTest {
     }
 
     @Test
+    void operatorCannotMakeAWitnessTheLeader() {
+        three.nodeInfos.put(raft(2), new NodeInfo(id(2), StorageId.FIRST, 9, false).with(WITNESS));
+
+        assertThat(outcome(callback -> membership(three).transferLeadership(id(1), Optional.of(id(2)), callback)))
+                .isEqualTo(new MembershipResult.Rejected(
+                        MembershipRejection.WITNESS,
+                        "node n2 is a witness and would transfer leadership away immediately"));
+        assertThat(three.requests).doesNotContain("hand over to n2");
+    }
+
+    @Test
+    void transferPassesOverAWitnessWithALongerLogAndRecordsTheChoice() {
+        three.nodeInfos.put(raft(2), new NodeInfo(id(2), StorageId.FIRST, 9, false).with(WITNESS));
+        setNodeInfo(3, false);
+        ClusterMembershipService service = membership(three);
+
+        outcome(callback -> service.transferLeadership(id(1), Optional.empty(), callback));
+
+        assertThat(three.requests).contains("hand over to n3");
+        assertThat(service.leaderChoice())
+                .contains(new NodeInfo.LeaderChoice(id(3), three.status().term() + 1));
+    }
+
+    @Test
+    void drainedLeaderHandsOverToAWitnessIfNoOtherNodeResponds() {
+        three.nodeInfos.put(raft(2), new NodeInfo(id(2), StorageId.FIRST, 9, false).with(WITNESS));
+        ClusterMembershipService service = membership(three);
+
+        outcome(callback -> service.handOver(id(1), Optional.empty(), Optional.empty(), callback));
+
+        assertThat(three.requests).contains("hand over to n2");
+        assertThat(service.leaderChoice()).isEmpty();
+    }
+
+    @Test
+    void drainedLeaderHandsOverToThePreferredSite() {
+        setNodeInfo(2, false);
+        three.nodeInfos.put(
+                raft(3),
+                new NodeInfo(id(3), StorageId.FIRST, 1, false).with(new NodePlacement(SiteName.parse("ams"), false)));
+
+        outcome(callback -> membership(three).handOver(id(1), Optional.empty(), SiteName.parse("ams"), callback));
+
+        assertThat(three.requests).contains("hand over to n3");
+    }
+
+    @Test
     void drainedLeaderRetriesTheTransferOnceASecond() {
         ManualTime time = new ManualTime();
         boolean[] draining = {false};
-        DrainLeadershipTransfer drainLeadershipTransfer =
-                new DrainLeadershipTransfer(id(1), membership(three), () -> draining[0], three::status, time);
+        PeerStatusTracker peers = new PeerStatusTracker(
+                id(1),
+                new FakeLinkOwner(),
+                three.rosterHolder,
+                three,
+                () -> 0,
+                new LogChecksumHistory(),
+                why -> {},
+                time);
+        LeaderPlacement placement = new LeaderPlacement(
+                id(1), NodePlacement.NONE, membership(three)::handOver, peers, () -> draining[0], three::status, time);
         setNodeInfo(2, false);
 
-        drainLeadershipTransfer.tick();
+        placement.tick();
         assertThat(three.requests).isEmpty();
 
         draining[0] = true;
-        drainLeadershipTransfer.tick();
-        drainLeadershipTransfer.tick();
+        placement.tick();
+        placement.tick();
         assertThat(three.requests).containsOnlyOnce("hand over to n2");
 
         time.advance(Duration.ofSeconds(1));
-        drainLeadershipTransfer.tick();
+        placement.tick();
         assertThat(three.requests).filteredOn("hand over to n2"::equals).hasSize(2);
 
         time.advance(Duration.ofSeconds(1));
         three.role = LogStatus.RaftRole.FOLLOWER;
-        drainLeadershipTransfer.tick();
+        placement.tick();
         assertThat(three.requests).filteredOn("hand over to n2"::equals).hasSize(2);
     }
 

@@ -39,7 +39,14 @@ final class PeerStatusTrackerTest {
     private long patienceMillis = 500;
 
     private final PeerStatusTracker peerStatusTracker = new PeerStatusTracker(
-            SELF, rosterHolder, voterConfiguration(), () -> committed, new LogChecksumHistory(), why -> {}, time);
+            SELF,
+            new FakeLinkOwner(),
+            rosterHolder,
+            voterConfiguration(),
+            () -> committed,
+            new LogChecksumHistory(),
+            why -> {},
+            time);
 
     @Test
     void respondingNodesHaveTheirLag() {
@@ -54,18 +61,14 @@ final class PeerStatusTrackerTest {
     }
 
     @Test
-    void nodesAreAskedAtMostOnceASecondAndSilentOnesLessOften() {
+    void nodesAreAskedAtMostOnceASecondWhetherOrNotTheyRespond() {
         peerStatusTracker.lagByNode();
         peerStatusTracker.lagByNode();
         assertThat(requests).containsExactly(NEAR, GONE);
 
         time.advance(Duration.ofSeconds(2));
         peerStatusTracker.lagByNode();
-        assertThat(requests).containsExactly(NEAR, GONE, NEAR);
-
-        time.advance(Duration.ofSeconds(29));
-        peerStatusTracker.lagByNode();
-        assertThat(requests).containsExactly(NEAR, GONE, NEAR, NEAR, GONE);
+        assertThat(requests).containsExactly(NEAR, GONE, NEAR, GONE);
     }
 
     /** The node may start at any moment, and a refused connection costs nothing. */

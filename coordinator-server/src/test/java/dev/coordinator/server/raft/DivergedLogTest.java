@@ -14,6 +14,7 @@ import com.alipay.sofa.jraft.storage.LogStorage;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHolder;
+import dev.coordinator.server.membership.FakeLinkOwner;
 import dev.coordinator.server.membership.PeerStatusTracker;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException.DirectoryProblem;
@@ -195,6 +196,7 @@ final class DivergedLogTest {
                 node,
                 new PeerStatusTracker(
                         node,
+                        new FakeLinkOwner(),
                         rosterHolder,
                         started.voterConfiguration(),
                         () -> started.status().committedIndex(),

@@ -3,6 +3,7 @@ package dev.coordinator.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import dev.coordinator.server.membership.ElectionTimeout;
 import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ final class FastFailureDetectorTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration QUARTER = TIMEOUT.dividedBy(4);
 
+    private ElectionTimeout timeout = ElectionTimeout.followingLinks(TIMEOUT);
     private final ManualTime time = new ManualTime();
     private final CurrentLeader currentLeader = new CurrentLeader(time);
     private final List<Watch> watches = new ArrayList<>();
@@ -106,12 +108,23 @@ final class FastFailureDetectorTest {
         assertThat(watches).isEmpty();
     }
 
+    @Test
+    void slowLinkExtendsTheSilenceButNotTheIntervalOfChecks() {
+        timeout = ElectionTimeout.followingLinks(ElectionTimeout.DEFAULT);
+        FastFailureDetector loss = lossAt(B);
+        timeout.follow(Duration.ofMillis(300));
+
+        loss.timeoutChanged();
+
+        assertThat(watches).containsExactly(new Watch(ElectionTimeout.DEFAULT, Duration.ofMillis(2_800)));
+    }
+
     private FastFailureDetector lossAt(PeerId self) {
         return new FastFailureDetector(
                 self,
                 () -> List.of(A, B, C),
                 currentLeader,
-                TIMEOUT,
+                timeout,
                 (checkInterval, maxSilence) -> watches.add(new Watch(checkInterval, maxSilence)),
                 Runnable::run,
                 time);

@@ -12,10 +12,12 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import dev.coordinator.server.membership.ElectionTimeout;
 import dev.coordinator.server.membership.ProgressRule;
 import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -33,9 +35,10 @@ final class JRaftWorkaroundsTest {
     private final ManualTime time = new ManualTime();
     private final CurrentLeader currentLeader = new CurrentLeader(time);
     private final SlowVotes slowVotes = new SlowVotes(TIMEOUT, time);
+    private final ElectionTimeout timeout = ElectionTimeout.followingLinks(TIMEOUT);
     private final FakeNode node = new FakeNode();
     private final JRaftWorkarounds workarounds =
-            new JRaftWorkarounds(node, node, currentLeader, slowVotes, TIMEOUT, new SplittableRandom(1), time);
+            new JRaftWorkarounds(node, node, currentLeader, slowVotes, timeout, new SplittableRandom(1), time);
 
     @Test
     void healthyNodeStandsAtOnce() {
@@ -54,6 +57,63 @@ final class JRaftWorkaroundsTest {
         assertThat(workarounds.maySend(voteRequest(true, 2))).isCompletedWithValue(false);
         time.advance(MOMENT);
         assertThat(workarounds.maySend(voteRequest(true, 2))).isCompletedWithValue(true);
+    }
+
+    @Test
+    void nodeStandsWhenItsTurnHasCome() {
+        node.turnDelay = Duration.ofSeconds(1);
+        currentLeader.set(Optional.empty());
+
+        time.advance(node.turnDelay.minus(MOMENT));
+        assertThat(workarounds.maySend(voteRequest(true, 2))).isCompletedWithValue(false);
+        time.advance(MOMENT);
+        assertThat(workarounds.maySend(voteRequest(true, 2))).isCompletedWithValue(true);
+    }
+
+    @Test
+    void turnComesAlthoughTheLossOfTheLeaderIsNeverReported() {
+        node.turnDelay = Duration.ofSeconds(1);
+        currentLeader.set(Optional.of(new PeerId("b", 1)));
+
+        time.advance(TIMEOUT.plus(node.turnDelay).minus(MOMENT));
+        assertThat(workarounds.maySend(voteRequest(true, 2))).isCompletedWithValue(false);
+        time.advance(MOMENT);
+        assertThat(workarounds.maySend(voteRequest(true, 2))).isCompletedWithValue(true);
+    }
+
+    @Test
+    void nodeThatHasDeniedARivalNeedNotWaitForIt() {
+        node.turnDelay = Duration.ofSeconds(1);
+        currentLeader.set(Optional.empty());
+
+        workarounds.respondToPreVote(
+                voteRequest(true, 2).toBuilder().setServerId("b:1").build(), () -> DENIAL);
+        assertThat(workarounds.maySend(voteRequest(true, 2))).isCompletedWithValue(true);
+
+        workarounds.leaderChanged();
+        assertThat(workarounds.maySend(voteRequest(true, 2))).isCompletedWithValue(false);
+    }
+
+    @Test
+    void drainedNodeAlsoWaitsForWhatSlowLinksAdd() {
+        node.isDraining = true;
+        timeout.follow(Duration.ofMillis(300));
+
+        time.advance(Duration.ofMillis(3_000 + 2_200).minus(MOMENT));
+        assertThat(workarounds.maySend(voteRequest(true, 2))).isCompletedWithValue(false);
+        time.advance(MOMENT);
+        assertThat(workarounds.maySend(voteRequest(true, 2))).isCompletedWithValue(true);
+    }
+
+    @Test
+    void heartbeatOverASlowLinkGetsHalfOfTheExtendedTimeout() {
+        AppendEntriesRequest heartbeat = AppendEntriesRequest.getDefaultInstance();
+        assertThat(workarounds.timeoutMillis(heartbeat, 300)).isEqualTo(300);
+
+        timeout.follow(Duration.ofMillis(300));
+
+        assertThat(workarounds.timeoutMillis(heartbeat, 300)).isEqualTo(1_400);
+        assertThat(workarounds.timeoutMillis(heartbeat, 5_000)).isEqualTo(5_000);
     }
 
     @Test
@@ -171,6 +231,7 @@ final class JRaftWorkaroundsTest {
         boolean wasUnreachableAsLeader;
         boolean mustStopHeartbeats;
         Duration electionDelay = Duration.ZERO;
+        Duration turnDelay = Duration.ZERO;
 
         @Override
         public State getNodeState() {
@@ -212,6 +273,11 @@ final class JRaftWorkaroundsTest {
         @Override
         public Duration electionDelay() {
             return electionDelay;
+        }
+
+        @Override
+        public Duration turnDelay() {
+            return turnDelay;
         }
 
         @Override

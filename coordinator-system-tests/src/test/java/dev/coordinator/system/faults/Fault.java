@@ -93,6 +93,8 @@ enum Fault {
     FINALIZE_UPGRADE(Kind.ON_REQUEST, 1, Procedures::finalizeUpgrade),
     /** Moves the leadership to each node, and notes the response times at all of them. */
     LEADER_AT_EACH_NODE(Kind.ON_REQUEST, 30, Procedures::leadFromEachNode),
+    /** A site is cut off, and then the slow link between the other two loses packets. */
+    SITE_LOSS(Kind.ON_REQUEST, 20, stage -> stage.siteLoss().inject(stage), Ability.NETWORK),
     /** Three times the check-ins that the cluster can answer. */
     OVERLOAD(Kind.ON_REQUEST, 30, Overload::begin);
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -121,7 +122,11 @@ final class FaultCampaign {
                         "nodes=3 MEASURED" + " KILL_LEADER:0".repeat(count(100)),
                         "nodes=5 MEASURED" + " SILENT_MINORITY:0".repeat(count(100)),
                         "nodes=3 MEASURED" + " FREEZE_LEADER:0".repeat(count(100)));
+            // Three seeds in a row lose each site once.
             case "sites" ->
+                plans(Collections.nCopies(3, "nodes=3 TLS MEASURED DISTANT_SITES SITE_LOSS:" + seconds(600))
+                        .toArray(String[]::new));
+            case "site-latency" ->
                 plans("nodes=3 MEASURED THREE_SITES LEADER_AT_EACH_NODE:" + seconds(15)
                         + " SILENT_MINORITY:0".repeat(count(20)));
             default -> List.of(Plan.parse(RUN));

@@ -53,7 +53,7 @@ record FaultRun(Path folder, List<String> report) {
         Set<Ability> abilities = abilitiesFor(wanted);
         Plan plan = wanted.within(abilities);
         assumeFalse(plan.steps().isEmpty(), "this machine can make none of the faults");
-        assumeTrue(abilities.contains(Ability.NETWORK) || !plan.has(Plan.Option.THREE_SITES), "sites need root");
+        assumeTrue(abilities.contains(Ability.NETWORK) || !plan.hasSites(), "sites need root");
 
         List<String> command = new ArrayList<>(abilities.contains(Ability.NETWORK) ? NEW_NAMESPACES : List.of());
         command.addAll(java(FaultDriver.class, "-Xmx2g", "-Dupgrade.from=" + System.getProperty("upgrade.from", "")));

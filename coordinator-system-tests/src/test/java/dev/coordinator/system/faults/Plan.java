@@ -33,6 +33,11 @@ record Plan(long seed, int nodes, Set<Option> options, List<Step> steps) {
         UPGRADE,
         /** Round trips of 30 ms between the first two nodes, and of 80 ms to the third. */
         THREE_SITES,
+        /**
+         * Sites for {@link Fault#SITE_LOSS}, with leases of 20 s. Each language has two clients, one of them behind an
+         * agent. The seed chooses the site that is lost.
+         */
+        DISTANT_SITES,
         /** Probes repeat a failed check-in after 10 ms, and nodes take snapshots as rarely as by default. */
         MEASURED
     }
@@ -65,6 +70,14 @@ record Plan(long seed, int nodes, Set<Option> options, List<Step> steps) {
                 && steps.stream().flatMap(step -> step.faults().stream()).anyMatch(fault -> fault.kind == Kind.AGENT)) {
             throw new IllegalArgumentException("these faults need the option AGENTS: " + steps);
         }
+        if ((nodes != 3 || !options.contains(Option.DISTANT_SITES))
+                && steps.stream().anyMatch(step -> step.faults().contains(Fault.SITE_LOSS))) {
+            throw new IllegalArgumentException("SITE_LOSS needs three nodes and the option DISTANT_SITES");
+        }
+    }
+
+    boolean hasSites() {
+        return has(Option.THREE_SITES) || has(Option.DISTANT_SITES);
     }
 
     static Plan parse(String text) {

@@ -76,8 +76,8 @@ final class Probes {
     }
 
     /** Creates all pools, and starts the probes. */
-    void start(List<String> steadyPools, Duration steadyTtl) {
-        steadyPools.forEach(pool -> create(pool, 1_000, steadyTtl.toMillis(), true));
+    void start(List<String> steadyPools, Duration steadyInterval, Duration steadyTtl) {
+        steadyPools.forEach(pool -> create(pool, steadyInterval.toMillis(), steadyTtl.toMillis(), true));
         create(CONTESTED, 1_000, 3_000, false);
         create(MOVING, 1_000, 3_000, false);
         create(EXPIRING, 250, 1_000, false);

@@ -26,8 +26,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -71,6 +73,7 @@ final class Stage {
 
     private final Plan plan;
     private final Optional<Network> network;
+    private final SiteLoss siteLoss;
     private final List<String> notes;
     private final Set<Integer> impaired = new HashSet<>();
 
@@ -92,8 +95,14 @@ final class Stage {
         testedRelease = release;
         random = Plan.random(~plan.seed());
         all = IntStream.range(0, plan.nodes()).boxed().toList();
-        List<RecordingClient.Language> languages = RecordingClient.Language.within(abilities);
+        List<RecordingClient.Language> languages = new ArrayList<>(RecordingClient.Language.within(abilities));
+        if (plan.has(Option.DISTANT_SITES)) {
+            languages.addAll(List.copyOf(languages));
+        }
         int hosts = all.size() + languages.size();
+        siteLoss = new SiteLoss(
+                Math.floorMod(plan.seed(), all.size()),
+                IntStream.range(all.size(), hosts).boxed().toList());
         network = abilities.contains(Ability.NETWORK)
                 ? Optional.of(
                         new Network(folder, IntStream.range(0, hosts).boxed().toList(), plan.seed()))
@@ -105,6 +114,9 @@ final class Stage {
                     .impair(
                             Link.between(Set.of(0, 1), Set.of(2)),
                             Impairment.delay(Duration.ofMillis(40), Duration.ZERO));
+        }
+        if (plan.has(Option.DISTANT_SITES)) {
+            siteLoss.delayLinks(network());
         }
         for (int node : all) {
             patients.add(new SickNode(address(node)));
@@ -134,6 +146,9 @@ final class Stage {
         wrapper.add("env");
         if (!plan.has(Option.MEASURED)) {
             wrapper.add("COORDINATOR_RAFT_SNAPSHOT_INTERVAL=10s");
+        }
+        if (plan.has(Option.DISTANT_SITES)) {
+            SiteLoss.environment(node).forEach((name, value) -> wrapper.add(name + "=" + value));
         }
         if (!clocks.isEmpty()) {
             wrapper.addAll(clocks.get(node).environment());
@@ -171,6 +186,10 @@ final class Stage {
         return network.orElseThrow();
     }
 
+    SiteLoss siteLoss() {
+        return siteLoss;
+    }
+
     Path data(int node) {
         return folder.resolve("n" + node);
     }
@@ -190,40 +209,46 @@ final class Stage {
             return leaderAmong(all).isPresent();
         });
         Optional<Path> authority = plan.has(Option.TLS) ? Optional.of(folder.resolve("ca.crt")) : Optional.empty();
+        // The agents come first, because on a loaded machine the probes would starve their start.
+        Map<RecordingClient, HostAgent> agents = new HashMap<>();
+        for (RecordingClient client : behindAgents()) {
+            agents.put(
+                    client,
+                    new HostAgent("agent-" + client.host, on(client.host), testedRelease, folder, nodes, authority));
+        }
+        agents.values().forEach(HostAgent::awaitStart);
         List<String> steadyPools =
                 clients.stream().map(RecordingClient::steadyPool).toList();
-        if (plan.has(Option.AGENTS)) {
-            startWithAgents(steadyPools, authority);
+        if (plan.has(Option.DISTANT_SITES)) {
+            probes.start(steadyPools, SiteLoss.TTL.dividedBy(4), SiteLoss.TTL);
         } else {
-            probes.start(steadyPools, STEADY_TTL);
-            for (RecordingClient client : clients) {
+            probes.start(
+                    steadyPools, Duration.ofSeconds(1), plan.has(Option.AGENTS) ? STEADY_TTL_WITH_AGENTS : STEADY_TTL);
+        }
+        for (RecordingClient client : clients) {
+            HostAgent agent = agents.get(client);
+            if (agent == null) {
                 client.start(nodes, all, authority);
+            } else {
+                client.startBehind(agent);
             }
         }
         awaitPrimaries();
         recover();
     }
 
-    /** The agents come first, because on a loaded machine the probes would starve their start. */
-    private void startWithAgents(List<String> steadyPools, Optional<Path> authority) throws IOException {
-        List<HostAgent> agents = new ArrayList<>();
-        for (RecordingClient client : clients) {
-            agents.add(new HostAgent("agent-" + client.host, on(client.host), testedRelease, folder, nodes, authority));
+    private List<RecordingClient> behindAgents() {
+        if (plan.has(Option.AGENTS)) {
+            return clients;
         }
-        agents.forEach(HostAgent::awaitStart);
-        probes.start(steadyPools, STEADY_TTL_WITH_AGENTS);
-        for (int i = 0; i < clients.size(); i++) {
-            clients.get(i).startBehind(agents.get(i));
-        }
+        return plan.has(Option.DISTANT_SITES) ? clients.subList(clients.size() / 2, clients.size()) : List.of();
     }
 
     /** Waits until each client that has an agent works, and has checked in through it. So the agent watches it. */
     void awaitAgents() {
-        if (plan.has(Option.AGENTS)) {
-            long since = System.nanoTime();
-            for (RecordingClient client : clients) {
-                Threads.waitFor("a check-in of " + client.instance + " as primary", () -> client.hasRenewed(since));
-            }
+        long since = System.nanoTime();
+        for (RecordingClient client : behindAgents()) {
+            Threads.waitFor("a check-in of " + client.instance + " as primary", () -> client.hasRenewed(since));
         }
     }
 
@@ -443,7 +468,7 @@ final class Stage {
         for (RecordingClient client : clients) {
             long epoch = client.steadyEpoch();
             client.kill();
-            if (plan.has(Option.AGENTS)) {
+            if (behindAgents().contains(client)) {
                 AgentFaults.awaitEnd(this, client, epoch, ChangeCause.CHANGE_CAUSE_PROCESS_DIED);
             }
         }

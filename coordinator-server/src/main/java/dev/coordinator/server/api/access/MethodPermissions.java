@@ -99,6 +99,7 @@ final class MethodPermissions {
                 EventServiceGrpc.getListEventsMethod(),
                 OverviewServiceGrpc.getSearchPoolsMethod(),
                 OverviewServiceGrpc.getListHostsMethod(),
+                OverviewServiceGrpc.getListSitesMethod(),
                 OverviewServiceGrpc.getGetActivityMethod());
     }
 

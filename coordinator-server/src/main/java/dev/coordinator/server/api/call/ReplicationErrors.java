@@ -85,7 +85,7 @@ public final class ReplicationErrors {
                 error(Code.ALREADY_EXISTS, rejected.message(), reason, Map.of()).build();
             case CHANGE_UNDER_WAY, NOT_NOW ->
                 withRetryDelay(error(Code.FAILED_PRECONDITION, rejected.message(), reason, Map.of()), RETRY_MILLIS);
-            case BROKEN_RULE, QUORUM_AT_RISK, NOT_REACHED, DRAINED, OTHER_NODE_THERE ->
+            case BROKEN_RULE, QUORUM_AT_RISK, NOT_REACHED, DRAINED, WITNESS, OTHER_NODE_THERE ->
                 error(Code.FAILED_PRECONDITION, rejected.message(), reason, Map.of())
                         .build();
         };

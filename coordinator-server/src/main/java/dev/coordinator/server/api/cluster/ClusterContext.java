@@ -1,7 +1,6 @@
 package dev.coordinator.server.api.cluster;
 
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.membership.ClusterMembershipService;
 import dev.coordinator.server.membership.MembershipReconciler.ChangeProgress;
@@ -23,7 +22,7 @@ import java.util.function.Supplier;
  * @param clusterMembershipService adds, moves and removes nodes
  * @param changeProgress of the node that is joining or leaving
  * @param self status of this node
- * @param peerStatusTracker replication lag of the other nodes
+ * @param peerStatusTracker replication lag of the other nodes, and the links
  * @param webhooks deliveries by this node
  */
 public record ClusterContext(
@@ -35,17 +34,8 @@ public record ClusterContext(
         PeerStatusTracker peerStatusTracker,
         Supplier<List<WebhookStatus>> webhooks) {
 
-    /** Empty for a node that has not reported its place to this one. */
-    public Optional<NodePlacement> placementOf(NodeId node) {
-        return node.equals(self.id()) ? Optional.of(self.placement()) : peerStatusTracker.placementOf(node);
-    }
-
     /** This node, as the API sees it. Safe for use by any thread; never blocks. */
     public interface LocalNode {
-
-        NodeId id();
-
-        NodePlacement placement();
 
         /** Voters that the leader has heard from lately; empty unless this node leads. */
         Optional<Set<NodeId>> reachableVoters();

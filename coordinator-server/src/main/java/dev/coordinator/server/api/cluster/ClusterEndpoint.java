@@ -17,6 +17,8 @@ import dev.coordinator.server.cluster.RosterHistory;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.config.PoolPattern;
 import dev.coordinator.server.config.ReloadedFiles;
+import dev.coordinator.server.membership.LinkMatrix;
+import dev.coordinator.server.membership.QuorumForecast;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
@@ -29,7 +31,6 @@ import dev.coordinator.v1.JsonWebKeySet;
 import dev.coordinator.v1.ListNodeChangesRequest;
 import dev.coordinator.v1.ListNodeChangesResponse;
 import dev.coordinator.v1.ListVerificationKeysRequest;
-import dev.coordinator.v1.Node;
 import dev.coordinator.v1.StatusRequest;
 import dev.coordinator.v1.StatusResponse;
 import io.grpc.stub.StreamObserver;
@@ -142,15 +143,15 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
 
     /** The status without anything about pools, and without a request to the other nodes. */
     public StatusResponse ownStatus(int rules) {
-        return response(
-                new Counts(0, 0, 0, ClusterTime.ZERO, rules, List.of()), ClusterProtoMapper.toProto(nodes, Map.of()));
+        return response(new Counts(0, 0, 0, ClusterTime.ZERO, rules, List.of()), Map.of());
     }
 
     private StatusResponse response(Counts counts) {
-        return response(counts, ClusterProtoMapper.toProto(nodes));
+        return response(counts, nodes.peerStatusTracker().lagByNode());
     }
 
-    private StatusResponse response(Counts counts, List<Node> members) {
+    private StatusResponse response(Counts counts, Map<NodeId, Long> behind) {
+        LinkMatrix links = nodes.peerStatusTracker().links();
         LogStatus log = state.status().get();
         StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setClusterId(settings.clusterId())
@@ -180,7 +181,11 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
         response.addAllCertificates(
                 ClusterProtoMapper.certificatesToProto(nodes.self().certificates()));
         security.access().ifPresent(rules -> response.setAccess(access(rules.status())));
-        response.addAllNodes(members).setRosterVersion(nodes.rosterHolder().version());
+        response.addAllNodes(ClusterProtoMapper.toProto(nodes, links, behind))
+                .setRosterVersion(nodes.rosterHolder().version());
+        response.addAllLinks(ClusterProtoMapper.toProto(links));
+        QuorumForecast.weakestPoint(links)
+                .ifPresent(critical -> critical.forEach(node -> response.addCriticalNodeIds(node.value())));
         if (log.leader().isEmpty()) {
             RosterHolder roster = nodes.rosterHolder();
             roster.configuredElsewhere(settings.self())

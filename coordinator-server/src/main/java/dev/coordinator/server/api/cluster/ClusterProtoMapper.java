@@ -8,6 +8,7 @@ import dev.coordinator.server.cluster.NodeChange;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHistory.RecordedChange;
+import dev.coordinator.server.membership.LinkMatrix;
 import dev.coordinator.server.membership.MembershipReconciler.ChangeProgress;
 import dev.coordinator.server.replication.WriteLatency;
 import dev.coordinator.server.signing.KeyRing.PublishedKey;
@@ -19,7 +20,9 @@ import dev.coordinator.v1.JsonWebKeySet;
 import dev.coordinator.v1.ListenerCertificate;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeChangeKind;
+import dev.coordinator.v1.NodeLink;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -37,10 +40,13 @@ final class ClusterProtoMapper {
 
     /** Converts the nodes with everything that this node knows about them. */
     static List<Node> toProto(ClusterContext nodes) {
-        return toProto(nodes, nodes.peerStatusTracker().lagByNode());
+        return toProto(
+                nodes,
+                nodes.peerStatusTracker().links(),
+                nodes.peerStatusTracker().lagByNode());
     }
 
-    static List<Node> toProto(ClusterContext nodes, Map<NodeId, Long> behind) {
+    static List<Node> toProto(ClusterContext nodes, LinkMatrix links, Map<NodeId, Long> behind) {
         Optional<Set<NodeId>> reachable = nodes.self().reachableVoters();
         Optional<ChangeProgress> changeProgress =
                 reachable.isPresent() ? nodes.changeProgress().get() : Optional.empty();
@@ -48,10 +54,14 @@ final class ClusterProtoMapper {
         return nodes.rosterHolder().current().members().values().stream()
                 .map(member -> {
                     Node.Builder node = node(member);
-                    nodes.placementOf(member.id())
+                    links.placementOf(member.id())
                             .ifPresent(place -> node.setSite(
                                             place.site().map(SiteName::value).orElse(""))
                                     .setWitness(place.witness()));
+                    links.reportOf(member.id())
+                            .ifPresent(report -> node.setElectionTimeoutMs(
+                                            report.electionTimeout().toMillis())
+                                    .setElectionTimeoutFixed(report.isTimeoutFixed()));
                     reachable.ifPresent(voters -> node.setWithinReach(voters.contains(member.id())));
                     changeProgress
                             .filter(last -> last.node().equals(member.id()))
@@ -65,6 +75,28 @@ final class ClusterProtoMapper {
                     return node.build();
                 })
                 .toList();
+    }
+
+    static List<NodeLink> toProto(LinkMatrix links) {
+        List<NodeLink> all = new ArrayList<>();
+        List<NodeId> nodes = links.nodes();
+        for (NodeId from : nodes) {
+            for (NodeId to : nodes) {
+                links.link(from, to)
+                        .ifPresent(link -> all.add(NodeLink.newBuilder()
+                                .setFrom(from.value())
+                                .setTo(to.value())
+                                .setReachable(link.reachable())
+                                .setRoundTripUs(link.roundTrip()
+                                        .filter(last -> link.reachable())
+                                        .map(last -> Math.max(1, micros(last)))
+                                        .orElse(0L))
+                                .setBroken(links.isBroken(from, to))
+                                .setSilentMs(link.silent().toMillis())
+                                .build()));
+            }
+        }
+        return all;
     }
 
     static List<Node> toProto(Roster roster) {

@@ -26,6 +26,7 @@ import dev.coordinator.server.api.text.PreviewText;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.RequiredPermission;
 import dev.coordinator.server.config.RequiredPools;
+import dev.coordinator.server.membership.LinkMatrix;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.FoundPool;
 import dev.coordinator.v1.GetActivityRequest;
@@ -34,6 +35,8 @@ import dev.coordinator.v1.GetTimelineRequest;
 import dev.coordinator.v1.GetTimelineResponse;
 import dev.coordinator.v1.ListHostsRequest;
 import dev.coordinator.v1.ListHostsResponse;
+import dev.coordinator.v1.ListSitesRequest;
+import dev.coordinator.v1.ListSitesResponse;
 import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.PreviewDrainResponse;
@@ -46,6 +49,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /** gRPC service for the summaries and previews that the web console shows. */
 public final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceImplBase {
@@ -59,6 +63,7 @@ public final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceI
     private final DrainPreviews drains;
     private final ChangePublisher changes;
     private final NodeReporter reporter;
+    private final Supplier<LinkMatrix> links;
     private final CallExecutors executors;
     private final RequiredPools required;
     private final Time time;
@@ -68,6 +73,7 @@ public final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceI
             QueryExecutor queries,
             ChangePublisher changes,
             NodeReporter reporter,
+            Supplier<LinkMatrix> links,
             CallExecutors executors,
             RequiredPools required,
             Time time) {
@@ -78,6 +84,7 @@ public final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceI
         this.drains = new DrainPreviews(queries, scanner, required, time);
         this.changes = changes;
         this.reporter = reporter;
+        this.links = links;
         this.executors = executors;
         this.required = required;
     }
@@ -238,6 +245,24 @@ public final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceI
                 .ifValid(
                         responder,
                         census -> scan(consistency, census, responder, () -> responder.buildAndSend(census::response)));
+    }
+
+    @Override
+    public void listSites(ListSitesRequest request, StreamObserver<ListSitesResponse> observer) {
+        Responder<ListSitesResponse> responder = Responder.to(observer, executors);
+        FieldViolations violations = new FieldViolations();
+        ReadConsistency consistency =
+                ReadConsistency.parse(request.getConsistency(), request.getConsistencyValue(), violations);
+        violations
+                .validated(() -> new SiteCensus(links.get()))
+                .ifValid(
+                        responder,
+                        census -> scan(
+                                consistency,
+                                census,
+                                responder,
+                                () -> responder.buildAndSend(() ->
+                                        census.response(state.status().get().leader()))));
     }
 
     @Override

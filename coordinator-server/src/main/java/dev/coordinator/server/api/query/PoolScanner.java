@@ -41,7 +41,11 @@ final class PoolScanner extends PagedScanner<PoolScanner.PoolVisitor, PoolScanne
     @Override
     protected ScannedPage<ScannedPool> page(
             LeaseStateMachine machine, Optional<PoolName> after, List<PoolVisitor> visitors) {
-        boolean withInstances = visitors.stream().anyMatch(PoolVisitor::needsInstances);
+        return pageOf(read(machine, after, visitors.stream().anyMatch(PoolVisitor::needsInstances)));
+    }
+
+    /** Reads the next pools; none after the last one. */
+    static List<ScannedPool> read(LeaseStateMachine machine, Optional<PoolName> after, boolean withInstances) {
         List<ScannedPool> page = new ArrayList<>();
         int room = INSTANCES_PER_PAGE;
         for (PoolView view : machine.list("", after, POOLS_PER_PAGE)) {
@@ -52,7 +56,7 @@ final class PoolScanner extends PagedScanner<PoolScanner.PoolVisitor, PoolScanne
                 break;
             }
         }
-        return pageOf(page);
+        return page;
     }
 
     @Override

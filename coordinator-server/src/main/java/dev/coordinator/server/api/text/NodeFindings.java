@@ -62,6 +62,7 @@ public final class NodeFindings {
             findings.checkQuorum();
         }
         status.getNodesList().forEach(findings::checkNode);
+        findings.found.addAll(LinkFindings.of(status));
         findings.checkDisk();
         status.getCertificatesList().forEach(findings::checkCertificate);
         findings.checkAccess();
@@ -159,6 +160,8 @@ public final class NodeFindings {
                     "one more lost node means no quorum: " + reachable + " of " + voters.size()
                             + " voters follow the leader",
                     "repair the other nodes before any maintenance");
+        } else {
+            LinkFindings.criticalNodes(status).ifPresent(found::add);
         }
         if (voters.size() % 2 == 0) {
             warn(
@@ -179,7 +182,10 @@ public final class NodeFindings {
 
     private void checkNode(Node node) {
         String id = node.getNodeId();
-        if (node.hasWithinReach() && !node.getWithinReach() && !id.equals(self)) {
+        if (node.hasWithinReach()
+                && !node.getWithinReach()
+                && !id.equals(self)
+                && !LinkFindings.isBroken(status, self, id)) {
             warn("reachability", id, "does not respond to the leader", "check that it runs and reaches the others");
         }
         long lag = id.equals(self) ? status.getCommittedIndex() - status.getAppliedIndex() : node.getBehind();
@@ -298,7 +304,7 @@ public final class NodeFindings {
         found.add(finding(severity, check, node, text, remedy));
     }
 
-    private static Finding finding(Severity severity, String check, String node, String text, String remedy) {
+    static Finding finding(Severity severity, String check, String node, String text, String remedy) {
         return Finding.newBuilder()
                 .setCheck(check)
                 .setSeverity(severity)

@@ -14,6 +14,7 @@ import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.UnixSocket;
+import dev.coordinator.server.membership.ElectionTimeout;
 import dev.coordinator.server.node.command.ServerVersion;
 import dev.coordinator.server.raft.RaftNodeConfig;
 import dev.coordinator.server.replication.AdmissionPolicy;
@@ -51,10 +52,11 @@ public final class ConfigurationMapper {
                 raft.listen(),
                 members,
                 tls,
-                raft.electionTimeout(),
+                raft.electionTimeout().orElse(ElectionTimeout.DEFAULT),
                 raft.snapshotInterval(),
                 raft.snapshotEntries(),
-                configuration.node().placement());
+                configuration.node().placement(),
+                raft.electionTimeout().isEmpty());
     }
 
     /** The first list of nodes of a new cluster. */

@@ -15,7 +15,7 @@ import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.dns.DnsServer;
 import dev.coordinator.server.membership.ClusterMembershipService;
-import dev.coordinator.server.membership.DrainLeadershipTransfer;
+import dev.coordinator.server.membership.LeaderPlacement;
 import dev.coordinator.server.membership.MembershipReconciler;
 import dev.coordinator.server.membership.PeerStatusTracker;
 import dev.coordinator.server.membership.VoterConfiguration;
@@ -41,8 +41,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 
 /** A running node with all its parts. */
 public final class CoordinatorNode implements AutoCloseable {
@@ -169,15 +167,25 @@ public final class CoordinatorNode implements AutoCloseable {
                 MembershipReconciler membershipReconciler =
                         membershipReconciler(apiServerConfig.self(), rosterHolder, commandPipeline, log);
                 ReplicaReader reads = new ReplicaReader(commandPipeline, replica, threads.readers(), time);
-                LocalNodeStatus self = localNodeStatus(
+                PeerStatusTracker peerStatusTracker = peerStatusTracker(apiServerConfig.self(), rosterHolder, log);
+                log.publish(peerStatusTracker::ownLinks, clusterMembershipService::leaderChoice);
+                LeaderPlacement leaderPlacement = new LeaderPlacement(
                         apiServerConfig.self(),
+                        log.placement(),
+                        clusterMembershipService::handOver,
+                        peerStatusTracker,
+                        log::isDraining,
+                        log::status,
+                        time);
+                LocalNodeStatus self = new LocalNodeStatus(
                         log,
-                        clusterMembershipService,
+                        leaderPlacement,
                         callback -> nodeMetrics.text(reads, callback),
                         nodeMetrics::takeCommitMicros,
-                        tls);
+                        configuration.node().dataDir(),
+                        tls,
+                        threads.membership());
                 SigningContext signingContext = signing(keys, commandPipeline, metricsRegistry);
-                PeerStatusTracker peerStatusTracker = peerStatusTracker(apiServerConfig.self(), rosterHolder, log);
                 ClusterContext nodes = new ClusterContext(
                         configuration.cluster().name().orElse(""),
                         rosterHolder,
@@ -199,6 +207,8 @@ public final class CoordinatorNode implements AutoCloseable {
                 metricsRegistry.registerGauges(
                         () -> NodeMetrics.position(log.status()),
                         new NodeStatusCollector(apiServerConfig.self(), self, rosterHolder, api::load));
+                nodeMetrics.alsoCount(new LinkStatusCollector(
+                        metricsRegistry.links(), peerStatusTracker, log::status, reads)::collect);
                 threads.atPace(
                         log.pace(),
                         List.of(
@@ -208,6 +218,12 @@ public final class CoordinatorNode implements AutoCloseable {
                                 reads::tick,
                                 webhooks::tick,
                                 peerStatusTracker::tick,
+                                new PreferredSiteReader(reads, peerStatusTracker, leaderPlacement)::tick,
+                                () -> {
+                                    if (log.status().leader().isEmpty()) {
+                                        peerStatusTracker.refresh();
+                                    }
+                                },
                                 () -> {
                                     if (commandPipeline.hasLateBatch() || !membershipReconciler.isSettled()) {
                                         log.pace().alert();
@@ -299,31 +315,13 @@ public final class CoordinatorNode implements AutoCloseable {
         private PeerStatusTracker peerStatusTracker(NodeId self, RosterHolder rosterHolder, RaftNode log) {
             return new PeerStatusTracker(
                     self,
+                    log,
                     rosterHolder,
                     log.voterConfiguration(),
                     () -> log.status().committedIndex(),
                     log.checksum(),
                     log::stopDiverged,
                     time);
-        }
-
-        private LocalNodeStatus localNodeStatus(
-                NodeId self,
-                RaftNode log,
-                ClusterMembershipService clusterMembershipService,
-                Consumer<Consumer<String>> metrics,
-                IntSupplier commitMicros,
-                NodeTlsContexts tls) {
-            DrainLeadershipTransfer drainLeadershipTransfer =
-                    new DrainLeadershipTransfer(self, clusterMembershipService, log::isDraining, log::status, time);
-            return new LocalNodeStatus(
-                    log,
-                    drainLeadershipTransfer,
-                    metrics,
-                    commitMicros,
-                    configuration.node().dataDir(),
-                    tls,
-                    threads.membership());
         }
     }
 }

@@ -4,9 +4,8 @@ import dev.coordinator.server.api.cluster.ClusterContext.LocalNode;
 import dev.coordinator.server.api.cluster.ClusterContext.LocalNode.DiskSpace;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.cluster.RosterHolder;
-import dev.coordinator.server.membership.DrainLeadershipTransfer;
+import dev.coordinator.server.membership.LeaderPlacement;
 import dev.coordinator.server.raft.RaftNode;
 import dev.coordinator.server.replication.WriteLatency;
 import dev.coordinator.server.tls.ListenerTls.CertificateStatus;
@@ -33,7 +32,7 @@ final class LocalNodeStatus implements LocalNode {
     private final RaftNode log;
     private final Path data;
     private final NodeTlsContexts tls;
-    private final DrainLeadershipTransfer drainLeadershipTransfer;
+    private final LeaderPlacement leaderPlacement;
     private final Consumer<Consumer<String>> metrics;
     private final IntSupplier commitMicros;
     private final Executor executor;
@@ -51,7 +50,7 @@ final class LocalNodeStatus implements LocalNode {
      */
     LocalNodeStatus(
             RaftNode log,
-            DrainLeadershipTransfer drainLeadershipTransfer,
+            LeaderPlacement leaderPlacement,
             Consumer<Consumer<String>> metrics,
             IntSupplier commitMicros,
             Path data,
@@ -60,7 +59,7 @@ final class LocalNodeStatus implements LocalNode {
         this.log = log;
         this.metrics = metrics;
         this.commitMicros = commitMicros;
-        this.drainLeadershipTransfer = drainLeadershipTransfer;
+        this.leaderPlacement = leaderPlacement;
         this.data = data;
         this.tls = tls;
         this.executor = executor;
@@ -90,7 +89,7 @@ final class LocalNodeStatus implements LocalNode {
                 tickQueued.set(false);
                 diskSpace = readDiskSpace();
                 log.tick();
-                drainLeadershipTransfer.tick();
+                leaderPlacement.tick();
             });
         }
     }
@@ -104,16 +103,6 @@ final class LocalNodeStatus implements LocalNode {
         } catch (IOException failure) {
             return new DiskSpace(0, 0);
         }
-    }
-
-    @Override
-    public NodeId id() {
-        return log.id();
-    }
-
-    @Override
-    public NodePlacement placement() {
-        return log.placement();
     }
 
     @Override

@@ -52,6 +52,7 @@ final class NodeMetrics implements LogMetrics {
     private final Time time;
     private final AtomicLong commits = new AtomicLong();
     private final AtomicLong commitNanos = new AtomicLong();
+    private volatile Consumer<Runnable> lastCount = Runnable::run;
 
     /** @param poolsShown number of pools with their own series */
     NodeMetrics(MetricsRegistry metricsRegistry, int poolsShown, RequiredPools requiredPools, Time time) {
@@ -191,8 +192,13 @@ final class NodeMetrics implements LogMetrics {
         read(stateReader, () -> callback.accept(page("").body()));
     }
 
+    /** Adds a count to each scrape. It must run its argument when it has ended, also after a failure. */
+    void alsoCount(Consumer<Runnable> count) {
+        lastCount = count;
+    }
+
     private void read(StateReader stateReader, Runnable then) {
-        new PoolCount(stateReader, () -> countJobs(stateReader, then)).from(Optional.empty());
+        new PoolCount(stateReader, () -> countJobs(stateReader, () -> lastCount.accept(then))).from(Optional.empty());
     }
 
     private void countJobs(StateReader stateReader, Runnable then) {

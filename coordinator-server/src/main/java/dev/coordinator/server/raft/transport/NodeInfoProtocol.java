@@ -5,6 +5,8 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.NodeInfo;
+import dev.coordinator.server.membership.NodeInfo.LeaderChoice;
+import dev.coordinator.server.membership.NodeInfo.Succession;
 import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
 import dev.coordinator.server.replication.LogChecksumHistory.LogChecksum;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -34,6 +37,10 @@ public final class NodeInfoProtocol {
     private static final String STALLED = "stalled=yes";
     private static final String SITE = "site=";
     private static final String WITNESS = "witness=yes";
+    private static final String LINKS = "links=";
+    private static final String YIELDS = "yields=yes";
+    private static final String CHOSEN = "chosen=";
+    private static final Pattern CHOICE = Pattern.compile("([A-Za-z0-9._-]{1,64}):(\\d{1,18})");
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
     private NodeInfoProtocol() {}
@@ -67,6 +74,11 @@ public final class NodeInfoProtocol {
         if (nodeInfo.placement().witness()) {
             fields.add(WITNESS);
         }
+        nodeInfo.links().ifPresent(links -> fields.add(LINKS + LinkReportText.encode(links)));
+        if (nodeInfo.succession().yields()) {
+            fields.add(YIELDS);
+        }
+        nodeInfo.succession().choice().ifPresent(choice -> fields.add(CHOSEN + choice.node() + ":" + choice.term()));
         return String.join(" ", fields).getBytes(StandardCharsets.UTF_8);
     }
 
@@ -89,10 +101,21 @@ public final class NodeInfoProtocol {
                             .map(millis -> new NodeInfo.NodeProgress(
                                     Duration.ofMillis(Long.parseLong(millis)), fields.contains(STALLED))),
                     value(fields, REPORT).orElse(""),
-                    new NodePlacement(value(fields, SITE).flatMap(SiteName::parse), fields.contains(WITNESS))));
+                    new NodePlacement(value(fields, SITE).flatMap(SiteName::parse), fields.contains(WITNESS)),
+                    value(fields, LINKS).flatMap(LinkReportText::parse),
+                    new Succession(
+                            fields.contains(YIELDS), value(fields, CHOSEN).flatMap(NodeInfoProtocol::choice))));
         } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
             return Optional.empty();
         }
+    }
+
+    private static Optional<LeaderChoice> choice(String text) {
+        Matcher parts = CHOICE.matcher(text);
+        return parts.matches()
+                ? Optional.of(
+                        new LeaderChoice(new NodeId(String.valueOf(parts.group(1))), Long.parseLong(parts.group(2))))
+                : Optional.empty();
     }
 
     private static Optional<String> value(List<String> fields, String name) {

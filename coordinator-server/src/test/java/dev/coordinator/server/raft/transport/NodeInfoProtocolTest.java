@@ -9,6 +9,8 @@ import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.NodeInfo;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeInfoProtocolTest {
 
@@ -19,6 +21,24 @@ class NodeInfoProtocolTest {
         NodeInfo info = PLAIN.with(new NodePlacement(SiteName.parse("hel"), true));
 
         assertThat(NodeInfoProtocol.parse(NodeInfoProtocol.encode(info))).contains(info);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "600",
+                "x:auto",
+                "600:auto,",
+                "600:auto,n2:up",
+                "600:auto,n2:up:-1:0:0::",
+                "600:auto,n2:up:9999999999999999:0:0::",
+                "600:auto,n/2:up:1:0:0::"
+            })
+    void unreadableLinksAreLeftOut(String links) {
+        assertThat(NodeInfoProtocol.parse(
+                        ("n1 " + StorageId.FIRST + " 7 ready chosen=n2 links=" + links).getBytes(UTF_8)))
+                .contains(PLAIN);
     }
 
     @Test

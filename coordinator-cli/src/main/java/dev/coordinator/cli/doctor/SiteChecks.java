@@ -1,0 +1,64 @@
+package dev.coordinator.cli.doctor;
+
+import dev.coordinator.cli.cluster.LinkTable;
+import dev.coordinator.cli.cluster.NodeView;
+import dev.coordinator.common.text.DurationText;
+import dev.coordinator.v1.NodeLink;
+import dev.coordinator.v1.Severity;
+import dev.coordinator.v1.Site;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Checks of the links between the nodes, and of the loss of each site. The nodes make the verdicts. */
+final class SiteChecks {
+
+    private SiteChecks() {}
+
+    /** The slowest link, if all work. The nodes report those that don't. */
+    static Stream<Finding> links(InspectionData data) {
+        List<NodeLink> links = new LinkTable(data.later()).all();
+        long nodes =
+                data.later().stream().filter(node -> node.listed().isPresent()).count();
+        if (links.size() < nodes * (nodes - 1) || !links.stream().allMatch(NodeLink::getReachable)) {
+            return Stream.empty();
+        }
+        return links.stream()
+                .filter(link -> link.getRoundTripUs() > 0)
+                .max(Comparator.comparingLong(NodeLink::getRoundTripUs))
+                .map(slowest -> Finding.ok(
+                        Finding.CLUSTER,
+                        "all nodes reach each other; the longest round trip is "
+                                + DurationText.ofMicros(slowest.getRoundTripUs())))
+                .stream();
+    }
+
+    static Stream<Finding> siteLoss(InspectionData data) {
+        if (data.later().stream().allMatch(node -> node.site().isEmpty())) {
+            return Stream.empty();
+        }
+        Stream<Finding> unnamed = data.later().stream()
+                .filter(node -> node.countsForQuorum()
+                        && node.status().isPresent()
+                        && node.site().isEmpty())
+                .map(NodeView::nodeId)
+                .map(node -> Finding.warning(
+                        node,
+                        "names no site, although other nodes do",
+                        "set node.site in its configuration, and restart it"));
+        Stream<Finding> verdicts = data.sites().isEmpty()
+                ? Stream.of(Finding.warning(
+                        Finding.CLUSTER,
+                        "no node has answered what the loss of a site would mean",
+                        "run coordctl doctor again"))
+                : data.sites().stream().filter(Site::hasVerdict).map(SiteChecks::verdict);
+        return Stream.concat(unnamed, verdicts);
+    }
+
+    private static Finding verdict(Site site) {
+        String subject = Finding.SITE + site.getName();
+        return site.getVerdict().getSeverity() == Severity.SEVERITY_INFO
+                ? Finding.ok(subject, site.getVerdict().getText())
+                : Finding.of(subject, site.getVerdict());
+    }
+}

@@ -1,0 +1,189 @@
+package dev.coordinator.server.api.query;
+
+import dev.coordinator.common.text.SiteName;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolView;
+import dev.coordinator.lease.PoolView.InstanceView;
+import dev.coordinator.lease.Role;
+import dev.coordinator.server.api.query.PoolScanner.ScannedPool;
+import dev.coordinator.server.api.text.SiteVerdict;
+import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.membership.LinkMatrix;
+import dev.coordinator.server.membership.QuorumForecast;
+import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
+import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.v1.ListSitesResponse;
+import dev.coordinator.v1.Site;
+import dev.coordinator.v1.SiteQuorum;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Count of nodes, instances and primaries by site, and of the pools that depend on a single site. */
+public final class SiteCensus implements PoolScanner.PoolVisitor {
+
+    /** Of sites without nodes. Any instance may name a new one. */
+    static final int MAX_OTHER_SITES = 100;
+
+    private static final int MAX_NAMES = 10;
+
+    private final LinkMatrix links;
+    private final Map<SiteName, CountedSite> withNodes = new TreeMap<>();
+    private final NavigableMap<SiteName, CountedSite> others = new TreeMap<>();
+    private final CountedSite unlabeled = new CountedSite();
+    private boolean isTruncated;
+    private int pools;
+
+    private static final class CountedSite {
+        private final Site.Builder site = Site.newBuilder();
+
+        /** Pools whose only candidates outside this site name no site. */
+        private int unknownPools;
+    }
+
+    public SiteCensus(LinkMatrix links) {
+        this.links = links;
+        for (NodeId node : links.nodes()) {
+            links.siteOf(node)
+                    .ifPresent(name -> withNodes
+                            .computeIfAbsent(name, first -> new CountedSite())
+                            .site
+                            .addNodeIds(node.value()));
+        }
+    }
+
+    /** Visits all pools, a page at a time, and then runs one of the callbacks. For callers that may read them all. */
+    public void countAll(StateReader reader, Runnable done, Runnable failed) {
+        countAfter(Optional.empty(), reader, done, failed);
+    }
+
+    private void countAfter(Optional<PoolName> after, StateReader reader, Runnable done, Runnable failed) {
+        reader.readStale(machine -> PoolScanner.read(machine, after, true), new StateReader.ReadCallback<>() {
+            @Override
+            public void succeeded(long logIndex, List<ScannedPool> page) {
+                page.forEach(pool -> visit(pool.view(), pool.instances()));
+                if (page.isEmpty()) {
+                    done.run();
+                } else {
+                    countAfter(Optional.of(page.get(page.size() - 1).view().name()), reader, done, failed);
+                }
+            }
+
+            @Override
+            public void failed(CommandFailure failure) {
+                failed.run();
+            }
+        });
+    }
+
+    @Override
+    public boolean needsInstances() {
+        return true;
+    }
+
+    @Override
+    public void visit(PoolView pool, List<InstanceView> instances) {
+        Set<SiteName> candidateSites = new HashSet<>();
+        boolean hasUnlabeledCandidate = false;
+        for (InstanceView instance : instances) {
+            boolean isPrimary = instance.role() == Role.PRIMARY || instance.role() == Role.DRAINING;
+            if (!instance.live() && !isPrimary) {
+                continue;
+            }
+            Optional<SiteName> name = Optional.ofNullable(
+                            instance.attributes().labels().get(SiteName.LABEL))
+                    .flatMap(SiteName::parse);
+            Site.Builder site = name.map(this::tally).orElse(unlabeled).site;
+            site.setInstances(site.getInstances() + (instance.live() ? 1 : 0));
+            site.setPrimaries(site.getPrimaries() + (isPrimary ? 1 : 0));
+            if (isPrimary || (pool.pause().isEmpty() && instance.role() == Role.STANDBY)) {
+                name.ifPresent(candidateSites::add);
+                hasUnlabeledCandidate |= name.isEmpty();
+            }
+        }
+        if (candidateSites.isEmpty() && !hasUnlabeledCandidate) {
+            return;
+        }
+        pools++;
+        if (candidateSites.isEmpty()) {
+            unlabeled.unknownPools++;
+        } else if (candidateSites.size() == 1) {
+            countDependent(pool.name(), tally(candidateSites.iterator().next()), hasUnlabeledCandidate);
+        }
+    }
+
+    private static void countDependent(PoolName pool, CountedSite only, boolean hasUnlabeledCandidate) {
+        if (hasUnlabeledCandidate) {
+            only.unknownPools++;
+            return;
+        }
+        only.site.setPoolsWithoutStandby(only.site.getPoolsWithoutStandby() + 1);
+        if (only.site.getPoolNamesWithoutStandbyCount() < MAX_NAMES) {
+            only.site.addPoolNamesWithoutStandby(pool.value());
+        }
+    }
+
+    /** A name that is removed here is always the last again, so the counts of the others are complete. */
+    private CountedSite tally(SiteName name) {
+        CountedSite tally = withNodes.get(name);
+        if (tally != null) {
+            return tally;
+        }
+        tally = others.computeIfAbsent(name, first -> new CountedSite());
+        if (others.size() > MAX_OTHER_SITES) {
+            others.pollLastEntry();
+            isTruncated = true;
+        }
+        return tally;
+    }
+
+    /** Creates what the metrics need of a site. */
+    @FunctionalInterface
+    public interface FiguresFactory<T> {
+        T of(String name, boolean keepsQuorum, int poolsWithoutStandby, int primaries, int instances);
+    }
+
+    public <T> List<T> figures(Optional<NodeId> leader, FiguresFactory<T> factory) {
+        return response(leader).getSitesList().stream()
+                .map(site -> factory.of(
+                        site.getName(),
+                        site.getQuorum() == SiteQuorum.SITE_QUORUM_KEPT,
+                        site.getPoolsWithoutStandby(),
+                        site.getPrimaries(),
+                        site.getInstances()))
+                .toList();
+    }
+
+    ListSitesResponse response(Optional<NodeId> leader) {
+        Map<SiteName, CountedSite> all = new TreeMap<>(others);
+        all.putAll(withNodes);
+        ListSitesResponse.Builder response = ListSitesResponse.newBuilder()
+                .setTruncated(isTruncated)
+                .setUnlabeledInstances(unlabeled.site.getInstances())
+                .setUnlabeledPrimaries(unlabeled.site.getPrimaries());
+        all.forEach((name, tally) -> response.addSites(site(name, tally, leader)));
+        return response.build();
+    }
+
+    private Site site(SiteName name, CountedSite tally, Optional<NodeId> leader) {
+        Site.Builder site = tally.site.clone().setName(name.value()).setPools(pools);
+        site.setPoolsWithStandby(pools - site.getPoolsWithoutStandby() - tally.unknownPools - unlabeled.unknownPools);
+        if (withNodes.isEmpty()) {
+            return site.build();
+        }
+        QuorumForecast forecast = QuorumForecast.without(name, links, leader);
+        site.setQuorum(
+                switch (forecast.outlook()) {
+                    case KEPT -> SiteQuorum.SITE_QUORUM_KEPT;
+                    case UNCERTAIN -> SiteQuorum.SITE_QUORUM_UNCERTAIN;
+                    case LOST -> SiteQuorum.SITE_QUORUM_LOST;
+                });
+        forecast.roundTrip().ifPresent(time -> site.setQuorumRoundTripUs(Math.max(1, time.toNanos() / 1_000)));
+        site.setSurvives(site.getQuorum() == SiteQuorum.SITE_QUORUM_KEPT && site.getPoolsWithoutStandby() == 0);
+        return site.setVerdict(SiteVerdict.of(site, forecast, links)).build();
+    }
+}

@@ -1,0 +1,226 @@
+package dev.coordinator.server.membership;
+
+import com.google.common.collect.Comparators;
+import dev.coordinator.common.text.SiteName;
+import dev.coordinator.server.cluster.ClusterMember;
+import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.NodePlacement;
+import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult;
+import dev.coordinator.server.membership.NodeInfo.LeaderChoice;
+import dev.coordinator.server.membership.PeerStatusTracker.PeerStatus;
+import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
+import dev.coordinator.time.Time;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rule for where the leader should be, and its transfer there. For a single thread.
+ *
+ * <p>Nodes have a {@link LeaderRank}. A leader hands over only to a node of a better rank, so leadership never goes in a
+ * circle. While there is none that is fit, it remains leader.
+ *
+ * <ul>
+ *   <li>A drained leader tries once a second, and takes any node that responds: it is about to stop.
+ *   <li>Any other leader waits for a node that is healthy, has the log and reaches a majority. Each further attempt comes
+ *       twice as late, because a transfer interrupts check-ins even if it fails.
+ *   <li>A leader that an operator has chosen stays outside the preferred site, until the preference is set again.
+ * </ul>
+ */
+public final class LeaderPlacement {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderPlacement.class);
+    private static final Duration DRAIN_PAUSE = Duration.ofSeconds(1);
+    private static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
+    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+
+    /** Time in which a new leader learns whether an operator has chosen it. */
+    private static final Duration NEW_LEADER = Duration.ofSeconds(5);
+
+    /** A site that has just returned may fail again. Unlike a witness, the present leader can wait. */
+    private static final Duration BACK_FOR_GOOD = Duration.ofSeconds(10);
+
+    private static final Duration FRESH = Duration.ofSeconds(3);
+
+    /** Entries that a successor may lack: more than are in flight to a distant node. */
+    private static final long MAX_LAG = 100;
+
+    private final NodeId self;
+    private final NodePlacement placement;
+    private final Transfers transfers;
+    private final PeerStatusTracker peers;
+    private final BooleanSupplier draining;
+    private final Supplier<LogStatus> status;
+    private final Time time;
+
+    private volatile Optional<PreferredSite> preference = Optional.empty();
+    private Optional<OwnTerm> leadership = Optional.empty();
+    private long drainAttemptAtNanos;
+    private long attemptAtNanos;
+    private Duration pause = FIRST_PAUSE;
+
+    /** How well a node that is not drained suits as the leader, the best first. */
+    public enum LeaderRank {
+        PREFERRED,
+        ORDINARY,
+        WITNESS;
+
+        static LeaderRank of(NodePlacement placement, Optional<SiteName> preferred) {
+            if (placement.witness()) {
+                return WITNESS;
+            }
+            return preferred.isPresent() && preferred.equals(placement.site()) ? PREFERRED : ORDINARY;
+        }
+    }
+
+    /**
+     * Site that is preferred for all pools.
+     *
+     * @param sinceWallMillis tells a new request for the same site from the old one
+     */
+    public record PreferredSite(SiteName site, long sinceWallMillis) {}
+
+    /** Starts a transfer that no operator has requested, see {@link ClusterMembershipService#handOver}. */
+    @FunctionalInterface
+    public interface Transfers {
+        void handOver(
+                NodeId self, Optional<NodeId> to, Optional<SiteName> preferred, Consumer<MembershipResult> callback);
+    }
+
+    /** One term in which this node leads. */
+    private static final class OwnTerm {
+        private final long term;
+        private final long sinceNanos;
+        private final Optional<PreferredSite> firstPreference;
+        private boolean isChosen;
+
+        OwnTerm(long term, long sinceNanos, Optional<PreferredSite> firstPreference) {
+            this.term = term;
+            this.sinceNanos = sinceNanos;
+            this.firstPreference = firstPreference;
+        }
+    }
+
+    /** @param draining whether the node is being drained */
+    public LeaderPlacement(
+            NodeId self,
+            NodePlacement placement,
+            Transfers transfers,
+            PeerStatusTracker peers,
+            BooleanSupplier draining,
+            Supplier<LogStatus> status,
+            Time time) {
+        this.self = self;
+        this.placement = placement;
+        this.transfers = transfers;
+        this.peers = peers;
+        this.draining = draining;
+        this.status = status;
+        this.time = time;
+        this.attemptAtNanos = time.nanoTime();
+        this.drainAttemptAtNanos = attemptAtNanos;
+    }
+
+    /** Sets the preference in this node's state. For any thread. */
+    public void prefer(Optional<PreferredSite> site) {
+        preference = site;
+    }
+
+    /** To be called at the node's pace. */
+    public void tick() {
+        LogStatus log = status.get();
+        if (log.role() != LogStatus.RaftRole.LEADER) {
+            return;
+        }
+        long now = time.nanoTime();
+        Optional<PreferredSite> preferred = preference;
+        OwnTerm current = leadership
+                .filter(known -> known.term == log.term())
+                .orElseGet(() -> new OwnTerm(log.term(), now, preferred));
+        leadership = Optional.of(current);
+        Optional<SiteName> site = preferred.map(PreferredSite::site);
+        if (draining.getAsBoolean()) {
+            if (now - drainAttemptAtNanos >= 0) {
+                drainAttemptAtNanos = now + DRAIN_PAUSE.toNanos();
+                transfers.handOver(self, Optional.empty(), site, result -> logResult("drained", result));
+            }
+            return;
+        }
+        LeaderRank rank = LeaderRank.of(placement, site);
+        if (rank == LeaderRank.WITNESS) {
+            moveToBetter(rank, site, current, Duration.ZERO);
+        } else if (rank == LeaderRank.ORDINARY && site.isPresent() && mayFollow(preferred, current)) {
+            moveToBetter(rank, site, current, BACK_FOR_GOOD);
+        }
+    }
+
+    private boolean mayFollow(Optional<PreferredSite> preferred, OwnTerm current) {
+        Optional<LeaderChoice> choice = Optional.of(new LeaderChoice(self, current.term));
+        current.isChosen |= peers.statuses().stream()
+                .anyMatch(peer -> peer.info().succession().choice().equals(choice));
+        return time.since(current.sinceNanos).compareTo(NEW_LEADER) >= 0
+                && !(current.isChosen && preferred.equals(current.firstPreference));
+    }
+
+    private void moveToBetter(LeaderRank own, Optional<SiteName> site, OwnTerm current, Duration steady) {
+        long now = time.nanoTime();
+        if (now - attemptAtNanos < 0) {
+            return;
+        }
+        Duration leading = time.since(current.sinceNanos);
+        if (leading.compareTo(FRESH) < 0) {
+            peers.refresh();
+        }
+        LinkMatrix links = peers.links();
+        Optional<PeerStatus> successor = peers.statuses().stream()
+                // An older report may be from a node that was lost together with the previous leader.
+                .filter(peer -> peer.age().compareTo(Comparators.min(FRESH, leading)) <= 0)
+                .filter(peer -> LeaderRank.of(peer.info().placement(), site).compareTo(own) < 0)
+                .filter(peer -> isFit(peer, links, steady))
+                .min(Comparator.comparing(
+                                (PeerStatus peer) -> LeaderRank.of(peer.info().placement(), site))
+                        .thenComparing(peer -> -reached(peer.info().node(), links))
+                        .thenComparing(peer -> peer.info().node()));
+        if (successor.isPresent()) {
+            boolean wasCalm = now - attemptAtNanos > LONGEST_PAUSE.toNanos();
+            pause = wasCalm ? FIRST_PAUSE : pause;
+            attemptAtNanos = now + pause.toNanos();
+            pause = Comparators.min(LONGEST_PAUSE, pause.multipliedBy(2));
+            String why = own == LeaderRank.WITNESS ? "witness" : "preferred-site";
+            transfers.handOver(
+                    self, Optional.of(successor.get().info().node()), site, result -> logResult(why, result));
+        }
+    }
+
+    private boolean isFit(PeerStatus peer, LinkMatrix links, Duration steady) {
+        NodeInfo info = peer.info();
+        // JRaft transfers leadership to no node while one joins or leaves.
+        List<ClusterMember> members = links.members();
+        return members.stream().allMatch(member -> member.state() == ClusterMember.MemberState.MEMBER)
+                && !info.draining()
+                && info.isPrompt()
+                && !info.succession().yields()
+                && peer.lag() <= MAX_LAG
+                && links.link(self, info.node())
+                        .filter(link -> link.reachable() && link.steady().compareTo(steady) >= 0)
+                        .isPresent()
+                && links.reachesMajority(info.node(), links.voters());
+    }
+
+    private static long reached(NodeId node, LinkMatrix links) {
+        return links.voters().stream().filter(other -> links.works(node, other)).count();
+    }
+
+    private static void logResult(String why, MembershipResult result) {
+        LOG.info(
+                "event=handing-over-leadership why={} begun={}",
+                why,
+                result instanceof MembershipResult.Rejected rejected ? "\"" + rejected.message() + "\"" : "yes");
+    }
+}

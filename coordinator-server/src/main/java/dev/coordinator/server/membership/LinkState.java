@@ -1,0 +1,29 @@
+package dev.coordinator.server.membership;
+
+import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.NodePlacement;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * State of the link from one node to another, as the first one measures it.
+ *
+ * @param reachable false once requests have failed for some seconds, or if none has ever succeeded
+ * @param roundTrip the shortest of the latest ones; also known while the node is unreachable, if it has ever responded
+ * @param silent time since the last response, or since the first request if there was none
+ * @param steady for how long the node has been reachable; zero if it is not
+ * @param placement of the other node, as it has last reported it
+ */
+public record LinkState(
+        NodeId to,
+        boolean reachable,
+        Optional<Duration> roundTrip,
+        Duration silent,
+        Duration steady,
+        Optional<NodePlacement> placement) {
+
+    /** The same state as another node sees it, which has received it some time ago. */
+    LinkState after(Duration age) {
+        return new LinkState(to, reachable, roundTrip, silent.plus(age), steady, placement);
+    }
+}

@@ -1,0 +1,79 @@
+package dev.coordinator.system.faults;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The long run {@code site-layouts}; {@code docs/reference/fault-runs.md} lists the options. */
+@Tag("site-layouts")
+final class SiteCampaign {
+
+    private static final Pattern CHOSEN = Pattern.compile(System.getProperty("site-layouts.only", ""));
+    private static final int PARALLEL = Integer.getInteger("site-layouts.parallel", 3);
+    private static final Duration LIMIT_OF_A_LAYOUT = Duration.ofMinutes(6);
+
+    @Test
+    void verdictsOfDoctorComeTrueAndADrillTakesTwoCommands() throws Exception {
+        LivenessRun.requireNetwork();
+        List<List<String>> groups = new ArrayList<>(Stream.of(SiteLayout.values())
+                .filter(layout -> CHOSEN.matcher(layout.name()).find())
+                .collect(groupingBy(layout -> layout.nodes, TreeMap::new, mapping(SiteLayout::name, toList())))
+                .values());
+        if (CHOSEN.matcher(SiteDriver.DRILL).find()) {
+            groups.add(List.of(SiteDriver.DRILL));
+        }
+        assertThat(groups).as("-Dsite-layouts.only").isNotEmpty();
+        groups.sort((one, other) -> other.size() - one.size());
+
+        List<String> lines = new ArrayList<>();
+        ExecutorService runners = Executors.newFixedThreadPool(PARALLEL);
+        try {
+            for (Future<List<String>> report : runners.invokeAll(groups.stream()
+                    .<Callable<List<String>>>map(group -> () -> run(group))
+                    .toList())) {
+                lines.addAll(report.get());
+            }
+        } finally {
+            runners.shutdownNow();
+        }
+
+        assertThat(lines)
+                .as("reports; the logs are in %s", FaultRun.RUNS)
+                .containsAll(groups.stream()
+                        .flatMap(List::stream)
+                        .map(SiteDriver.PASSED::concat)
+                        .toList());
+    }
+
+    private static List<String> run(List<String> group) throws IOException, InterruptedException {
+        String name = "layouts-" + group.get(0);
+        FaultRun.delete(name);
+        Path folder = Files.createDirectory(FaultRun.RUNS.resolve(name));
+        List<String> command = new ArrayList<>(FaultRun.NEW_NAMESPACES);
+        command.addAll(FaultRun.java(SiteDriver.class));
+        command.add(folder.toString());
+        command.addAll(group);
+        FaultRun.drive(command, folder.resolve("driver.log"), LIMIT_OF_A_LAYOUT.multipliedBy(group.size()));
+        Path report = folder.resolve(SiteDriver.REPORT);
+        List<String> lines = Files.exists(report) ? Files.readAllLines(report) : List.of();
+        lines.forEach(line -> System.out.println("SITES " + line));
+        return lines;
+    }
+}
