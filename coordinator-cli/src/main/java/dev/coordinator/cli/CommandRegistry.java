@@ -18,6 +18,7 @@ import dev.coordinator.cli.certs.CertsCommand;
 import dev.coordinator.cli.certs.SetupCommand;
 import dev.coordinator.cli.certs.TokenCommand;
 import dev.coordinator.cli.cluster.AddNodeCommand;
+import dev.coordinator.cli.cluster.CapTtlCommand;
 import dev.coordinator.cli.cluster.ClusterCommand;
 import dev.coordinator.cli.cluster.ClusterStatusCommand;
 import dev.coordinator.cli.cluster.DrainNodeCommand;
@@ -43,6 +44,9 @@ import dev.coordinator.cli.fleet.ApplyCommand;
 import dev.coordinator.cli.fleet.DrainCommand;
 import dev.coordinator.cli.fleet.ExportCommand;
 import dev.coordinator.cli.fleet.RebalanceCommand;
+import dev.coordinator.cli.fleet.SiteClearCommand;
+import dev.coordinator.cli.fleet.SiteCommand;
+import dev.coordinator.cli.fleet.SitePreferCommand;
 import dev.coordinator.cli.instance.CheckInCommand;
 import dev.coordinator.cli.instance.InstancesCommand;
 import dev.coordinator.cli.instance.LeaveCommand;
@@ -117,6 +121,7 @@ final class CommandRegistry {
                         new MoveNodeCommand(),
                         new TransferLeaderCommand(),
                         new DrainNodeCommand(),
+                        new CapTtlCommand(),
                         new KeysCommand(),
                         new RotateKeysCommand(),
                         new FinalizeUpgradeCommand()));
@@ -141,6 +146,7 @@ final class CommandRegistry {
         factories.put("evict", EvictCommand::new);
         factories.put("drain", DrainCommand::new);
         factories.put("rebalance", RebalanceCommand::new);
+        factories.put("site", () -> group(new SiteCommand(), new SitePreferCommand(), new SiteClearCommand()));
         factories.put("apply", ApplyCommand::new);
         factories.put("export", ExportCommand::new);
         factories.put(

@@ -6,6 +6,7 @@ import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
 import dev.coordinator.v1.CordonResponse;
 import dev.coordinator.v1.GetHistoryResponse;
+import dev.coordinator.v1.GetPolicyResponse;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.GetPoolResponse;
 import dev.coordinator.v1.Instance;
@@ -14,11 +15,14 @@ import dev.coordinator.v1.JobResult;
 import dev.coordinator.v1.ListInstancesResponse;
 import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.ListPoolsResponse;
+import dev.coordinator.v1.ListSitesResponse;
 import dev.coordinator.v1.OverviewServiceGrpc;
+import dev.coordinator.v1.PolicyServiceGrpc;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolState;
+import dev.coordinator.v1.PreferSiteResponse;
 import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.PreviewDrainResponse;
 import dev.coordinator.v1.Primary;
@@ -53,11 +57,19 @@ final class FakePools {
     /** Runs before each operation, and may change the pools or throw a rejection. */
     volatile Consumer<String> before = operation -> {};
 
+    /** Runs before each read of a single pool, and may change the pools. */
+    volatile Consumer<String> beforeRead = pool -> {};
+
     /** Pools whose handovers are cancelled. */
     final Set<String> stubborn = ConcurrentHashMap.newKeySet();
 
     /** Runs before each plan of a drain. It may change the pools, and returns the request that the node sees. */
     volatile UnaryOperator<PreviewDrainRequest> beforePlan = request -> request;
+
+    final GetPolicyResponse.Builder policy =
+            GetPolicyResponse.newBuilder().setMaxLeaseTtlMs(10_800_000).setRestoreWaitMs(10_800_000);
+
+    final ListSitesResponse.Builder sites = ListSitesResponse.newBuilder();
 
     FakePools(FakeNode node) {
         serve(node, PoolServiceGrpc.getListPoolsMethod(), this::page);
@@ -84,6 +96,12 @@ final class FakePools {
             pool(request.getPool()).setState(PoolState.POOL_STATE_DRAINING).setTarget(request.getTo());
             return SwitchOverResponse.getDefaultInstance();
         });
+        serve(node, PolicyServiceGrpc.getGetPolicyMethod(), request -> policy.build());
+        serve(node, PolicyServiceGrpc.getPreferSiteMethod(), request -> {
+            record("prefer " + request.getSite() + " for " + request.getPrefix() + "*");
+            return PreferSiteResponse.getDefaultInstance();
+        });
+        serve(node, OverviewServiceGrpc.getListSitesMethod(), request -> sites.build());
         serve(node, PoolOperationsServiceGrpc.getCordonMethod(), request -> {
             record(request.getPool() + ": cordon " + request.getInstanceId());
             cordon(request.getPool(), request.getInstanceId(), request.getComment());
@@ -154,6 +172,7 @@ final class FakePools {
 
     /** A handover ends after it was seen once. */
     private GetPoolResponse read(GetPoolRequest request) {
+        beforeRead.accept(request.getPool());
         Pool.Builder pool = pool(request.getPool());
         GetPoolResponse response = GetPoolResponse.newBuilder().setPool(pool).build();
         if (!pool.getTarget().isEmpty() && !stubborn.contains(pool.getName())) {
@@ -184,6 +203,15 @@ final class FakePools {
                                     .putLabels("host", id.substring(0, 1)));
         }
         grant(name, ids[0]);
+        return pool(name);
+    }
+
+    /** Adds a pool whose first instance is primary. Instance {@code fra1} has the label {@code site=fra}. */
+    Pool.Builder addInSites(String name, String... ids) {
+        add(name, ids);
+        instancesOf(name)
+                .forEach((id, instance) ->
+                        instance.putLabels("host", id).putLabels("site", id.substring(0, id.length() - 1)));
         return pool(name);
     }
 

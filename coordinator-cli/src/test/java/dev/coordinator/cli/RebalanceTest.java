@@ -67,6 +67,32 @@ class RebalanceTest {
     }
 
     @Test
+    void noPrimaryLeavesItsPreferredSite() {
+        for (String pool : List.of("billing", "mail", "orders", "users")) {
+            pools.addInSites(pool, "fra1", "fra2", "ams1", "ams2").setPreferredSite("fra");
+        }
+
+        assertThat(rebalance("").status()).isZero();
+
+        assertThat(pools.primaries()).containsExactlyInAnyOrder("fra1", "fra1", "fra2", "fra2");
+    }
+
+    @Test
+    void withFailbackThePreferredSiteCountsBeforeThePriority() {
+        for (String pool : List.of("billing", "mail")) {
+            pools.addInSites(pool, "fra1", "fra2", "ams1")
+                    .setPreferredSite("fra")
+                    .getSettingsBuilder()
+                    .setFailback(true);
+            pools.instance(pool, "ams1").setPriority(5);
+        }
+
+        assertThat(rebalance("").status()).isZero();
+
+        assertThat(pools.primaries()).containsExactlyInAnyOrder("fra1", "fra2");
+    }
+
+    @Test
     void aPoolWithoutARunningJobMovesFirst() {
         pools.add("backup", "a1", "b1");
         pools.startJob("backup", "nightly");

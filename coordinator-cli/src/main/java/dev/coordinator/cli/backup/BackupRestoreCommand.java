@@ -56,8 +56,8 @@ public final class BackupRestoreCommand extends BackupFileCommand {
                 "5. When all nodes are restored, start each one:",
                 COMMAND + "coordinator-server --config NODE.yaml",
                 "",
-                "For 3h the new cluster grants no leases: instances may hold leases that are not in the"
-                        + " backup. To end this wait for a pool whose old primary is certainly dead:",
+                "The new cluster grants no leases for 3h, or for the cap of the TTL if the backup has one: instances"
+                        + " may hold leases that are not in the backup. To end this wait for a pool whose old primary is certainly dead:",
                 COMMAND + "coordctl failover POOL --unsafe-now");
     }
 }

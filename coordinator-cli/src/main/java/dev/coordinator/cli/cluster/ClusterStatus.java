@@ -1,8 +1,6 @@
 package dev.coordinator.cli.cluster;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
-import com.google.protobuf.util.JsonFormat;
 import dev.coordinator.cli.connection.CallResult;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
@@ -327,17 +325,7 @@ public final class ClusterStatus {
                 .with("apiAddress", node.apiAddress())
                 .with("reachable", node.status().isPresent())
                 .with("problem", node.error());
-        node.status().ifPresent(status -> json.with("status", struct(status)));
+        node.status().ifPresent(status -> json.with("status", MessageJson.struct(status)));
         return json.build();
-    }
-
-    private static Struct struct(StatusResponse status) {
-        Struct.Builder struct = Struct.newBuilder();
-        try {
-            JsonFormat.parser().merge(MessageJson.line(status), struct);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("the JSON of a response can't be parsed", e);
-        }
-        return struct.build();
     }
 }

@@ -114,7 +114,7 @@ public final class DrainCommand extends FleetCommand {
     }
 
     @Override
-    Optional<String> missing(List<PoolMembers> pools) {
+    Optional<String> missing(PoolWorkers workers, List<PoolMembers> pools) {
         return instances(pools).anyMatch(each -> isOnHost(each) || (undo && isDrained(each)))
                 ? Optional.empty()
                 : Optional.of(noInstanceWith(pools, Optional.of(value)));

@@ -87,7 +87,13 @@ abstract class FleetCommand extends CliCommand {
     abstract String mark();
 
     /** Says what was asked for and doesn't exist; empty if it exists. */
-    abstract Optional<String> missing(List<PoolMembers> pools);
+    abstract Optional<String> missing(PoolWorkers workers, List<PoolMembers> pools);
+
+    /** Prints what the operator should know before the plan, also in a dry run. */
+    void warnBeforePlan(PoolWorkers workers) {}
+
+    /** Changes what concerns no single pool. It runs after the confirmation, even if no step is planned. */
+    void beforeSteps(PoolWorkers workers) {}
 
     /** @param failed pools that are not tried again */
     abstract List<PoolStep> plan(PoolWorkers workers, List<PoolMembers> pools, Set<String> failed);
@@ -115,6 +121,11 @@ abstract class FleetCommand extends CliCommand {
         return requester.requestedBy(context);
     }
 
+    /** The value of {@code --comment}. */
+    final String givenComment() {
+        return requester.comment();
+    }
+
     final String comment() {
         return requester.comment().isEmpty() ? mark() : mark() + ": " + requester.comment();
     }
@@ -129,12 +140,13 @@ abstract class FleetCommand extends CliCommand {
         }
         PoolWorkers workers = new PoolWorkers(context);
         List<PoolMembers> pools = survey(workers);
-        Optional<String> missing = missing(pools);
+        Optional<String> missing = missing(workers, pools);
         if (missing.isPresent()) {
             context.printError(missing.get());
             return ExitStatus.NOT_FOUND.code();
         }
         warnOfMissingLabels(pools);
+        warnBeforePlan(workers);
         List<PoolStep> plan = plan(workers, pools, Set.of());
         FleetReport report = new FleetReport(context, label(), instancesHeading(), pools);
         if (dryRun) {
@@ -145,6 +157,7 @@ abstract class FleetCommand extends CliCommand {
         if (asks && !only(StepResult.PLANNED, plan).isEmpty() && !context.confirm(report.preview(plan), "yes")) {
             return ExitStatus.FAILED.code();
         }
+        beforeSteps(workers);
         workers.stopOnInterrupt();
         return run(workers, pools, plan, report).code();
     }
@@ -278,7 +291,7 @@ abstract class FleetCommand extends CliCommand {
                 + " that you may read." + hint;
     }
 
-    private static String alternatives(String kind, String typed, SortedSet<String> known) {
+    static String alternatives(String kind, String typed, SortedSet<String> known) {
         String listed = known.stream().limit(MAX_LISTED_VALUES).collect(Collectors.joining(", "));
         return known.size() > MAX_LISTED_VALUES
                 ? SpellingSuggestion.of(typed, known)

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.fleet;
 
+import dev.coordinator.common.text.SiteName;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Job;
 import dev.coordinator.v1.JobResult;
@@ -83,10 +84,23 @@ record PoolMembers(Pool pool, List<Instance> instances) {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Those of the instances that have the highest priority. */
-    static List<Instance> preferred(List<Instance> instances) {
-        int highest = instances.stream().mapToInt(Instance::getPriority).max().orElse(0);
-        return instances.stream().filter(each -> each.getPriority() == highest).toList();
+    boolean isInPreferredSite(Instance instance) {
+        return !pool.getPreferredSite().isEmpty()
+                && host(instance, SiteName.LABEL).equals(pool.getPreferredSite());
+    }
+
+    /** The eligible instances that no other one outranks: the preferred site counts first, and then the priority. */
+    List<Instance> highestRanked() {
+        Comparator<Instance> rank =
+                Comparator.comparing(this::isInPreferredSite).thenComparingInt(Instance::getPriority);
+        List<Instance> eligible =
+                instances.stream().filter(PoolMembers::isEligible).toList();
+        return eligible.stream()
+                .max(rank)
+                .map(best -> eligible.stream()
+                        .filter(each -> rank.compare(each, best) == 0)
+                        .toList())
+                .orElse(List.of());
     }
 
     /** The best of the instances; one on this host, if there is one. */

@@ -19,8 +19,8 @@ import picocli.CommandLine.Option;
             "Even out the primaries over the hosts, with the fewest switchovers.",
             "A primary moves to any instance that is electable, on time and not cordoned, even one of lower priority.",
             "It stays while one of its scheduled jobs is running, if its pool is paused, or if failback would undo the",
-            "move. If that keeps the hosts uneven, or a handover fails, the exit status is 1. It is safe to run the",
-            "command again.",
+            "move. If that keeps the hosts uneven, or a handover fails, the exit status is 1. No primary leaves its",
+            "preferred site. It is safe to run the command again.",
         },
         footer = {
             "",
@@ -67,7 +67,7 @@ public final class RebalanceCommand extends FleetCommand {
     }
 
     @Override
-    Optional<String> missing(List<PoolMembers> pools) {
+    Optional<String> missing(PoolWorkers workers, List<PoolMembers> pools) {
         return instances(pools).allMatch(each -> PoolMembers.host(each, label).isEmpty())
                 ? Optional.of(noInstanceWith(pools, Optional.empty()))
                 : Optional.empty();
@@ -127,15 +127,21 @@ public final class RebalanceCommand extends FleetCommand {
                 .map(job -> "its job " + job + " is running. Try again later, or use --interrupt-jobs");
     }
 
-    /** Candidates that would stay primary. With failback, a primary of lower priority is left to that. */
+    /** The candidates, or only those of the preferred site if the primary is there. */
+    private List<Instance> allowedCandidates(PoolMembers pool) {
+        return pool.primary().filter(pool::isInPreferredSite).isPresent()
+                ? candidates(pool).stream().filter(pool::isInPreferredSite).toList()
+                : candidates(pool);
+    }
+
+    /** Candidates that would stay primary. With failback, a primary of lower rank is left to that. */
     private List<Instance> targets(PoolMembers pool) {
         if (!pool.pool().getSettings().getFailback()) {
-            return candidates(pool);
+            return allowedCandidates(pool);
         }
-        List<Instance> preferred = PoolMembers.preferred(
-                pool.instances().stream().filter(PoolMembers::isEligible).toList());
-        return pool.primary().filter(preferred::contains).isPresent()
-                ? candidates(pool).stream().filter(preferred::contains).toList()
+        List<Instance> highest = pool.highestRanked();
+        return pool.primary().filter(highest::contains).isPresent()
+                ? candidates(pool).stream().filter(highest::contains).toList()
                 : List.of();
     }
 
@@ -154,7 +160,7 @@ public final class RebalanceCommand extends FleetCommand {
             return PoolMembers.best(targets(pool), label, host)
                     .map(to -> planned.with(StepResult.PLANNED, note).withMove(from, to, label));
         }
-        boolean shouldMove = PoolMembers.hosts(candidates(pool), label).stream()
+        boolean shouldMove = PoolMembers.hosts(allowedCandidates(pool), label).stream()
                 .anyMatch(other -> loads.count(host) - loads.count(other) > 1);
         return shouldMove
                 ? Optional.of(PoolStep.of(pool.name(), StepResult.LEFT, placement.obstacle()))

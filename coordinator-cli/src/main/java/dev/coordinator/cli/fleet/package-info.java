@@ -1,5 +1,5 @@
 /**
- * Commands for many pools at once: drain, rebalance, apply and export.
+ * Commands for many pools at once: drain, rebalance, site, apply and export.
  *
  * <p>They consist of the operations on single pools, and keep no state: a repeated run reads the pools again, and does
  * what remains.

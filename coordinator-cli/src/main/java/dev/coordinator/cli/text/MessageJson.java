@@ -2,6 +2,7 @@ package dev.coordinator.cli.text;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageOrBuilder;
+import com.google.protobuf.Struct;
 import com.google.protobuf.util.JsonFormat;
 
 /** JSON format of protobuf messages, as in the HTTP API: all fields present, 64-bit numbers as strings. */
@@ -17,6 +18,17 @@ public final class MessageJson {
     /** On one line. */
     public static String line(MessageOrBuilder message) {
         return print(JsonFormat.printer().includingDefaultValueFields().omittingInsignificantWhitespace(), message);
+    }
+
+    /** As an object that can be part of a larger one. */
+    public static Struct struct(MessageOrBuilder message) {
+        Struct.Builder struct = Struct.newBuilder();
+        try {
+            JsonFormat.parser().merge(line(message), struct);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("the JSON of a response can't be parsed", e);
+        }
+        return struct.build();
     }
 
     private static String print(JsonFormat.Printer printer, MessageOrBuilder message) {

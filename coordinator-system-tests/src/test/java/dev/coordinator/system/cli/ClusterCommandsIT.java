@@ -63,6 +63,16 @@ class ClusterCommandsIT {
 
     @Test
     @Order(2)
+    @RunsCommands("cluster cap-ttl")
+    void theTtlIsCappedForGood() {
+        terminal.expect(0, "capped at 1h", "cluster", "cap-ttl", "1h", "--yes");
+
+        terminal.expect(2, "capped at 1h", "cluster", "cap-ttl", "2h", "--yes");
+        terminal.expect(0, "no lease for 1h", "site");
+    }
+
+    @Test
+    @Order(2)
     @RunsCommands({"cluster keys", "cluster rotate-keys"})
     void keysAreRotated() {
         JsonArray before = await("a key of each node").until(ClusterCommandsIT::keys, keys -> keys.size() == 3);

@@ -149,6 +149,21 @@ class PoolCommandsIT {
     }
 
     @Test
+    @RunsCommands({"site", "site prefer", "site clear"})
+    void aSiteIsPreferredForAPrefix() {
+        Membership inFra = join(Member.of("sited", "app-a").label("site", "fra"));
+        await("a primary of sited").until(inFra::fencingToken, OptionalLong::isPresent);
+        Membership inAms = join(Member.of("sited", "app-b").label("site", "ams"));
+        await("a standby of sited").until(inAms::isRegistered);
+
+        terminal.expect(0, "sited app-a app-b done", "site", "prefer", "ams", "--prefix", "sited", "--yes");
+        terminal.expect(0, "ams .*1 1 fra .*1 0 .*sited\\* ams", "site");
+        terminal.expect(0, "prefer site ams", "history", "sited");
+        terminal.expect(0, "No site is preferred", "site", "clear");
+        await("the lease in ams").until(inAms::fencingToken, OptionalLong::isPresent);
+    }
+
+    @Test
     @RunsCommands({"checkpoint set", "checkpoint show", "checkpoint clear"})
     void checkpointsAreChanged() {
         startPool("ledger");
@@ -269,8 +284,12 @@ class PoolCommandsIT {
     }
 
     private Membership join(String pool, String instance) {
+        return join(Member.of(pool, instance).address("10.0.0.1:8080").label("zone", pool));
+    }
+
+    private Membership join(Member member) {
         Coordinator client = Coordinator.connect(cluster.nodes().endpoints());
         clients.add(client);
-        return client.join(Member.of(pool, instance).address("10.0.0.1:8080").label("zone", pool));
+        return client.join(member);
     }
 }
