@@ -7,6 +7,7 @@ import dev.coordinator.client.LeaseClock.ClockDeadline;
 import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.MembershipStateMachine.Effect;
 import dev.coordinator.client.internal.EventLoop;
+import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
 import java.io.UncheckedIOException;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * Membership that runs a {@link MembershipStateMachine} on the event loop: passes it the time and the responses, and performs the
  * actions that it requests.
  */
-final class DefaultMembership implements Membership, ResponseHandler {
+final class DefaultMembership implements Membership, ResponseHandler, JobChannel.Provider {
 
     /** Timers stop while the machine is suspended and the lease doesn't, so a holder reads the clock often. */
     private static final Duration MAX_HOLDER_SLEEP = Duration.ofSeconds(1);
@@ -67,6 +68,9 @@ final class DefaultMembership implements Membership, ResponseHandler {
     private final Set<PendingWrite> pendingWrites = ConcurrentHashMap.newKeySet();
     private final List<PrimaryChangeNotifier> changeNotifiers = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> termination = new CompletableFuture<>();
+
+    private final JobChannel jobChannel =
+            new JobChannel(report -> updateReportedState(state -> state.withJobs(report)));
 
     private volatile MembershipSnapshot snapshot = MembershipSnapshot.INITIAL;
     private volatile ReportedState reportedState;
@@ -139,6 +143,11 @@ final class DefaultMembership implements Membership, ResponseHandler {
         return instanceIncarnation;
     }
 
+    @Override
+    public JobChannel jobChannel() {
+        return jobChannel;
+    }
+
     CompletableFuture<Void> termination() {
         return termination;
     }
@@ -168,6 +177,7 @@ final class DefaultMembership implements Membership, ResponseHandler {
             leaseTtlNotice = notice;
             LOG.log(Level.WARNING, "{0} the stated lease is not used: {1}", instanceIncarnation, notice);
         }
+        jobChannel.responded(response);
         boolean wasRegistered = snapshot.registered();
         apply(now -> {
             connectionManager.returnToFirstNode(now);
@@ -614,6 +624,9 @@ final class DefaultMembership implements Membership, ResponseHandler {
                     .map(declaration -> declaration.addTo(
                             send.message(), host.isUnixSocket().test(connectionManager.endpoint())))
                     .orElse(send.message());
+            if (request instanceof MembershipRequest.CheckInMessage checkIn) {
+                jobChannel.sent(checkIn.seq(), checkIn.reportedState().jobs());
+            }
             connection.send(instanceIncarnation, request, this);
         } else if (effect instanceof Effect.SwitchEndpoint switchEndpoint) {
             latestConnection.ifPresent(

@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import dev.coordinator.v1.JobReport;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -8,8 +9,9 @@ import java.util.regex.Pattern;
  *
  * @param unelectableReason why the instance must not be primary; empty if it may be
  * @param audience the resource for which fencing tokens are requested; empty if none. Not covered by the handle
+ * @param jobs about its scheduled jobs; empty for most instances
  */
-record ReportedState(Member member, Optional<String> unelectableReason, String audience) {
+record ReportedState(Member member, Optional<String> unelectableReason, String audience, JobReport jobs) {
 
     private static final int MAX_REASON = 256;
     private static final Pattern SPACES = Pattern.compile("\\s+");
@@ -18,7 +20,7 @@ record ReportedState(Member member, Optional<String> unelectableReason, String a
 
     /** Creates a state without signed tokens. */
     ReportedState(Member member, Optional<String> unelectable) {
-        this(member, unelectable, "");
+        this(member, unelectable, "", JobReport.getDefaultInstance());
     }
 
     ReportedState {
@@ -47,14 +49,18 @@ record ReportedState(Member member, Optional<String> unelectableReason, String a
     }
 
     ReportedState withMember(Member newMember) {
-        return new ReportedState(newMember, unelectableReason, audience);
+        return new ReportedState(newMember, unelectableReason, audience, jobs);
     }
 
     ReportedState withUnelectableReason(Optional<String> reason) {
-        return new ReportedState(member, reason, audience);
+        return new ReportedState(member, reason, audience, jobs);
     }
 
     ReportedState withAudience(String resource) {
-        return new ReportedState(member, unelectableReason, resource);
+        return new ReportedState(member, unelectableReason, resource, jobs);
+    }
+
+    ReportedState withJobs(JobReport report) {
+        return new ReportedState(member, unelectableReason, audience, report);
     }
 }

@@ -3,6 +3,7 @@ package dev.coordinator.client;
 import dev.coordinator.client.MembershipRequest.LeaseReport;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckpointWrite;
+import dev.coordinator.v1.JobReport;
 import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.Renewal;
 import dev.coordinator.v1.SessionRequest;
@@ -56,6 +57,9 @@ final class RequestProtoMapper {
                 .setFencingAudience(reportedState.audience())
                 .setRelease(checkIn.leaseReport() instanceof LeaseReport.Released);
         holdingEpoch(checkIn.leaseReport()).ifPresent(request::setHoldingEpoch);
+        if (!reportedState.jobs().equals(JobReport.getDefaultInstance())) {
+            request.setJobReport(reportedState.jobs());
+        }
         checkIn.endsWith()
                 .ifPresent(process -> request.getEndsWithProcessBuilder()
                         .setPid((int) process.pid())

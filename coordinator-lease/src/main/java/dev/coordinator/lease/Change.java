@@ -17,6 +17,7 @@ import java.util.Optional;
  *     clock at the time of the request; otherwise 0
  * @param rankedCandidates with DESIGNATED and GRANTED: the ranking, the chosen instance first; with VACATED: the instances
  *     that could not be chosen; {@link #MAX_CANDIDATES} at most
+ * @param job with the kinds JOB_…: the job and its runs
  */
 public record Change(
         PoolName pool,
@@ -29,7 +30,8 @@ public record Change(
         long vacantForMillis,
         long previousSilentForMillis,
         long scheduledWallMillis,
-        List<RankedCandidate> rankedCandidates) {
+        List<RankedCandidate> rankedCandidates,
+        Optional<JobEvent> job) {
 
     /** Maximum number of candidates in a change. */
     public static final int MAX_CANDIDATES = 8;
@@ -41,7 +43,35 @@ public record Change(
         rankedCandidates = List.copyOf(rankedCandidates);
     }
 
-    /** Change that does not concern a scheduled switchover. */
+    /** Change that does not concern a job. */
+    public Change(
+            PoolName pool,
+            ChangeKind kind,
+            Trigger trigger,
+            Optional<InstanceId> from,
+            Optional<InstanceId> to,
+            long epoch,
+            long wallMillis,
+            long vacantForMillis,
+            long previousSilentForMillis,
+            long scheduledWallMillis,
+            List<RankedCandidate> rankedCandidates) {
+        this(
+                pool,
+                kind,
+                trigger,
+                from,
+                to,
+                epoch,
+                wallMillis,
+                vacantForMillis,
+                previousSilentForMillis,
+                scheduledWallMillis,
+                rankedCandidates,
+                Optional.empty());
+    }
+
+    /** Change that concerns neither a job nor a scheduled switchover. */
     public Change(
             PoolName pool,
             ChangeKind kind,
@@ -53,6 +83,22 @@ public record Change(
             long vacantForMillis,
             List<RankedCandidate> rankedCandidates) {
         this(pool, kind, trigger, from, to, epoch, wallMillis, vacantForMillis, 0, 0, rankedCandidates);
+    }
+
+    public Change withJob(JobEvent event) {
+        return new Change(
+                pool,
+                kind,
+                trigger,
+                from,
+                to,
+                epoch,
+                wallMillis,
+                vacantForMillis,
+                previousSilentForMillis,
+                scheduledWallMillis,
+                rankedCandidates,
+                Optional.of(event));
     }
 
     public ChangeCause cause() {
@@ -144,7 +190,20 @@ public record Change(
         /** A scheduled switchover was cancelled or could not start. */
         SWITCHOVER_DROPPED,
         /** An operator set or removed checkpoints. */
-        CHECKPOINTS_CHANGED;
+        CHECKPOINTS_CHANGED,
+        /** A run of a job has failed, has reached its time limit, or was stopped by an operator. */
+        JOB_FAILED,
+        /** A run of a job, or its work in the background, was cut off because its primary stopped. */
+        JOB_INTERRUPTED,
+        /** Due runs of a job have not started. */
+        JOB_MISSED,
+        /** An operator has asked the primary to stop a run. */
+        JOB_STOP_REQUESTED;
+
+        /** Whether it tells of runs that have gone wrong. */
+        public boolean isJobEvent() {
+            return this == JOB_FAILED || this == JOB_INTERRUPTED || this == JOB_MISSED;
+        }
 
         /** Whether it changes the current or next primary. */
         boolean changesLease() {

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * History of a pool, oldest change first: the last {@link #MAX_GRANTS} grants and the other changes around them,
- * {@link #MAX} changes in total. A grant is only ever removed to make room for a later grant.
+ * {@link #MAX} changes in total. A grant is only ever removed to make room for a later grant. The events of jobs come on top: see {@link JobEventLog}.
  */
 final class ChangeHistory {
 
@@ -24,26 +24,39 @@ final class ChangeHistory {
 
     private final Deque<Change> changes = new ArrayDeque<>(2);
     private int grants;
+    private int jobEvents;
 
     /** Adds a change; returns the grant that was removed to make room for it, if any. */
     Optional<Change> add(Change change) {
         changes.addLast(change);
         grants += isGrant(change) ? 1 : 0;
+        jobEvents += change.kind().isJobEvent() ? 1 : 0;
         if (grants > MAX_GRANTS) {
             grants--;
             return removeFirst(true);
         }
-        if (changes.size() > MAX) {
+        if (changes.size() - jobEvents > MAX) {
             removeFirst(false);
         }
         return Optional.empty();
+    }
+
+    /** Returns whether the event is a change of its own. */
+    boolean addJobEvent(Change change) {
+        boolean isOwnChange = JobEventLog.add(changes, change);
+        jobEvents = JobEventLog.events(changes).size();
+        return isOwnChange;
+    }
+
+    List<Change> jobEvents() {
+        return jobEvents == 0 ? List.of() : JobEventLog.events(changes);
     }
 
     private Optional<Change> removeFirst(boolean grant) {
         Iterator<Change> each = changes.iterator();
         while (each.hasNext()) {
             Change change = each.next();
-            if (isGrant(change) == grant) {
+            if (isGrant(change) == grant && !change.kind().isJobEvent()) {
                 each.remove();
                 return Optional.of(change);
             }
@@ -62,6 +75,7 @@ final class ChangeHistory {
     void clear() {
         changes.clear();
         grants = 0;
+        jobEvents = 0;
     }
 
     /** Latest change of the current or next primary. */
@@ -129,12 +143,12 @@ final class ChangeHistory {
         if (grants == MAX_GRANTS && first(true).cause() != Change.ChangeCause.FIRST) {
             since = first(true).wallMillis();
         }
-        return changes.size() == MAX ? Math.max(since, first(false).wallMillis()) : since;
+        return changes.size() - jobEvents == MAX ? Math.max(since, first(false).wallMillis()) : since;
     }
 
     private Change first(boolean grant) {
         return changes.stream()
-                .filter(change -> isGrant(change) == grant)
+                .filter(change -> isGrant(change) == grant && !change.kind().isJobEvent())
                 .findFirst()
                 .orElseThrow();
     }

@@ -8,21 +8,29 @@ import java.util.Optional;
  * @param checkpoints all checkpoints of the pool, for the holder of the lease
  * @param write the result of the write in the check-in
  * @param leaseTtlNotice why the pool does not use the lease that the instance states; empty if it does
+ * @param jobOrders for the holder of the lease
  */
 public record CheckInExtras(
-        Optional<CheckpointsView> checkpoints, Optional<CheckpointResult> write, String leaseTtlNotice) {
+        Optional<CheckpointsView> checkpoints,
+        Optional<CheckpointResult> write,
+        String leaseTtlNotice,
+        JobOrders jobOrders) {
 
-    public static final CheckInExtras NONE = new CheckInExtras(Optional.empty(), Optional.empty(), "");
+    public static final CheckInExtras NONE = new CheckInExtras(Optional.empty(), Optional.empty(), "", JobOrders.NONE);
 
     CheckInExtras withCheckpoints(CheckpointsView view) {
-        return new CheckInExtras(Optional.of(view), write, leaseTtlNotice);
+        return new CheckInExtras(Optional.of(view), write, leaseTtlNotice, jobOrders);
     }
 
     public CheckInExtras withWrite(CheckpointResult result) {
-        return new CheckInExtras(checkpoints, Optional.of(result), leaseTtlNotice);
+        return new CheckInExtras(checkpoints, Optional.of(result), leaseTtlNotice, jobOrders);
     }
 
     public CheckInExtras withLeaseTtlNotice(String notice) {
-        return notice.equals(leaseTtlNotice) ? this : new CheckInExtras(checkpoints, write, notice);
+        return notice.equals(leaseTtlNotice) ? this : new CheckInExtras(checkpoints, write, notice, jobOrders);
+    }
+
+    CheckInExtras withJobOrders(JobOrders orders) {
+        return orders.equals(jobOrders) ? this : new CheckInExtras(checkpoints, write, leaseTtlNotice, orders);
     }
 }

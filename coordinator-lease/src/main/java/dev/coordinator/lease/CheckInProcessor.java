@@ -183,6 +183,7 @@ final class CheckInProcessor {
 
     private CommandResult applyReport(Instance instance, Command.CheckIn checkIn) {
         CheckInExtras extras = checkpoints.write(instance.pool(), checkIn, true);
+        new JobProcessor(context, instance.pool()).report(instance, checkIn.jobs());
         if (checkIn.attributes().leaseTtlMillis() == 0 || context.usesRules(RulesVersion.V3)) {
             instance.setAttributes(checkIn.attributes());
         } else {
@@ -239,7 +240,9 @@ final class CheckInProcessor {
         CheckInExtras extras = written;
         Optional<LeaseEpoch> held = roleAssignment.validity().epoch();
         if (held.isPresent()) {
-            extras = checkpoints.deliver(pool, intent.reportedEpoch(), held.get(), extras);
+            extras = checkpoints
+                    .deliver(pool, intent.reportedEpoch(), held.get(), extras)
+                    .withJobOrders(pool.jobState().ordersAt(context.now()));
         }
         if (full.isPresent() && instance.attributes().leaseTtlMillis() != 0) {
             extras = extras.withLeaseTtlNotice(StatedLeaseRules.notice(context, instance, ttlCap));

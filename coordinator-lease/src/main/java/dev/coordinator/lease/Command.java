@@ -21,6 +21,7 @@ public sealed interface Command {
      * @param mayCreatePool whether to create the pool if it does not exist
      * @param write checkpoints to write, before the rest of the check-in is applied
      * @param defaultTtlMillis lease for a pool whose instances state none, from a development node; 0 for none
+     * @param jobs what the instance reports about its scheduled jobs
      */
     record CheckIn(
             PoolName pool,
@@ -34,7 +35,8 @@ public sealed interface Command {
             boolean release,
             boolean mayCreatePool,
             Optional<CheckpointWrite> write,
-            long defaultTtlMillis)
+            long defaultTtlMillis,
+            ReportedJobs jobs)
             implements Command {
 
         /** Maximum number of superseded incarnations in a check-in. */
@@ -69,7 +71,25 @@ public sealed interface Command {
                     release,
                     mayCreatePool,
                     Optional.empty(),
-                    0);
+                    0,
+                    ReportedJobs.NONE);
+        }
+
+        public CheckIn withJobs(ReportedJobs newJobs) {
+            return new CheckIn(
+                    pool,
+                    instance,
+                    incarnation,
+                    supersedes,
+                    nonce,
+                    seq,
+                    attributes,
+                    reportedEpoch,
+                    release,
+                    mayCreatePool,
+                    write,
+                    defaultTtlMillis,
+                    newJobs);
         }
 
         public CheckIn withWrite(Optional<CheckpointWrite> newWrite) {
@@ -85,7 +105,8 @@ public sealed interface Command {
                     release,
                     mayCreatePool,
                     newWrite,
-                    defaultTtlMillis);
+                    defaultTtlMillis,
+                    jobs);
         }
 
         /** The same check-in with another stated lease and another default; 0 for none. */
@@ -102,7 +123,8 @@ public sealed interface Command {
                     release,
                     mayCreatePool,
                     write,
-                    defaultMillis);
+                    defaultMillis,
+                    jobs);
         }
     }
 

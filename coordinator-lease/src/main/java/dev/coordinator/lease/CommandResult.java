@@ -103,6 +103,17 @@ public sealed interface CommandResult {
             return of(RejectionReason.UNKNOWN_INSTANCE, field, "an instance of the pool", id.value());
         }
 
+        /** Rejection of a request that the rules in use don't know yet. */
+        public static Rejected needsRules(RulesVersion version) {
+            return of(
+                    RejectionReason.UPGRADE_NOT_FINALIZED,
+                    "pool",
+                    "this request needs version " + version.number()
+                            + " of the lease rules: upgrade all nodes, then run"
+                            + " `coordctl cluster finalize-upgrade`",
+                    "");
+        }
+
         static Rejected poolDeleted(PoolName pool) {
             return of(RejectionReason.POOL_DELETED, "pool", "a pool that is not deleted", pool.value());
         }

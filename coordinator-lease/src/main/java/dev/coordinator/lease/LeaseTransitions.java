@@ -143,6 +143,7 @@ final class LeaseTransitions {
         pool.setLeaseState(vacancy);
         holder.filter(Instance::isEvicted).ifPresent(this::endIncarnation);
         recordVacated(how, leaseGrant.primary(), leaseGrant.epoch().number());
+        new JobProcessor(context, pool).leaseEnded(leaseGrant);
         return vacancy;
     }
 

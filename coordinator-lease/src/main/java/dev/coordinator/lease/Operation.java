@@ -67,4 +67,10 @@ public sealed interface Operation {
      * name grants none.
      */
     record Delete() implements Operation {}
+
+    /** Lets the primary start no run of its scheduled jobs for a short time. */
+    record HoldJobs() implements Operation {}
+
+    /** Asks the primary to stop a run of a scheduled job. */
+    record StopRun(JobOrders.RunId run) implements Operation {}
 }

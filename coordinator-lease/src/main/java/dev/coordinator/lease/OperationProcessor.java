@@ -66,6 +66,12 @@ final class OperationProcessor {
         if (operation instanceof Operation.Resume) {
             return resume();
         }
+        if (operation instanceof Operation.HoldJobs) {
+            return new JobProcessor(context, pool).hold();
+        }
+        if (operation instanceof Operation.StopRun stop) {
+            return new JobProcessor(context, pool).stop(stop.run(), requester);
+        }
         throw new IllegalStateException("no processor for " + operation);
     }
 

@@ -39,6 +39,7 @@ final class Pool {
     private List<DualClaim> dualClaims = List.of();
     private PoolCheckpoints checkpoints = PoolCheckpoints.NONE;
     private StatedLease statedLease = StatedLease.NONE;
+    private PoolJobState jobState = PoolJobState.NONE;
     private DeadlineQueue.@Nullable PoolDeadline entry;
 
     /** Copy from the {@link ClusterPolicy}, which every check-in needs. It is not part of the pool's snapshot. */
@@ -54,6 +55,7 @@ final class Pool {
         pool.statedLease = snapshot.statedLease();
         pool.setSettingsOverrides(snapshot.settingsOverrides());
         pool.checkpoints = snapshot.checkpoints();
+        pool.jobState = snapshot.jobState();
         pool.lastPrimary = snapshot.lastPrimary();
         pool.primaryLastCheckIn = snapshot.primaryLastCheckIn();
         pool.pause = snapshot.pause();
@@ -79,7 +81,8 @@ final class Pool {
                 changeHistory.toList(),
                 instances.stream().map(Instance::snapshot).toList(),
                 checkpoints,
-                statedLease);
+                statedLease,
+                jobState);
     }
 
     /** Current entry in the deadline queue, which sets it; null if there is none. */
@@ -235,6 +238,7 @@ final class Pool {
             boolean over = instance.isRemovable(context.now()) && !isPrimaryOrDesignated(instance.id());
             if (over) {
                 context.idAllocator().unregister(instance);
+                jobState = jobState.without(instance.id());
             }
             return over;
         });
@@ -245,6 +249,7 @@ final class Pool {
         instances.forEach(context.idAllocator()::unregister);
         instances.clear();
         changeHistory.clear();
+        jobState = PoolJobState.NONE;
         statedLease = StatedLease.NONE;
         setSettingsOverrides(SettingsOverrides.NONE);
         leaseState = newLeaseState;
@@ -272,6 +277,24 @@ final class Pool {
             changeHistory.add(change).ifPresent(this::noteForgottenGrant);
         }
         context.changes().accept(change);
+    }
+
+    void recordJobEvent(ApplyContext context, Change change) {
+        if (changeHistory.addJobEvent(change)) {
+            context.changes().accept(change);
+        }
+    }
+
+    List<Change> jobEvents() {
+        return changeHistory.jobEvents();
+    }
+
+    PoolJobState jobState() {
+        return jobState;
+    }
+
+    void setJobState(PoolJobState newState) {
+        jobState = newState;
     }
 
     private void noteForgottenGrant(Change grant) {

@@ -55,7 +55,8 @@ public record PoolView(
         TimingSource timingSource,
         PoolCheckpoints checkpoints,
         List<PoolJobs.LabelledInstance> jobInstances,
-        Optional<String> preferredSite) {
+        Optional<String> preferredSite,
+        JobsView jobs) {
 
     /** Maximum number of notable instances in a view. */
     public static final int MAX_NOTABLE = 10;
@@ -104,7 +105,8 @@ public record PoolView(
                 TimingSource.of(pool),
                 pool.checkpoints(),
                 PoolJobs.instances(pool),
-                pool.preferredSite());
+                pool.preferredSite(),
+                JobsView.of(pool, now));
     }
 
     /** Whether a new pool has enough candidates, but none of them is in its preferred site. */

@@ -124,7 +124,8 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
                 history,
                 Pool.from(pool).instances().stream().map(Instance::recover).toList(),
                 pool.checkpoints(),
-                pool.statedLease());
+                pool.statedLease(),
+                pool.jobState().withoutRequests());
     }
 
     private Change recoveryChange(PoolSnapshot pool, Trigger trigger) {

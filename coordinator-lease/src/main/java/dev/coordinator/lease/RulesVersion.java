@@ -30,7 +30,8 @@ public enum RulesVersion {
     V4(4),
     /**
      * Not released yet: until it is, a changed rule or a new stored field extends this version. Operators can prefer a
-     * site and cap the TTL.
+     * site and cap the TTL. Instances report their scheduled jobs: failed, interrupted and missed runs are changes, and
+     * operators can hold or stop runs.
      */
     V5(5);
 

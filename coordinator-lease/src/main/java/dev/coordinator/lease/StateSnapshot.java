@@ -60,7 +60,8 @@ public record StateSnapshot(
             List<Change> history,
             List<InstanceSnapshot> instances,
             PoolCheckpoints checkpoints,
-            StatedLease statedLease) {
+            StatedLease statedLease,
+            PoolJobState jobState) {
 
         public PoolSnapshot {
             dualClaims = List.copyOf(dualClaims);
@@ -87,7 +88,8 @@ public record StateSnapshot(
                     history,
                     instances,
                     newCheckpoints,
-                    statedLease);
+                    statedLease,
+                    jobState);
         }
     }
 

@@ -26,6 +26,7 @@ final class RandomWalk {
     };
 
     private final SplittableRandom random;
+    private final RandomJobs jobs;
     private final List<ClientProcess> processes = new ArrayList<>();
     private final long rulesAreRaisedAt;
     private final boolean hasPolicy;
@@ -33,6 +34,7 @@ final class RandomWalk {
 
     RandomWalk(long seed) {
         random = new SplittableRandom(seed);
+        jobs = new RandomJobs(seed);
         rulesAreRaisedAt = List.of(0, 20, Integer.MAX_VALUE).get((int) (seed % 3));
         hasPolicy = seed % 2 == 0;
         for (int i = 0; i < PROCESSES; i++) {
@@ -77,6 +79,10 @@ final class RandomWalk {
         }
         if (percent(5)) {
             commands.add(new Command.UpdateCheckpoints(pool(), new TreeMap<>(checkpoints()), percent(20), OPERATOR));
+        }
+        if (!commands.isEmpty() && commands.get(0) instanceof Command.CheckIn checkIn) {
+            jobs.operation()
+                    .ifPresent(operation -> commands.add(new Command.Operate(checkIn.pool(), operation, OPERATOR)));
         }
         return commands;
     }
@@ -286,7 +292,8 @@ final class RandomWalk {
                             ? Optional.of(new CheckpointWrite(
                                     percent(90) ? grantedEpoch : random.nextLong(40), checkpoints()))
                             : Optional.empty(),
-                    percent(2) ? 10_000 : 0);
+                    percent(2) ? 10_000 : 0,
+                    jobs.report(id, grantedEpoch));
         }
 
         private List<IncarnationId> named() {

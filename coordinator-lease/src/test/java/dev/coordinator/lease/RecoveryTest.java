@@ -270,7 +270,8 @@ final class RecoveryTest {
                         kept.history(),
                         kept.instances(),
                         PoolCheckpoints.NONE,
-                        StatedLease.NONE));
+                        StatedLease.NONE,
+                        PoolJobState.NONE));
         StateSnapshot empty = with(
                 paused,
                 new PoolSnapshot(
@@ -286,7 +287,8 @@ final class RecoveryTest {
                         kept.history(),
                         List.of(),
                         PoolCheckpoints.NONE,
-                        StatedLease.NONE));
+                        StatedLease.NONE,
+                        PoolJobState.NONE));
 
         assertThat(pool.instances()).isNotEmpty();
         RecoveryComparison.check(stored, paused, WALL);

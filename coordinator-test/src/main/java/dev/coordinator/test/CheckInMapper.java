@@ -16,6 +16,7 @@ import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView.PrimaryView;
+import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.CheckpointOutcome;
@@ -58,7 +59,8 @@ final class CheckInMapper {
                 Optional.of(request.getCheckpointWrite())
                         .filter(write -> request.hasCheckpointWrite())
                         .map(write -> new CheckpointWrite(write.getEpoch(), write.getValuesMap())),
-                0);
+                0,
+                ReportedJobs.NONE);
     }
 
     static Command command(LeaveRequest request) {

@@ -21,6 +21,7 @@ final class ScenarioCheckIn {
     private ReportedEpoch reportedEpoch = ReportedEpoch.UNSPECIFIED;
     private RenewalHandle renewalHandle;
     private Optional<CheckpointWrite> write = Optional.empty();
+    private final ScenarioJobs jobs;
     private boolean release;
     private boolean answerLost;
     private boolean mayCreatePool = true;
@@ -30,6 +31,7 @@ final class ScenarioCheckIn {
 
     ScenarioCheckIn(ScenarioInstance sender) {
         this.sender = sender;
+        this.jobs = new ScenarioJobs(sender.id);
         this.renewalHandle = sender.handle();
     }
 
@@ -88,7 +90,7 @@ final class ScenarioCheckIn {
         } else if (clause.accept("making", "no", "pool")) {
             mayCreatePool = false;
         } else {
-            return false;
+            return jobs.parse(clause);
         }
         return true;
     }
@@ -125,7 +127,8 @@ final class ScenarioCheckIn {
                 release,
                 mayCreatePool,
                 write,
-                0);
+                0,
+                jobs.report());
     }
 
     Command renewal(TokenReader tokenReader) {

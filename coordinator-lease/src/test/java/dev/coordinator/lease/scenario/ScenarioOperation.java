@@ -2,6 +2,7 @@ package dev.coordinator.lease.scenario;
 
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.JobOrders;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PolicyChange;
 import dev.coordinator.lease.PoolName;
@@ -119,6 +120,13 @@ final class ScenarioOperation {
                     tokenReader.accept("incarnation")
                             ? Optional.of(ScenarioRoles.incarnation(tokenReader, tokenReader.take("an incarnation")))
                             : Optional.empty());
+        }
+        if (tokenReader.accept("holds", "jobs")) {
+            return new Operation.HoldJobs();
+        }
+        if (tokenReader.accept("stops")) {
+            return new Operation.StopRun(
+                    new JobOrders.RunId(tokenReader.take("a job"), tokenReader.number("a due time")));
         }
         if (tokenReader.accept("deletes")) {
             return new Operation.Delete();

@@ -103,6 +103,15 @@ final class ScenarioOutput {
                         .append(words(write.outcome()))
                         .append(write.message().isEmpty() ? "" : " (" + write.message() + ")"));
         extras.checkpoints().ifPresent(view -> line.append("; ").append(checkpoints(view)));
+        if (extras.jobOrders().holdForMillis() > 0) {
+            line.append("; jobs held for ")
+                    .append(extras.jobOrders().holdForMillis())
+                    .append("ms");
+        }
+        extras.jobOrders()
+                .stops()
+                .forEach(run ->
+                        line.append("; to stop ").append(run.job()).append(' ').append(run.due()));
         return line + (extras.leaseTtlNotice().isEmpty() ? "" : "; " + extras.leaseTtlNotice());
     }
 

@@ -5,10 +5,12 @@ import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.codec.LogEntryCodec;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -295,7 +297,14 @@ final class CommandQueue {
                     + checkIn.attributes().info().size()
                     + labels
                     + 9 * checkIn.supersedes().size()
+                    + (checkIn.jobs().isEmpty() ? 0 : estimateSize(checkIn.jobs()))
                     + checkIn.write().map(write -> estimateSize(write.values())).orElse(0);
+        }
+
+        private static int estimateSize(ReportedJobs report) {
+            return report.texts()
+                    .mapToInt(text -> text.getBytes(StandardCharsets.UTF_8).length + 16)
+                    .sum();
         }
 
         private static int estimateSize(SortedMap<String, String> checkpoints) {

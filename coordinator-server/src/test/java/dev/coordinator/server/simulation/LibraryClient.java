@@ -12,8 +12,10 @@ import dev.coordinator.lease.CommandResult.RejectionReason;
 import dev.coordinator.lease.IncarnationId;
 import dev.coordinator.lease.InstanceAttributes;
 import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.JobEvent;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.RenewalHandle;
+import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.RoleReason;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /** Client that runs the real rules of the client library. */
@@ -248,7 +251,31 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
                                 reportedEpoch,
                                 request.release(),
                                 true)
-                        .withWrite(unanswered));
+                        .withWrite(unanswered)
+                        .withJobs(jobReport(request.seq())));
+    }
+
+    /** Every fifth check-in reports a failed run, whose work continues in the background. */
+    private ReportedJobs jobReport(long seq) {
+        if (seq % 5 != 0) {
+            return ReportedJobs.NONE;
+        }
+        ReportedJobs.JobOrigin origin = ReportedJobs.JobOrigin.UNKNOWN;
+        ReportedJobs.Background background = new ReportedJobs.Background(lastEpoch, 1, seq, seq);
+        return new ReportedJobs(
+                List.of(new ReportedJobs.ReportedJob("job", origin, 0, true, Optional.of(background))),
+                List.of(new JobEvent(
+                        "job",
+                        origin,
+                        JobEvent.RunOutcome.FAILED,
+                        false,
+                        seq,
+                        seq,
+                        1,
+                        Optional.empty(),
+                        OptionalInt.of(1),
+                        "error")),
+                List.of());
     }
 
     /** Writes as primary and with a release, and sometimes too late. A write is repeated until it has a result. */

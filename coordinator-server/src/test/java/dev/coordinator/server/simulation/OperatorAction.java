@@ -4,6 +4,7 @@ import dev.coordinator.lease.Command;
 import dev.coordinator.lease.Eviction;
 import dev.coordinator.lease.IncarnationId;
 import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.JobOrders;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.Requester;
@@ -53,6 +54,9 @@ interface OperatorAction {
             OperatorAction::eviction,
             OperatorAction::eviction,
             OperatorAction::checkpoints,
+            operation((simulationContext, seededRandom) -> seededRandom.percent(50)
+                    ? new Operation.HoldJobs()
+                    : new Operation.StopRun(new JobOrders.RunId("job", 1))),
             operation((simulationContext, seededRandom) ->
                     seededRandom.percent(30) ? new Operation.Delete() : new Operation.Resume()));
 

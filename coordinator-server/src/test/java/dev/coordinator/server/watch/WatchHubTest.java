@@ -7,6 +7,7 @@ import dev.coordinator.lease.Change;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.Change.Trigger;
 import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.JobsView;
 import dev.coordinator.lease.LeaseState;
 import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.lease.PoolName;
@@ -314,7 +315,8 @@ final class WatchHubTest {
                         PoolView.TimingSource.DEFAULT,
                         PoolCheckpoints.NONE,
                         List.of(),
-                        Optional.empty()))
+                        Optional.empty(),
+                        JobsView.NONE))
                 .toList();
     }
 }

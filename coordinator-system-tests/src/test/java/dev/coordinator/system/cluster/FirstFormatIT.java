@@ -115,12 +115,25 @@ final class FirstFormatIT {
             assertThat(historyAfterDeath("before"))
                     .contains("CHANGE_CAUSE_LEFT")
                     .doesNotContain("PROCESS_DIED");
+            assertThat(historyAfterFailedRun("jobs-before")).doesNotContain("JOB_FAILED");
+            assertThat(post("/v1/pools/jobs-before:holdJobs", "{}")).contains("UPGRADE_NOT_FINALIZED");
 
             assertThat(post("/v1/cluster:finalizeUpgrade", "{}"))
                     .contains("\"rulesVersion\":5", "\"previousRulesVersion\":" + release);
 
             assertThat(historyAfterDeath("after")).contains("CHANGE_CAUSE_PROCESS_DIED");
+            assertThat(historyAfterFailedRun("jobs-after")).contains("CHANGE_KIND_JOB_FAILED");
         }
+    }
+
+    /** Creates a pool whose primary reports a failed run. */
+    private String historyAfterFailedRun(String pool) throws Exception {
+        String incident = "{'job': 'j', 'kind': 'JOB_INCIDENT_KIND_FAILED', 'due': '2026-01-01T00:00:00Z'}";
+        assertThat(post(
+                        "/v1/pools/" + pool + "/instances/a:checkIn",
+                        "{'jobReport': {'incidents': [" + incident + "]}}"))
+                .contains("ROLE_PRIMARY");
+        return get("/v1/pools/" + pool + "/history").body();
     }
 
     /** Creates a pool, and reports that the process of its primary has died. */

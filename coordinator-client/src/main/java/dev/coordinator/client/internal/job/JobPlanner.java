@@ -1,5 +1,6 @@
 package dev.coordinator.client.internal.job;
 
+import com.google.protobuf.Timestamp;
 import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.job.internal.JobRecord;
 import dev.coordinator.job.internal.JobRecord.LastRun;
@@ -8,6 +9,8 @@ import dev.coordinator.job.internal.PendingRequests;
 import dev.coordinator.job.internal.PendingRequests.EndedPause;
 import dev.coordinator.job.internal.RestoreMark;
 import dev.coordinator.job.internal.UsedTimes;
+import dev.coordinator.v1.JobIncident;
+import dev.coordinator.v1.JobIncidentKind;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -36,6 +39,7 @@ final class JobPlanner {
     private final long now;
     private final PendingRequests requests;
     private final List<String> reports = new ArrayList<>();
+    private final List<JobIncident> incidents = new ArrayList<>();
     private final Set<String> followed = new HashSet<>();
 
     private JobPlanner(JobDefinition job, PendingRequests requests, long now) {
@@ -51,8 +55,14 @@ final class JobPlanner {
      * @param reports warnings to log after the commit
      * @param followed prefixes of the requests that the same commit removes
      * @param isRequested whether the run starts only because an operator has requested it
+     * @param incidents to report after the commit
      */
-    record JobStep(JobRecord record, List<String> reports, Set<String> followed, boolean isRequested) {}
+    record JobStep(
+            JobRecord record,
+            List<String> reports,
+            Set<String> followed,
+            boolean isRequested,
+            List<JobIncident> incidents) {}
 
     /** Returns what to commit; empty if the job only has to wait. */
     static Optional<JobStep> plan(
@@ -83,7 +93,7 @@ final class JobPlanner {
     }
 
     private JobStep step(JobRecord record, long epoch, boolean isRequested) {
-        return new JobStep(record.withEpoch(epoch), reports, followed, isRequested);
+        return new JobStep(record.withEpoch(epoch), reports, followed, isRequested, incidents);
     }
 
     /** Starts the requested run, for a due time that no other run has. A run that starts anyway fulfils the request. */
@@ -131,6 +141,8 @@ final class JobPlanner {
                 ? old
                 : old.withUsed(run.due(), run.due(), schedule);
         if (run.result() == RunResult.RUNNING) {
+            incidents.add(incident(job, JobIncidentKind.JOB_INCIDENT_KIND_INTERRUPTED, run.due())
+                    .build());
             if (job.repeatsInterrupted()
                     && !restored
                     && !requests.paused()
@@ -210,6 +222,10 @@ final class JobPlanner {
         boolean starts = !restored && latest.isPresent() && isInTime(latest.getAsLong());
         int missed = passed.size() - (starts || !isComplete ? 1 : 0);
         if (missed > 0) {
+            incidents.add(incident(job, JobIncidentKind.JOB_INCIDENT_KIND_MISSED, passed.get(missed - 1))
+                    .setFirstDue(Timestamp.newBuilder().setSeconds(passed.get(0)))
+                    .setRuns(missed)
+                    .build());
             reports.add(describeMissed(passed.subList(0, missed), isComplete)
                     + (restored ? ", unless the restored backup is too old to show that it ran" : ""));
         }
@@ -267,6 +283,13 @@ final class JobPlanner {
         return missed.size() == 1
                 ? "missed the run for " + first
                 : "missed " + missed.size() + " runs from " + first + " to " + text(missed.get(missed.size() - 1));
+    }
+
+    static JobIncident.Builder incident(JobDefinition job, JobIncidentKind kind, long due) {
+        return JobIncident.newBuilder()
+                .setJob(job.name())
+                .setKind(kind)
+                .setDue(Timestamp.newBuilder().setSeconds(due));
     }
 
     private static String text(long seconds) {

@@ -1,30 +1,42 @@
 package dev.coordinator.client.internal.job;
 
+import com.google.protobuf.Timestamp;
 import dev.coordinator.client.CheckpointException;
 import dev.coordinator.client.Checkpoints;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.job.JobPlanner.JobStep;
+import dev.coordinator.client.internal.job.RunHold.Work;
 import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.job.internal.JobRecord;
 import dev.coordinator.job.internal.JobRecord.RunResult;
+import dev.coordinator.job.internal.JobReportLimits;
 import dev.coordinator.job.internal.PastRuns;
 import dev.coordinator.job.internal.PastRuns.PastRun;
 import dev.coordinator.job.internal.PendingRequests;
 import dev.coordinator.time.Time;
+import dev.coordinator.v1.BackgroundRuns;
+import dev.coordinator.v1.JobDescription;
+import dev.coordinator.v1.JobIncident;
+import dev.coordinator.v1.JobIncidentKind;
+import dev.coordinator.v1.JobSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Keeper of the record of one job in one instance. It never blocks, and is used by one thread at a time.
@@ -32,6 +44,8 @@ import java.util.function.Function;
  * <p>While the instance is primary and the job doesn't run, call {@link #advance} about every second. After each call
  * that returns a future, wait for it, and call {@link #settle}. If that returns a due time, run the job, and call {@link
  * #finish} before the lease is released. A run without that call counts as interrupted.
+ *
+ * <p>It also describes the job to the cluster, and reports its failed, interrupted and missed runs.
  */
 public final class JobRunner {
 
@@ -42,7 +56,17 @@ public final class JobRunner {
 
     private final Time time;
     private final Consumer<String> warnings;
+    private final RunHold hold;
     private JobDefinition job;
+
+    /** That of the membership in the latest call. */
+    private JobChannel channel = new JobChannel(report -> {});
+
+    private JobDescription description;
+    private Set<Work> background = Set.of();
+
+    /** Incidents to report when the write is confirmed. */
+    private List<JobIncident> incidents = List.of();
 
     private Optional<CompletableFuture<Void>> write = Optional.empty();
     /** Warnings to log when the write is confirmed. */
@@ -62,18 +86,33 @@ public final class JobRunner {
     private String rejection = "";
 
     /**
+     * How a run has gone wrong.
+     *
+     * @param errorOutput the last lines of its standard error; may be empty
+     */
+    public record Mishap(JobIncidentKind kind, OptionalInt exitStatus, String errorOutput) {}
+
+    /**
      * Start of a run.
      *
      * @param earlier the history before this run
      * @param undo the write that takes the start back
-     * @param isPaused whether a pause that forbids this start is known by now
+     * @param isForbidden whether a pause or a hold that forbids this start is known by now
+     * @param takeBack sends {@code undo} at once, because a handover may follow before the next call
      */
     private record RunStart(
-            JobRecord record, PastRun run, PastRuns earlier, Map<String, String> undo, BooleanSupplier isPaused) {}
+            JobRecord record,
+            PastRun run,
+            PastRuns earlier,
+            Map<String, String> undo,
+            BooleanSupplier isForbidden,
+            Runnable takeBack) {}
 
     public JobRunner(JobDefinition job, Consumer<String> warnings, Time time) {
         this.job = job;
         this.time = time;
+        this.hold = new RunHold(time);
+        this.description = JobDescription.newBuilder().setName(job.name()).build();
         this.warnings = text -> warnings.accept("Job " + job.name() + ": " + text + ".");
     }
 
@@ -89,8 +128,74 @@ public final class JobRunner {
         job = changed;
     }
 
+    /** Describes a job whose runs can be stopped. The cluster receives that with the next {@link #advance}. */
+    public void describe(JobSource source, Optional<Duration> timeLimit) {
+        description = description.toBuilder()
+                .setSource(source)
+                .setTimeLimitMs(timeLimit.orElse(Duration.ZERO).toMillis())
+                .setStoppable(true)
+                .build();
+    }
+
+    /** Reports which runs continue in the background, by their due times. Call it before {@link #finish} of a new one. */
+    public void setBackground(Epoch epoch, SortedSet<Instant> dues) {
+        background = dues.stream()
+                .map(due -> new Work(job.name(), due.getEpochSecond()))
+                .collect(Collectors.toSet());
+        JobDescription.Builder changed = description.toBuilder().clearBackground();
+        if (!dues.isEmpty()) {
+            changed.setBackground(BackgroundRuns.newBuilder()
+                    .setEpoch(epoch.number())
+                    .setCount(dues.size())
+                    .setFirstDue(Timestamp.newBuilder().setSeconds(dues.first().getEpochSecond()))
+                    .setLastDue(Timestamp.newBuilder().setSeconds(dues.last().getEpochSecond())));
+        }
+        description = changed.build();
+        channel.describe(description);
+    }
+
+    /** Reports that the background work of a run was cut off. */
+    public void reportBackground(Membership membership, Instant due, Mishap mishap) {
+        channel.report(incident(membership, due.getEpochSecond(), mishap)
+                .setBackground(true)
+                .build());
+    }
+
+    /** Whether an operator has asked to stop the run with this due time. */
+    public boolean isStopRequested(Instant due) {
+        return channel.requests().requests().getStopsList().stream()
+                .anyMatch(run -> run.getJob().equals(job.name()) && run.getDue().getSeconds() == due.getEpochSecond());
+    }
+
+    /** Holds the next runs back from now on, as a drain does. */
+    public void holdRuns() {
+        hold.makePermanent();
+    }
+
+    private boolean isHeld(Checkpoints pool, Epoch epoch) {
+        return hold.forbidsStart(channel.requests(), () -> runsOfOtherJobs(pool, epoch), background);
+    }
+
+    private Set<Work> runsOfOtherJobs(Checkpoints pool, Epoch epoch) {
+        Set<Work> runs = new HashSet<>();
+        pool.values().forEach((name, text) -> {
+            if (name.startsWith(JobNames.RECORD) && !name.equals(job.checkpoint())) {
+                JobRecord.parse(text)
+                        .filter(record ->
+                                record.epoch() == epoch.number() && record.run().result() == RunResult.RUNNING)
+                        .ifPresent(
+                                record -> runs.add(new Work(name, record.run().due())));
+            }
+        });
+        return runs;
+    }
+
     /** Commits the start of a run that is due or requested, or another change of the record. The future never fails. */
     public CompletableFuture<?> advance(Membership membership, Epoch epoch) {
+        if (membership instanceof JobChannel.Provider provider) {
+            channel = provider.jobChannel();
+        }
+        channel.describe(description);
         Instant now = time.instant();
         if (!now.isBefore(rejectedAt) && now.isBefore(rejectedAt.plus(RETRY_DELAY))) {
             return NO_WRITE;
@@ -109,6 +214,10 @@ public final class JobRunner {
         PendingRequests requests = new PendingRequests(known.values(), job.name());
         Optional<JobStep> step =
                 JobPlanner.plan(job, stored, requests, known.mayBeOld(), epoch.number(), now.getEpochSecond());
+        boolean isHeld = isHeld(known, epoch);
+        if (step.isPresent() && isHeld && step.get().record().run().result() == RunResult.RUNNING) {
+            return NO_WRITE;
+        }
         if (step.isPresent()) {
             return commitStep(membership, epoch, step.get(), stored.orElse(""), now.getEpochSecond());
         }
@@ -129,15 +238,35 @@ public final class JobRunner {
                     PastRun.open(record.run().due(), now, membership.member().instanceId(), step.isRequested());
             String text = text(record, earlier.with(run, now), known);
             boolean mayRunInPause = step.followed().contains(JobNames.RUN);
-            BooleanSupplier isPaused = () -> !mayRunInPause
-                    && new PendingRequests(read(membership, epoch).orElse(known).values(), job.name()).paused();
-            starting = Optional.of(new RunStart(record, run, earlier, undo, isPaused));
+            BooleanSupplier isForbidden = () -> {
+                Checkpoints latest = read(membership, epoch).orElse(known);
+                return isHeld(latest, epoch)
+                        || (!mayRunInPause && new PendingRequests(latest.values(), job.name()).paused());
+            };
+            starting = Optional.of(new RunStart(record, run, earlier, undo, isForbidden, () -> {
+                CompletableFuture<Void> unused = send(membership, epoch, undo);
+            }));
             values.put(job.checkpoint(), text);
         } else {
             values.put(job.checkpoint(), text(record, earlier, known));
         }
         reports = step.reports();
+        // An interruption is certain, and travels with the write. Which runs are missed is decided only by its success.
+        Map<Boolean, List<JobIncident>> byCertainty = step.incidents().stream()
+                .collect(Collectors.partitioningBy(
+                        incident -> incident.getKind() == JobIncidentKind.JOB_INCIDENT_KIND_INTERRUPTED));
+        byCertainty.getOrDefault(true, List.of()).forEach(incident -> channel.report(withInstance(incident, earlier)));
+        incidents = byCertainty.getOrDefault(false, List.of());
         return commit(membership, epoch, values);
+    }
+
+    /** Adds where an interrupted run had started. */
+    private static JobIncident withInstance(JobIncident incident, PastRuns history) {
+        return history.runs().stream()
+                .filter(run -> run.due() == incident.getDue().getSeconds())
+                .findFirst()
+                .map(run -> incident.toBuilder().setInstanceId(run.instance()).build())
+                .orElse(incident);
     }
 
     /** Gives back room that new jobs or other checkpoints need, without waiting for the next run. */
@@ -151,12 +280,42 @@ public final class JobRunner {
 
     /** Commits the end of the run. The future never fails. */
     public CompletableFuture<?> finish(Membership membership, Epoch epoch, boolean succeeded) {
-        return finish(membership, epoch, succeeded, OptionalInt.empty());
+        return succeeded
+                ? finish(membership, epoch, true, OptionalInt.empty())
+                : fail(
+                        membership,
+                        epoch,
+                        new Mishap(JobIncidentKind.JOB_INCIDENT_KIND_FAILED, OptionalInt.empty(), ""));
     }
 
     /** Commits the end of a run of a program, which has succeeded if its status is 0. The future never fails. */
     public CompletableFuture<?> finish(Membership membership, Epoch epoch, int exitStatus) {
-        return finish(membership, epoch, exitStatus == 0, OptionalInt.of(exitStatus));
+        return exitStatus == 0
+                ? finish(membership, epoch, true, OptionalInt.of(0))
+                : fail(
+                        membership,
+                        epoch,
+                        new Mishap(JobIncidentKind.JOB_INCIDENT_KIND_FAILED, OptionalInt.of(exitStatus), ""));
+    }
+
+    /** Commits the end of a run that has failed or was stopped on purpose. The future never fails. */
+    public CompletableFuture<?> fail(Membership membership, Epoch epoch, Mishap mishap) {
+        report(membership, mishap);
+        return finish(membership, epoch, false, mishap.exitStatus());
+    }
+
+    /** Reports how the current run has gone wrong. Call it before {@link #interrupt}: the next primary knows no details. */
+    public void report(Membership membership, Mishap mishap) {
+        channel.report(
+                incident(membership, started.orElseThrow().run().due(), mishap).build());
+    }
+
+    private JobIncident.Builder incident(Membership membership, long due, Mishap mishap) {
+        JobIncident.Builder incident = JobPlanner.incident(job, mishap.kind(), due)
+                .setInstanceId(membership.member().instanceId())
+                .setErrorOutput(JobReportLimits.lastOf(mishap.errorOutput(), JobReportLimits.MAX_ERROR_OUTPUT));
+        mishap.exitStatus().ifPresent(incident::setExitStatus);
+        return incident;
     }
 
     private CompletableFuture<?> finish(Membership membership, Epoch epoch, boolean succeeded, OptionalInt status) {
@@ -198,7 +357,9 @@ public final class JobRunner {
         boolean hasWritten = write.isPresent();
         CompletableFuture<Void> ended = write.orElse(NO_WRITE);
         List<String> confirmed = reports;
+        List<JobIncident> noticed = incidents;
         Optional<RunStart> start = starting;
+        incidents = List.of();
         write = Optional.empty();
         reports = List.of();
         starting = Optional.empty();
@@ -215,14 +376,16 @@ public final class JobRunner {
             started = start;
             startedNanos = time.nanoTime();
             ending = Optional.empty();
-            // The confirmation has brought every earlier change, so no start overtakes a pause that was committed
-            // first.
-            if (start.get().isPaused().getAsBoolean()) {
+            // The confirmation has brought every earlier change, so no start overtakes a pause or a hold that was
+            // committed first.
+            if (start.get().isForbidden().getAsBoolean()) {
+                start.get().takeBack().run();
                 ending = Optional.of(pool -> start.get().undo());
                 return Optional.empty();
             }
         }
         confirmed.forEach(warnings);
+        noticed.forEach(channel::report);
         return start.map(run -> Instant.ofEpochSecond(run.run().due()));
     }
 
@@ -247,14 +410,17 @@ public final class JobRunner {
     }
 
     private CompletableFuture<?> commit(Membership membership, Epoch epoch, Map<String, String> values) {
-        CompletableFuture<Void> sent;
-        try {
-            sent = membership.writeCheckpointsAsync(epoch, values);
-        } catch (CheckpointException e) {
-            sent = CompletableFuture.failedFuture(e);
-        }
+        CompletableFuture<Void> sent = send(membership, epoch, values);
         write = Optional.of(sent);
         return sent.exceptionally(reportedLater -> null);
+    }
+
+    private static CompletableFuture<Void> send(Membership membership, Epoch epoch, Map<String, String> values) {
+        try {
+            return membership.writeCheckpointsAsync(epoch, values);
+        } catch (CheckpointException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     private void reportFailure(RuntimeException failure) {

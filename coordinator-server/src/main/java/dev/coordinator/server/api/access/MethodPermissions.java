@@ -118,7 +118,9 @@ final class MethodPermissions {
                 PoolOperationsServiceGrpc.getEvictMethod(),
                 JobServiceGrpc.getRunJobMethod(),
                 JobServiceGrpc.getPauseJobMethod(),
-                JobServiceGrpc.getResumeJobMethod());
+                JobServiceGrpc.getResumeJobMethod(),
+                JobServiceGrpc.getStopJobMethod(),
+                JobServiceGrpc.getHoldJobsMethod());
         always(
                 RequiredPermission.ofAllPools(Permission.OPERATE),
                 PolicyServiceGrpc.getPreferSiteMethod(),

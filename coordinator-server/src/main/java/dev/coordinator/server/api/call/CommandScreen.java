@@ -6,8 +6,10 @@ import dev.coordinator.lease.ClusterPolicy;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.lease.RenewalHandle;
+import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.lease.StatedLease;
 import dev.coordinator.server.auth.Permission;
@@ -50,6 +52,20 @@ public final class CommandScreen {
     }
 
     void submit(Caller caller, Command command, Urgency urgency, CommandCallback callback) {
+        if (command instanceof Command.CheckIn checkIn && !checkIn.jobs().isEmpty()) {
+            readVersion(RulesVersion.V5, false, callback, () -> screen(caller, command, urgency, callback));
+        } else {
+            screen(caller, command, urgency, callback);
+        }
+    }
+
+    private static boolean concernsRuns(Command command) {
+        return command instanceof Command.Operate operate
+                && (operate.operation() instanceof Operation.HoldJobs
+                        || operate.operation() instanceof Operation.StopRun);
+    }
+
+    private void screen(Caller caller, Command command, Urgency urgency, CommandCallback callback) {
         if (command instanceof Command.CheckIn checkIn && needsScreening(checkIn)) {
             boolean isExact =
                     checkIn.write().isPresent() || checkIn.attributes().leaseTtlMillis() != 0;
@@ -68,12 +84,16 @@ public final class CommandScreen {
                 Command screened = usesRules(RulesVersion.V4) ? leave : leave.withoutProcessDied();
                 log.submit(caller.quotaKey(), screened, urgency, callback);
             });
-        } else if (command instanceof Command.ChangePolicy) {
+        } else if (command instanceof Command.ChangePolicy || concernsRuns(command)) {
             readVersion(RulesVersion.V5, true, callback, () -> {
                 if (usesRules(RulesVersion.V5)) {
                     log.submit(caller.quotaKey(), command, urgency, callback);
                 } else {
-                    callback.completed(0, ClusterPolicy.NOT_FINALIZED);
+                    callback.completed(
+                            0,
+                            concernsRuns(command)
+                                    ? CommandResult.Rejected.needsRules(RulesVersion.V5)
+                                    : ClusterPolicy.NOT_FINALIZED);
                 }
             });
         } else {
@@ -86,7 +106,10 @@ public final class CommandScreen {
     }
 
     private boolean needsScreening(Command.CheckIn checkIn) {
-        return checkIn.write().isPresent() || checkIn.attributes().leaseTtlMillis() != 0 || defaultLease.millis() != 0;
+        return checkIn.write().isPresent()
+                || checkIn.attributes().leaseTtlMillis() != 0
+                || defaultLease.millis() != 0
+                || !checkIn.jobs().isEmpty();
     }
 
     /**
@@ -139,7 +162,9 @@ public final class CommandScreen {
         boolean mayState = usesRules(RulesVersion.V3);
         long stated = checkIn.attributes().leaseTtlMillis();
         String notice = stated == 0 ? "" : mayState ? denial(caller, checkIn) : StatedLease.NOT_FINALIZED;
-        Command screened = checkIn.withWrite(checkIn.write().filter(write -> rejection.isEmpty()))
+        boolean losesJobs = !checkIn.jobs().isEmpty() && !usesRules(RulesVersion.V5);
+        Command screened = checkIn.withJobs(losesJobs ? ReportedJobs.NONE : checkIn.jobs())
+                .withWrite(checkIn.write().filter(write -> rejection.isEmpty()))
                 .withLeaseTtl(notice.isEmpty() ? stated : 0, mayState ? defaultLease.millis() : 0);
         log.submit(caller.quotaKey(), screened, urgency, new CommandCallback() {
             @Override
@@ -147,7 +172,7 @@ public final class CommandScreen {
                 callback.completed(
                         logIndex,
                         result instanceof CommandResult.CheckInResult checkedIn
-                                ? amended(checkedIn, rejection, notice)
+                                ? amended(checkedIn, rejection, notice, losesJobs)
                                 : result);
             }
 
@@ -174,15 +199,18 @@ public final class CommandScreen {
     }
 
     /**
-     * A check-in that lost its stated lease gets no handle, because renewals would repeat it without. So the lease
+     * A check-in that lost its stated lease or its report about jobs gets no handle, because renewals would repeat it without. So that part
      * applies as soon as the obstacle is gone.
      */
     private CommandResult amended(
-            CommandResult.CheckInResult result, Optional<CheckpointResult> rejection, String notice) {
+            CommandResult.CheckInResult result,
+            Optional<CheckpointResult> rejection,
+            String notice,
+            boolean losesJobs) {
         CheckInExtras extras = rejection.map(result.extras()::withWrite).orElse(result.extras());
         extras.write().ifPresent(write -> writeMeter.accept(write.outcome()));
         return notice.isEmpty()
-                ? result.with(extras, result.renewalHandle())
+                ? result.with(extras, losesJobs ? RenewalHandle.NONE : result.renewalHandle())
                 : result.with(extras.withLeaseTtlNotice(notice), RenewalHandle.NONE);
     }
 }

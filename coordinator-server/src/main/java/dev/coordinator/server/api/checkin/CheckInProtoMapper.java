@@ -4,9 +4,11 @@ import dev.coordinator.lease.CheckInExtras;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.CommandResult.NextCheckIn;
 import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.JobOrders;
 import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.server.api.message.EnumProtoMapper;
 import dev.coordinator.server.api.message.PoolProtoMapper;
+import dev.coordinator.server.api.text.JobMessages;
 import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.CheckpointWriteResult;
@@ -83,6 +85,9 @@ public final class CheckInProtoMapper {
                             .setOutcome(EnumProtoMapper.outcome(result.outcome()))
                             .setMessage(result.message())));
             message.setLeaseTtlNotice(extras.leaseTtlNotice());
+            if (!extras.jobOrders().equals(JobOrders.NONE)) {
+                message.setJobRequests(JobMessages.requests(extras.jobOrders()));
+            }
         }
         return message.build();
     }

@@ -14,6 +14,7 @@ import dev.coordinator.lease.InstanceAttributes.Info;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.RenewalHandle;
+import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.StatedLease;
 import dev.coordinator.server.api.call.ApiErrors;
 import dev.coordinator.server.api.call.FieldViolations;
@@ -153,7 +154,8 @@ public final class CheckInRequestParser {
                 request.getRelease(),
                 mayCreatePool,
                 write(request),
-                0);
+                0,
+                request.hasJobReport() ? JobReportParser.parse(request.getJobReport()) : ReportedJobs.NONE);
     }
 
     /** An invalid write must not fail its check-in, so {@code CommandScreen} validates it. */

@@ -58,7 +58,8 @@ public final class NudgeDispatcher {
                 case EVICTED -> nudge(logIndex, change, change.to(), NudgeReason.NUDGE_REASON_DEPOSED);
                 case POOL_DELETED -> nudge(logIndex, change, change.from(), NudgeReason.NUDGE_REASON_DEPOSED);
                 case SEAT_TAKEN -> nudgePreviousIncarnation(change);
-                case CHECKPOINTS_CHANGED -> nudge(logIndex, change, change.to(), NudgeReason.NUDGE_REASON_JOB_REQUEST);
+                case CHECKPOINTS_CHANGED, JOB_STOP_REQUESTED ->
+                    nudge(logIndex, change, change.to(), NudgeReason.NUDGE_REASON_JOB_REQUEST);
                 case GRANTED,
                         DUAL_CLAIM,
                         POOL_CREATED,
@@ -72,7 +73,10 @@ public final class NudgeDispatcher {
                         QUIETED,
                         SWITCHOVER_SCHEDULED,
                         SWITCHOVER_BEGUN,
-                        SWITCHOVER_DROPPED -> {}
+                        SWITCHOVER_DROPPED,
+                        JOB_FAILED,
+                        JOB_INTERRUPTED,
+                        JOB_MISSED -> {}
             }
         }
     }

@@ -93,8 +93,9 @@ public final class DrainPlan {
                         countCordon(each.getLabelsMap(), each.getCordon().getComment()));
         Optional<Instance> successor = bestElsewhere(pool, instances);
         PoolDrain drain = new PoolDrain(pool, instances, request.getLabel(), this::isOnHost);
-        Optional<DrainStep.Builder> next =
-                request.getUndo() ? drain.undo() : drain.next(successor, request.getInterruptJobs());
+        Optional<DrainStep.Builder> next = request.getUndo()
+                ? drain.undo()
+                : drain.next(successor, request.getInterruptJobs(), request.getHoldsJobs());
         if (next.filter(step -> !step.getSuccessor().isEmpty()).isPresent()) {
             countPrimary(successor.orElseThrow().getLabelsMap());
         }

@@ -1,6 +1,7 @@
 package dev.coordinator.server.api.drain;
 
 import dev.coordinator.common.text.DurationText;
+import dev.coordinator.server.api.text.JobStatus;
 import dev.coordinator.v1.DrainStep;
 import dev.coordinator.v1.DrainStepKind;
 import dev.coordinator.v1.Instance;
@@ -20,6 +21,9 @@ import java.util.function.Predicate;
  * not. A pool is never left without a candidate, and a cordon of another origin is never replaced or lifted.
  */
 final class PoolDrain {
+
+    /** A hold lasts 20 s, so the caller repeats it every 5 s. */
+    private static final long RENEW_HOLD_BELOW_MILLIS = 15_000;
 
     private final Pool pool;
     private final List<Instance> instances;
@@ -53,8 +57,9 @@ final class PoolDrain {
      * The next step of the drain; empty if the pool is finished.
      *
      * @param successor the best candidate on another host
+     * @param holdsJobs whether the caller can hold back the next runs of jobs
      */
-    Optional<DrainStep.Builder> next(Optional<Instance> successor, boolean interruptsJobs) {
+    Optional<DrainStep.Builder> next(Optional<Instance> successor, boolean interruptsJobs, boolean holdsJobs) {
         boolean hasPrimary = pool.hasPrimary() && ids(onHost).contains(primaryId());
         if (open.isEmpty() && !hasPrimary) {
             return expiringCordon();
@@ -68,7 +73,7 @@ final class PoolDrain {
             return !hasPrimary && haveLeft() ? Optional.empty() : obstacle;
         }
         if (hasPrimary) {
-            return Optional.of(switchOver(successor.orElseThrow().getInstanceId(), interruptsJobs));
+            return Optional.of(switchOver(successor.orElseThrow().getInstanceId(), interruptsJobs, holdsJobs));
         }
         return Optional.of(step(DrainStepKind.DRAIN_STEP_KIND_CORDON, "cordon " + few(ids(open)))
                 .addAllInstanceIds(ids(open))
@@ -88,21 +93,34 @@ final class PoolDrain {
                 : Optional.of(skip("no other instance can be primary", "Start or uncordon one on another host"));
     }
 
-    private DrainStep.Builder switchOver(String to, boolean interruptsJobs) {
+    private DrainStep.Builder switchOver(String to, boolean interruptsJobs, boolean holdsJobs) {
         String move = "switch over to " + to + ", then cordon " + few(ids(open));
         Optional<String> job = pool.getJobsList().stream()
-                .filter(each -> each.getResult() == JobResult.JOB_RESULT_RUNNING || each.getStartsSoon())
+                .filter(each -> isBusy(each) || (holdsJobs && !interruptsJobs && needsHold(each)))
                 .map(Job::getName)
                 .findFirst();
         DrainStep.Builder step;
         if (job.isPresent() && !interruptsJobs) {
             step = step(DrainStepKind.DRAIN_STEP_KIND_WAIT, "wait for the job " + job.get() + ", " + move)
-                    .setJob(job.get());
+                    .setJob(job.get())
+                    .setHoldJobs(holdsJobs
+                            && pool.getJobsList().stream()
+                                    .anyMatch(each ->
+                                            each.getHoldable() && each.getHeldForMs() < RENEW_HOLD_BELOW_MILLIS));
         } else {
             step = step(DrainStepKind.DRAIN_STEP_KIND_SWITCH_OVER, move).addInstanceIds(to);
             job.ifPresent(name -> step.setWarning("the handover interrupts the job " + name));
         }
         return step.setSuccessor(to).setWithinMs(handoverMillis()).setLosesLastStandby(losesLastStandby());
+    }
+
+    private static boolean isBusy(Job job) {
+        return job.getResult() == JobResult.JOB_RESULT_RUNNING || job.hasBackground() || job.getStartsSoon();
+    }
+
+    /** A frequent job has no idle moment that lasts until the handover. */
+    private static boolean needsHold(Job job) {
+        return job.getHoldable() && JobStatus.isFrequent(job) && !JobStatus.isHeld(job);
     }
 
     private boolean losesLastStandby() {

@@ -36,8 +36,8 @@ final class EventGrouper {
     private int groups;
     private long events;
 
-    /** What the events of a group have in common: an operator's request, or else a host. */
-    private record Origin(EventCause cause, ChangeKind kind, String host, Requester requester) {
+    /** What the events of a group have in common: an operator's request, or else a host. Jobs that fail are kept apart, because each has its own error. */
+    private record Origin(EventCause cause, ChangeKind kind, String host, Requester requester, String job) {
 
         static Origin of(HistoryEvent event) {
             Requester requester = ChangeText.requester(event.change());
@@ -45,12 +45,19 @@ final class EventGrouper {
                     && !requester.name().isEmpty()
                     && event.change().cause() != ChangeCause.NONE;
             boolean isOperation = event.cause() == EventCause.EVENT_CAUSE_OPERATION;
-            boolean isOfHost = !isRequested && !isOperation && event.cause() != EventCause.EVENT_CAUSE_START;
+            boolean isOfCluster = event.cause() == EventCause.EVENT_CAUSE_START
+                    || event.cause() == EventCause.EVENT_CAUSE_UNREACHABLE;
+            boolean isOfHost = !isRequested && !isOperation && !isOfCluster;
+            ChangeKind kind = event.change().kind();
             return new Origin(
                     event.cause(),
-                    isOperation ? event.change().kind() : ChangeKind.GRANTED,
+                    isOperation || kind.isJobEvent() ? kind : ChangeKind.GRANTED,
                     isOfHost ? event.host() : "",
-                    isRequested ? requester : Requester.NONE);
+                    isRequested ? requester : Requester.NONE,
+                    kind == ChangeKind.JOB_FAILED
+                            ? event.pool() + " "
+                                    + event.change().job().orElseThrow().job()
+                            : "");
         }
     }
 

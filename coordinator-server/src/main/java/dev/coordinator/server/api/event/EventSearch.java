@@ -14,10 +14,10 @@ import dev.coordinator.v1.ListEventsResponse;
 import dev.coordinator.v1.Severity;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Search for events in the histories of all pools. It is called by one thread at a time. */
 final class EventSearch {
@@ -107,10 +107,9 @@ final class EventSearch {
 
     /** Makes one group of each series, so that a crash loop takes one line. All kinds of failure count as similar. */
     private void addWithSeries(List<HistoryEvent> events) {
-        Map<EventCause, List<HistoryEvent>> similar = new EnumMap<>(EventCause.class);
+        Map<String, List<HistoryEvent>> similar = new TreeMap<>();
         for (HistoryEvent event : events) {
-            EventCause key = event.isFailure() ? EventCause.EVENT_CAUSE_CRASH : event.cause();
-            List<HistoryEvent> series = similar.computeIfAbsent(key, first -> new ArrayList<>());
+            List<HistoryEvent> series = similar.computeIfAbsent(seriesOf(event), first -> new ArrayList<>());
             if (!series.isEmpty()
                     && event.startMillis() - series.get(series.size() - 1).startMillis()
                             > MAX_PAUSE_OF_A_SERIES_MILLIS) {
@@ -120,6 +119,13 @@ final class EventSearch {
             series.add(event);
         }
         similar.values().forEach(this::addSeries);
+    }
+
+    private static String seriesOf(HistoryEvent event) {
+        return event.cause() == EventCause.EVENT_CAUSE_JOB
+                ? event.change().kind() + " "
+                        + event.change().job().orElseThrow().job()
+                : (event.isFailure() ? EventCause.EVENT_CAUSE_CRASH : event.cause()).name();
     }
 
     private void addSeries(List<HistoryEvent> series) {

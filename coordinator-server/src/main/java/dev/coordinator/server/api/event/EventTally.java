@@ -31,6 +31,7 @@ final class EventTally {
     private long lastMillis;
     private long longestOutageMillis;
     private int count = 1;
+    private long runs;
     private int ongoing;
     private boolean isCrashLoop;
 
@@ -44,6 +45,7 @@ final class EventTally {
         firstMillis = event.startMillis();
         lastMillis = event.startMillis();
         longestOutageMillis = event.outageMillis();
+        runs = event.runs();
         ongoing = event.isOngoing() ? 1 : 0;
     }
 
@@ -79,6 +81,7 @@ final class EventTally {
         lastMillis = Math.max(lastMillis, other.lastMillis);
         longestOutageMillis = Math.max(longestOutageMillis, other.longestOutageMillis);
         count += other.count;
+        runs += other.runs;
         ongoing += other.ongoing;
         other.newest.forEach(this::keepIfNew);
     }
@@ -150,11 +153,18 @@ final class EventTally {
         }
         int moves = count - ongoing;
         String failovers = moves == 0 ? "" : ": " + moves + (moves == 1 ? " failover" : " failovers");
+        if (cause == EventCause.EVENT_CAUSE_JOB) {
+            String many = ChangeText.ofMany(example.change().kind(), (int) Math.min(runs, Integer.MAX_VALUE));
+            return pool.isEmpty()
+                    ? many + onHost
+                    : many + within + "; the last: " + newest.get(0).text();
+        }
         if (!pool.isEmpty() && !example.isFailure()) {
             String what = switch (cause) {
                 case EVENT_CAUSE_PLANNED -> " planned handovers";
                 case EVENT_CAUSE_FORCED -> " forced failovers";
                 case EVENT_CAUSE_CONFLICT -> " conflicts";
+                case EVENT_CAUSE_UNREACHABLE -> " times without a response from the cluster";
                 default -> " changes";
             };
             return count + what + within + "; the last: " + newest.get(0).text();
@@ -167,6 +177,9 @@ final class EventTally {
             case EVENT_CAUSE_SILENT ->
                 (host.isEmpty() || !pool.isEmpty() ? count + " primaries" + onHost : "host " + host) + " fell silent"
                         + failovers;
+            case EVENT_CAUSE_UNREACHABLE ->
+                "the cluster was unreachable for " + count
+                        + " primaries, which stopped and then got their leases again";
             case EVENT_CAUSE_CRASH -> count + " processes died" + onHost + failovers;
             case EVENT_CAUSE_UNHEALTHY -> count + " primaries" + onHost + " reported that they can't work" + failovers;
             case EVENT_CAUSE_FORCED -> count + " forced failovers" + by;
@@ -174,7 +187,7 @@ final class EventTally {
                 count + " planned handovers" + (host.isEmpty() ? "" : " from host " + host) + by;
             case EVENT_CAUSE_START -> count + " pools got their first primary";
             case EVENT_CAUSE_CONFLICT -> count + " conflicts between processes" + onHost;
-            case EVENT_CAUSE_OPERATION, EVENT_CAUSE_UNSPECIFIED, UNRECOGNIZED ->
+            case EVENT_CAUSE_OPERATION, EVENT_CAUSE_JOB, EVENT_CAUSE_UNSPECIFIED, UNRECOGNIZED ->
                 ChangeText.ofMany(change.kind(), count) + onHost + by;
         };
     }

@@ -6,8 +6,10 @@ import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.HistoryView;
 import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.JobEvent;
 import dev.coordinator.server.api.message.PoolProtoMapper;
 import dev.coordinator.server.api.text.ChangeText;
+import dev.coordinator.server.api.text.JobMessages;
 import dev.coordinator.v1.EventCause;
 import dev.coordinator.v1.PoolEvent;
 import dev.coordinator.v1.Severity;
@@ -81,6 +83,10 @@ record HistoryEvent(
     }
 
     private static HistoryEvent other(HistoryView history, Change change) {
+        if (change.kind().isJobEvent()) {
+            return new HistoryEvent(
+                    change, EventCause.EVENT_CAUSE_JOB, history.hostOf(change.from()), change.wallMillis(), 0, false);
+        }
         boolean isConflict = change.kind() == ChangeKind.DUAL_CLAIM || change.kind() == ChangeKind.DUPLICATE_ID;
         EventCause cause = isConflict ? EventCause.EVENT_CAUSE_CONFLICT : EventCause.EVENT_CAUSE_OPERATION;
         return new HistoryEvent(change, cause, history.hostOf(change.to()), change.wallMillis(), 0, false);
@@ -95,7 +101,8 @@ record HistoryEvent(
         }
         return switch (change.cause()) {
             case FIRST -> EventCause.EVENT_CAUSE_START;
-            case EXPIRED, ANSWER_LOST -> EventCause.EVENT_CAUSE_SILENT;
+            case EXPIRED -> EventCause.EVENT_CAUSE_SILENT;
+            case ANSWER_LOST -> EventCause.EVENT_CAUSE_UNREACHABLE;
             case PROCESS_DIED, SUPERSEDED -> EventCause.EVENT_CAUSE_CRASH;
             case UNELECTABLE -> EventCause.EVENT_CAUSE_UNHEALTHY;
             default -> EventCause.EVENT_CAUSE_FORCED;
@@ -104,6 +111,11 @@ record HistoryEvent(
 
     String pool() {
         return change.pool().value();
+    }
+
+    /** Number of the runs that it tells of; 0 unless it is the event of a job. */
+    int runs() {
+        return change.job().map(JobEvent::runs).orElse(0);
     }
 
     long endMillis() {
@@ -121,12 +133,16 @@ record HistoryEvent(
         if (isOngoing
                 || outageMillis >= Change.LONG_HANDOVER_MILLIS
                 || cause == EventCause.EVENT_CAUSE_CONFLICT
-                || (cause == EventCause.EVENT_CAUSE_SILENT && change.cause() != ChangeCause.ANSWER_LOST)) {
+                || cause == EventCause.EVENT_CAUSE_SILENT) {
             return Severity.SEVERITY_PROBLEM;
         }
         boolean isSetback = switch (change.kind()) {
             case DRAIN_CALLED_OFF, SWITCHOVER_DROPPED, EVICTED, QUIETED, POOL_DELETED -> true;
-            default -> isFailure() || cause == EventCause.EVENT_CAUSE_FORCED;
+            default ->
+                isFailure()
+                        || cause == EventCause.EVENT_CAUSE_FORCED
+                        || cause == EventCause.EVENT_CAUSE_UNREACHABLE
+                        || cause == EventCause.EVENT_CAUSE_JOB;
         };
         return isSetback ? Severity.SEVERITY_WARNING : Severity.SEVERITY_INFO;
     }
@@ -137,7 +153,7 @@ record HistoryEvent(
     }
 
     PoolEvent message() {
-        return PoolEvent.newBuilder()
+        PoolEvent.Builder message = PoolEvent.newBuilder()
                 .setPool(pool())
                 .setTime(PoolProtoMapper.timestamp(startMillis))
                 .setCause(cause)
@@ -147,7 +163,8 @@ record HistoryEvent(
                 .setTo(change.to().map(InstanceId::value).orElse(""))
                 .setHost(host)
                 .setOutageMs(outageMillis)
-                .setOngoing(isOngoing)
-                .build();
+                .setOngoing(isOngoing);
+        change.job().ifPresent(event -> message.setJob(JobMessages.incident(event)));
+        return message.build();
     }
 }

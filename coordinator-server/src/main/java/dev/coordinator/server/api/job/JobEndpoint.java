@@ -1,6 +1,7 @@
 package dev.coordinator.server.api.job;
 
 import com.google.protobuf.Message;
+import com.google.protobuf.Timestamp;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
 import dev.coordinator.gateway.errors.ErrorStatuses;
@@ -8,6 +9,8 @@ import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.job.internal.PendingRequests;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
+import dev.coordinator.lease.JobOrders;
+import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.Requester;
@@ -31,10 +34,13 @@ import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.time.Time;
+import dev.coordinator.v1.BackgroundRuns;
 import dev.coordinator.v1.CountJobsRequest;
 import dev.coordinator.v1.CountJobsResponse;
 import dev.coordinator.v1.GetJobRequest;
 import dev.coordinator.v1.GetJobResponse;
+import dev.coordinator.v1.HoldJobsRequest;
+import dev.coordinator.v1.HoldJobsResponse;
 import dev.coordinator.v1.Job;
 import dev.coordinator.v1.JobResult;
 import dev.coordinator.v1.JobServiceGrpc;
@@ -46,6 +52,8 @@ import dev.coordinator.v1.ResumeJobRequest;
 import dev.coordinator.v1.ResumeJobResponse;
 import dev.coordinator.v1.RunJobRequest;
 import dev.coordinator.v1.RunJobResponse;
+import dev.coordinator.v1.StopJobRequest;
+import dev.coordinator.v1.StopJobResponse;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +64,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** gRPC service with which operators list, run, pause and resume scheduled jobs. */
+/** gRPC service with which operators list, run, pause, resume, stop and hold scheduled jobs. */
 public final class JobEndpoint extends JobServiceGrpc.JobServiceImplBase {
 
     private final StateReader reader;
@@ -197,6 +205,82 @@ public final class JobEndpoint extends JobServiceGrpc.JobServiceImplBase {
                 job -> ResumeJobResponse.newBuilder().setJob(job).build());
     }
 
+    @Override
+    public void stopJob(StopJobRequest request, StreamObserver<StopJobResponse> observer) {
+        Responder<StopJobResponse> responder = Responder.to(observer, executors);
+        FieldViolations violations = new FieldViolations();
+        RequestedBy requestedBy = RequestedBy.of(request);
+        requestedBy.validate(violations);
+        Caller caller = Caller.current();
+        key(request, violations).ifValid(responder, key -> {
+            Requester requester = requestedBy.toRequester();
+            find(key, ReadConsistency.LINEARIZABLE, responder, (pool, status) -> {
+                Optional<Timestamp> due = runToStop(request, status.job());
+                if (due.isEmpty()) {
+                    String which = request.hasDue() ? " has no run with that due time in progress" : " is not running";
+                    responder.fail(error(Code.FAILED_PRECONDITION, "job " + key.job() + which, "JOB_NOT_RUNNING"));
+                } else if (!status.job().getStoppable()) {
+                    responder.fail(notOperable(
+                                    "the primary can't stop a run of job " + key.job()
+                                            + ". That needs 'coordctl cron' or 'coordctl run' of a release after 1.1.0, and a finalized upgrade of the cluster")
+                            .orElseThrow());
+                } else {
+                    Operation stop = new Operation.StopRun(
+                            new JobOrders.RunId(key.job(), due.get().getSeconds()));
+                    write(
+                            caller,
+                            new Command.Operate(key.pool(), stop, requester),
+                            responder,
+                            () -> respondWithJob(
+                                    key,
+                                    responder,
+                                    job -> StopJobResponse.newBuilder()
+                                            .setJob(job)
+                                            .setDue(due.get())
+                                            .build()));
+                }
+            });
+        });
+    }
+
+    /** Returns the due time of the run that the request means; empty if no such run is in progress. */
+    private static Optional<Timestamp> runToStop(StopJobRequest request, Job job) {
+        boolean isRunning = job.getResult() == JobResult.JOB_RESULT_RUNNING;
+        BackgroundRuns background = job.getBackground();
+        if (!request.hasDue()) {
+            return isRunning
+                    ? Optional.of(job.getLastRun())
+                    : Optional.of(background.getFirstDue()).filter(due -> job.hasBackground());
+        }
+        long due = request.getDue().getSeconds();
+        boolean mayBeInBackground = job.hasBackground()
+                && background.getFirstDue().getSeconds() <= due
+                && due <= background.getLastDue().getSeconds();
+        return mayBeInBackground || (isRunning && due == job.getLastRun().getSeconds())
+                ? Optional.of(Timestamp.newBuilder().setSeconds(due).build())
+                : Optional.empty();
+    }
+
+    @Override
+    public void holdJobs(HoldJobsRequest request, StreamObserver<HoldJobsResponse> observer) {
+        Responder<HoldJobsResponse> responder = Responder.to(observer, executors);
+        FieldViolations violations = new FieldViolations();
+        RequestedBy requestedBy = RequestedBy.of(request);
+        requestedBy.validate(violations);
+        violations.requirePool(request.getPool());
+        Caller caller = Caller.current();
+        violations
+                .validated(() -> new Command.Operate(
+                        new PoolName(request.getPool()), new Operation.HoldJobs(), requestedBy.toRequester()))
+                .ifValid(
+                        responder,
+                        hold -> write(
+                                caller,
+                                hold,
+                                responder,
+                                () -> responder.buildAndSend(HoldJobsResponse::getDefaultInstance)));
+    }
+
     /**
      * The pool may change between the check and the write. That is harmless: a request only waits for a primary that
      * follows it, and the response is computed afterwards, so it never reports a pause that the primary ignores.
@@ -260,7 +344,8 @@ public final class JobEndpoint extends JobServiceGrpc.JobServiceImplBase {
         commands.submit(caller, update, Urgency.NOW, new CommandCallback() {
             @Override
             public void completed(long logIndex, CommandResult result) {
-                if (result instanceof CommandResult.CheckpointsUpdated) {
+                if (result instanceof CommandResult.CheckpointsUpdated
+                        || result instanceof CommandResult.OperationAccepted) {
                     then.run();
                 } else {
                     responder.fail(commands.rejectionError(result));

@@ -22,6 +22,7 @@ import dev.coordinator.lease.PoolView.SuspensionView;
 import dev.coordinator.lease.SettingsOverrides;
 import dev.coordinator.server.api.text.ChangeText;
 import dev.coordinator.server.api.text.ExplanationText;
+import dev.coordinator.server.api.text.JobMessages;
 import dev.coordinator.server.api.text.JobStatus;
 import dev.coordinator.server.api.text.PoolFindings;
 import dev.coordinator.server.config.RequiredPools;
@@ -62,7 +63,8 @@ public final class PoolProtoMapper {
                 .addAllFindings(
                         PoolFindings.of(view, required.contains(view.name().value()), nowMillis));
         JobStatus.allOf(view, nowMillis)
-                .forEach(status -> pool.addJobs(status.job().toBuilder().clearRuns()));
+                .forEach(status ->
+                        pool.addJobs(status.job().toBuilder().clearRuns().clearLastIncident()));
         view.pause().ifPresent(pause -> pool.setPause(suspension(pause)));
         view.scheduledSwitchover().ifPresent(switchover -> pool.setScheduledSwitchover(scheduled(switchover)));
         view.dualClaims().forEach(dualClaim -> pool.addAlarms(alarm(dualClaim)));
@@ -223,6 +225,7 @@ public final class PoolProtoMapper {
         if (change.scheduledWallMillis() != 0) {
             message.setScheduledAt(timestamp(change.scheduledWallMillis()));
         }
+        change.job().ifPresent(event -> message.setJob(JobMessages.incident(event)));
         change.rankedCandidates().forEach(each -> message.addCandidates(candidate(each)));
         return message.build();
     }

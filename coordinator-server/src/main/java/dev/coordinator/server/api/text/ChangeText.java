@@ -57,6 +57,10 @@ public final class ChangeText {
                     case EVICTED -> " instances were evicted";
                     case SETTINGS_CHANGED -> " changes of settings";
                     case CHECKPOINTS_CHANGED -> " changes of checkpoints or jobs";
+                    case JOB_FAILED -> " runs of jobs failed";
+                    case JOB_INTERRUPTED -> " runs of jobs were interrupted";
+                    case JOB_MISSED -> " runs of jobs were missed";
+                    case JOB_STOP_REQUESTED -> " runs of jobs were asked to stop";
                     case POOL_DELETED -> " pools were deleted";
                     case QUIETED -> " pools waited after a recovery";
                     case DRAIN_CALLED_OFF -> " handovers were cancelled";
@@ -88,8 +92,16 @@ public final class ChangeText {
         return switch (kind) {
             case GRANTED, DRAIN_CALLED_OFF -> Severity.SEVERITY_GOOD;
             case VACATED, DUAL_CLAIM, DUPLICATE_ID, POOL_DELETED -> Severity.SEVERITY_PROBLEM;
-            case DESIGNATED, DRAINING, PAUSED, CORDONED, EVICTED, SWITCHOVER_DROPPED, QUIETED ->
-                Severity.SEVERITY_WARNING;
+            case DESIGNATED,
+                    DRAINING,
+                    PAUSED,
+                    CORDONED,
+                    EVICTED,
+                    SWITCHOVER_DROPPED,
+                    QUIETED,
+                    JOB_FAILED,
+                    JOB_INTERRUPTED,
+                    JOB_MISSED -> Severity.SEVERITY_WARNING;
             case POOL_CREATED,
                     POOL_REMOVED,
                     SETTINGS_CHANGED,
@@ -98,7 +110,8 @@ public final class ChangeText {
                     UNCORDONED,
                     SWITCHOVER_SCHEDULED,
                     SWITCHOVER_BEGUN,
-                    CHECKPOINTS_CHANGED -> Severity.SEVERITY_INFO;
+                    CHECKPOINTS_CHANGED,
+                    JOB_STOP_REQUESTED -> Severity.SEVERITY_INFO;
         };
     }
 
@@ -121,6 +134,10 @@ public final class ChangeText {
             case SETTINGS_CHANGED -> "the settings were changed";
             case CHECKPOINTS_CHANGED ->
                 describeJobRequest(change.trigger().requester().comment()).orElse("the checkpoints were changed");
+            case JOB_FAILED, JOB_INTERRUPTED, JOB_MISSED ->
+                change.job().map(JobEventText::of).orElse("a run of a job has gone wrong");
+            case JOB_STOP_REQUESTED ->
+                change.job().map(JobEventText::stopRequest).orElse("a stop of a run was requested");
             case SEAT_TAKEN -> "another incarnation took over the instance id " + to;
             case DUPLICATE_ID -> "two processes check in as " + to;
             case PAUSED -> "automatic failover is paused";
@@ -166,7 +183,7 @@ public final class ChangeText {
             case PROCESS_DIED -> "the process has died";
             case SUPERSEDED -> "the process was restarted";
             case FIRST -> "the pool's first primary";
-            case ANSWER_LOST -> "it had not received the last response";
+            case ANSWER_LOST -> "it had no response from the cluster in time";
             case LAPSED -> "it has expired";
             case NO_SHOW -> "it did not check in";
             default -> change.cause().name().toLowerCase(Locale.ROOT).replace('_', ' ');

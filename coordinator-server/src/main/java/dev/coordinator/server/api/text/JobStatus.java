@@ -1,5 +1,6 @@
 package dev.coordinator.server.api.text;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.Timestamp;
 import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.job.internal.JobRecord;
@@ -7,17 +8,26 @@ import dev.coordinator.job.internal.JobRecord.RunResult;
 import dev.coordinator.job.internal.PastRuns;
 import dev.coordinator.job.internal.PastRuns.PastRun;
 import dev.coordinator.job.internal.PendingRequests;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.JobEvent;
+import dev.coordinator.lease.JobEvent.RunOutcome;
+import dev.coordinator.lease.JobsView.InstanceReport;
 import dev.coordinator.lease.PoolView;
+import dev.coordinator.lease.ReportedJobs.JobOrigin;
+import dev.coordinator.lease.ReportedJobs.ReportedJob;
 import dev.coordinator.v1.Job;
+import dev.coordinator.v1.JobOrBuilder;
 import dev.coordinator.v1.JobResult;
 import dev.coordinator.v1.JobRun;
 import dev.coordinator.v1.Suspension;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +46,9 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
     private static final long RECENT_MILLIS = Duration.ofDays(1).toMillis();
 
     private static final long SOON_SECONDS = 3;
+
+    /** A shorter hold may end before a handover has reached the primary. */
+    private static final long MIN_HOLD_MILLIS = 5_000;
 
     /** Limits what the labels of a pool can add to a response. */
     private static final int MAX_JOBS = 64;
@@ -87,6 +100,17 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
         return job.getName();
     }
 
+    /** Whether the primary starts no run of the job for long enough to hand over. */
+    public static boolean isHeld(JobOrBuilder job) {
+        return job.getHeldForMs() >= MIN_HOLD_MILLIS;
+    }
+
+    /** Whether the job is due so often that a run may start at any moment. */
+    public static boolean isFrequent(JobOrBuilder job) {
+        return job.hasNextRun()
+                && job.getNextRun().getSeconds() - job.getLastRun().getSeconds() <= 2 * SOON_SECONDS;
+    }
+
     public boolean hasFailed() {
         return troubles.containsKey(JobTrouble.FAILED) || troubles.containsKey(JobTrouble.FAILED_RECENTLY);
     }
@@ -99,6 +123,14 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
         private final AnnouncedJobs announced;
         private final PendingRequests requests;
         private final long wallMillis;
+        private final JobOrigin origin;
+
+        /** The job as people know it, with the word "job". */
+        private final String label;
+
+        /** Its runs that have gone wrong, newest first. */
+        private final List<Change> events;
+
         private final Job.Builder job = Job.newBuilder();
         private final Map<JobTrouble, String> troubles = new EnumMap<>(JobTrouble.class);
 
@@ -108,6 +140,18 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
             this.announced = announced;
             this.requests = new PendingRequests(pool.checkpoints().values(), name);
             this.wallMillis = wallMillis;
+            this.events = Lists.reverse(pool.jobs().changes()).stream()
+                    .filter(change -> change.job().orElseThrow().job().equals(name))
+                    .toList();
+            this.origin = pool.jobs().reports().stream()
+                    .sorted(Comparator.comparing((InstanceReport each) -> !each.holdsLease())
+                            .thenComparing(each -> !each.live()))
+                    .flatMap(each -> each.report().job(name).stream())
+                    .map(ReportedJob::origin)
+                    .findFirst()
+                    .or(() -> latest(event -> true).map(JobEvent::origin))
+                    .orElse(JobOrigin.UNKNOWN);
+            this.label = JobEventText.job(name, origin);
         }
 
         JobStatus read() {
@@ -127,6 +171,8 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
                             .setActor(pause.by())
                             .setComment(pause.reason())));
             readAnnouncements(record != null);
+            readReports();
+            checkBackground();
             checkRequestedRun();
             job.setStartsSoon(startsSoon());
             return new JobStatus(job.build(), troubles, announced.silentPrimary());
@@ -136,11 +182,11 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
             announced
                     .schedule(name)
                     .ifPresent(schedule -> job.setSchedule(schedule.text()).setTimeZone(schedule.zone()));
-            announced.difference(name).ifPresent(text -> troubles.put(JobTrouble.DIFFERS, "job " + name + ": " + text));
+            announced.difference(name).ifPresent(text -> troubles.put(JobTrouble.DIFFERS, label + ": " + text));
             if (!job.getPaused() || pool.primary().isPresent()) {
                 announced
                         .whyNotRun(name, hasRecord)
-                        .ifPresent(why -> troubles.put(JobTrouble.NOT_RUN, "job " + name + " doesn't run: " + why));
+                        .ifPresent(why -> troubles.put(JobTrouble.NOT_RUN, label + " doesn't run: " + why));
             }
             if (job.hasPause()) {
                 String outcome = job.getPaused() ? "would continue on " : "continues on the primary ";
@@ -148,8 +194,62 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
                         .silentInstance()
                         .ifPresent(id -> troubles.put(
                                 JobTrouble.PAUSE_IGNORED,
-                                "job " + name + " " + outcome + id + ", which doesn't follow its pause"));
+                                label + " " + outcome + id + ", which doesn't follow its pause"));
             }
+        }
+
+        private void readReports() {
+            if (!origin.equals(JobOrigin.UNKNOWN)) {
+                job.setSource(JobMessages.source(origin));
+            }
+            latest(event -> event.outcome() != RunOutcome.MISSED)
+                    .ifPresent(event -> job.setLastIncident(JobMessages.incident(event)));
+            pool.jobs().reports().stream()
+                    .filter(InstanceReport::holdsLease)
+                    .flatMap(primary -> primary.report().job(name).stream())
+                    .forEach(reported -> {
+                        job.setTimeLimitMs(reported.timeLimitMillis())
+                                .setStoppable(reported.stoppable())
+                                .setHoldable(true)
+                                .setHeldForMs(pool.jobs().heldForMillis());
+                        reported.background()
+                                .filter(background -> isPrimary(background.epoch()))
+                                .ifPresent(background -> job.setBackground(JobMessages.background(background)));
+                    });
+        }
+
+        /** The record shows such a run as finished, so only its event tells that its work was cut off. */
+        private void checkBackground() {
+            for (Change change : events) {
+                JobEvent event = change.job().orElseThrow();
+                if (event.background() && isRecent(change.wallMillis())) {
+                    troubles.putIfAbsent(
+                            event.outcome() == RunOutcome.INTERRUPTED
+                                    ? JobTrouble.INTERRUPTED
+                                    : JobTrouble.FAILED_RECENTLY,
+                            label + ": " + JobEventText.outcome(event));
+                }
+            }
+        }
+
+        private Optional<JobEvent> latest(Predicate<JobEvent> filter) {
+            return events.stream()
+                    .flatMap(change -> change.job().stream())
+                    .filter(filter)
+                    .findFirst();
+        }
+
+        /** Where and why a run has failed. */
+        private String cause(JobRun run) {
+            Optional<JobEvent> event = latest(
+                    each -> !each.background() && each.due() == run.getDue().getSeconds());
+            String reason = event.map(each -> switch (each.outcome()) {
+                        case TIMED_OUT -> " at its time limit";
+                        case STOPPED -> " because an operator stopped it";
+                        case FAILED, INTERRUPTED, MISSED -> "";
+                    })
+                    .orElse("");
+            return place(run) + reason + event.map(JobEventText::lastError).orElse("");
         }
 
         private void checkRequestedRun() {
@@ -157,17 +257,15 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
             if (job.getRunRequested() && job.getResult() != JobResult.JOB_RESULT_RUNNING && isLate(requestedAt)) {
                 troubles.putIfAbsent(
                         JobTrouble.OVERDUE,
-                        "job " + name + ": the run that was requested at " + ChangeText.time(requestedAt)
-                                + " has not started");
+                        label + ": the run that was requested at " + ChangeText.time(requestedAt) + " has not started");
             }
         }
 
         private boolean startsSoon() {
             long next = job.getNextRun().getSeconds();
-            boolean isDue = job.hasNextRun()
-                    && next * 1000 - wallMillis <= SOON_SECONDS * 1000
-                    && next - job.getLastRun().getSeconds() > 2 * SOON_SECONDS;
+            boolean isDue = job.hasNextRun() && next * 1000 - wallMillis <= SOON_SECONDS * 1000 && !isFrequent(job);
             return (isDue || job.getRunRequested())
+                    && !isHeld(job)
                     && pool.primary().isPresent()
                     && !troubles.containsKey(JobTrouble.OVERDUE)
                     && !troubles.containsKey(JobTrouble.NOT_RUN);
@@ -237,7 +335,7 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
             if (job.getOverdue()) {
                 troubles.put(
                         JobTrouble.OVERDUE,
-                        "job " + name + " is overdue since "
+                        label + " is overdue since "
                                 + ChangeText.time(job.getNextRun().getSeconds() * 1000)
                                 + (job.getResult() == JobResult.JOB_RESULT_RUNNING
                                         ? ", because " + lastRun + " has not ended"
@@ -245,7 +343,7 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
             }
             long interruptedAt = record.interrupted().at() * 1000;
             if (job.getResult() == JobResult.JOB_RESULT_INTERRUPTED) {
-                troubles.put(JobTrouble.INTERRUPTED, "job " + name + ": " + lastRun + " was interrupted");
+                troubles.put(JobTrouble.INTERRUPTED, label + ": " + lastRun + " was interrupted");
             } else if (isRecent(interruptedAt)) {
                 troubles.put(JobTrouble.INTERRUPTED, tally("interrupted", job.getInterrupted(), interruptedAt));
             }
@@ -263,20 +361,20 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
             }
             long failures = record.run().failures();
             if (job.getResult() == JobResult.JOB_RESULT_FAILED) {
-                troubles.put(JobTrouble.FAILED, "job " + name + ": " + lastRun + " has failed" + place(job.getRuns(0)));
+                troubles.put(JobTrouble.FAILED, label + ": " + lastRun + " has failed" + cause(job.getRuns(0)));
             } else if (failures > 0) {
                 troubles.put(
                         JobTrouble.FAILED,
-                        "job " + name + " has " + failures + (failures == 1 ? " failed run" : " failed runs")
+                        label + " has " + failures + (failures == 1 ? " failed run" : " failed runs")
                                 + ", and none has succeeded since");
             } else if (isRecent(failedAt * 1000)) {
                 troubles.put(
                         JobTrouble.FAILED_RECENTLY,
-                        "job " + name + ": a run failed at " + ChangeText.time(failedAt * 1000)
+                        label + ": a run failed at " + ChangeText.time(failedAt * 1000)
                                 + job.getRunsList().stream()
                                         .filter(run -> run.getResult() == JobResult.JOB_RESULT_FAILED)
                                         .findFirst()
-                                        .map(StatusReader::place)
+                                        .map(this::cause)
                                         .orElse("")
                                 + ", and a later one has succeeded");
             }
@@ -303,8 +401,8 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
         }
 
         private String tally(String kind, long count, long atMillis) {
-            return "job " + name + " has " + count + " " + kind + (count == 1 ? " run" : " runs, the latest")
-                    + " noticed at " + ChangeText.time(atMillis);
+            return label + " has " + count + " " + kind + (count == 1 ? " run" : " runs, the latest") + " noticed at "
+                    + ChangeText.time(atMillis);
         }
     }
 }

@@ -11,6 +11,7 @@ import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.lease.PoolView.ScheduledSwitchoverView;
 import dev.coordinator.lease.PoolView.SuspensionView;
+import dev.coordinator.lease.ReportedJobs.ProblemKind;
 import dev.coordinator.lease.Role;
 import dev.coordinator.server.api.text.JobStatus.JobTrouble;
 import dev.coordinator.v1.Finding;
@@ -21,6 +22,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -77,6 +79,7 @@ public final class PoolFindings {
         findings.checkOperations();
         findings.checkSettings();
         findings.checkJobs(JobStatus.allOf(pool, wallMillis), false);
+        findings.checkHosts();
         JobStatus.hostDifference(pool)
                 .ifPresent(
                         text -> findings.warn(PoolCheck.JOB_DIFFERS, "hosts of one crontab: " + text, DIFFERS_REMEDY));
@@ -88,6 +91,7 @@ public final class PoolFindings {
     public static List<Finding> ofJob(PoolView pool, JobStatus job, long wallMillis) {
         PoolFindings findings = new PoolFindings(pool, false, wallMillis);
         findings.checkJobs(List.of(job), true);
+        findings.checkHosts();
         findings.found.sort(Comparator.comparingInt(Finding::getRank));
         return findings.found;
     }
@@ -365,6 +369,47 @@ public final class PoolFindings {
         }
     }
 
+    /** One finding for each kind of problem that instances report. A process may survive although its host is lost. */
+    private void checkHosts() {
+        if (pool.jobs().reports().isEmpty()) {
+            return;
+        }
+        hostProblems(ProblemKind.PROCESS_SURVIVES, true)
+                .ifPresent(text -> problem(
+                        PoolCheck.PROCESS_SURVIVES,
+                        text,
+                        "end it as root; until then its instance doesn't release the lease, which can still expire"));
+        hostProblems(ProblemKind.FILE_UNREADABLE, false)
+                .ifPresent(text -> problem(
+                        PoolCheck.CRONTAB_UNREADABLE, text, "restore the file; its jobs keep their records meanwhile"));
+        hostProblems(ProblemKind.LINE_REJECTED, false)
+                .ifPresent(text -> problem(
+                        PoolCheck.CRONTAB_REJECTED,
+                        text,
+                        "correct the line, and test the file: coordctl cron --check FILE"));
+    }
+
+    private Optional<String> hostProblems(ProblemKind kind, boolean includesLost) {
+        Map<String, List<String>> instancesByText = new LinkedHashMap<>();
+        pool.jobs().reports().stream()
+                .filter(each -> each.live() || includesLost)
+                .forEach(each -> each.report().problems().stream()
+                        .filter(problem -> problem.kind() == kind)
+                        .forEach(problem -> instancesByText
+                                .computeIfAbsent(problem.text(), text -> new ArrayList<>())
+                                .add(each.instance().value())));
+        String text = instancesByText.entrySet().stream()
+                .limit(3)
+                .map(each -> "on "
+                        + (each.getValue().size() > 3
+                                ? each.getValue().size() + " hosts"
+                                : String.join(", ", each.getValue()))
+                        + ": " + each.getKey())
+                .collect(Collectors.joining("; "));
+        int more = instancesByText.size() - 3;
+        return text.isEmpty() ? Optional.empty() : Optional.of(more > 0 ? text + "; and " + more + " more" : text);
+    }
+
     private void checkSettings() {
         PoolSettings settings = pool.settings();
         Map<String, String> warnings = settingsWarnings(settings);
@@ -443,10 +488,13 @@ public final class PoolFindings {
         NO_PRIMARY(1, "primary", "no primary"),
         DUAL_CLAIM(2, "dual-claim", "dual claim"),
         DUPLICATE_ID(3, "duplicate-id", "duplicate id"),
+        PROCESS_SURVIVES(3, "process-survives", "process survives"),
         GRANTS_NOTHING(4, "primary", "no grants"),
         PRIMARY_AWAITED(5, "primary", "waiting for primary"),
         BOOTSTRAPPING(6, "primary", "bootstrapping"),
         RENEWAL_OVERDUE(7, "renewal", "renewal overdue"),
+        CRONTAB_UNREADABLE(7, "crontab-unreadable", "crontab unreadable"),
+        CRONTAB_REJECTED(7, "crontab-rejected", "crontab line rejected"),
         JOB_OVERDUE(7, "job-overdue", "job overdue"),
         JOB_NOT_RUN(7, "job-not-run", "job not run"),
         JOB_INTERRUPTED(7, "job-interrupted", "job interrupted"),

@@ -92,6 +92,11 @@ final class ChangeLogger implements ChangeListener {
         if (change.kind() == ChangeKind.GRANTED) {
             line.append(" vacant_ms=").append(change.vacantForMillis());
         }
+        change.job()
+                .ifPresent(event -> line.append(" job=")
+                        .append(event.job())
+                        .append(" due=")
+                        .append(Instant.ofEpochSecond(event.due())));
         if (change.scheduledWallMillis() != 0) {
             line.append(" scheduled=").append(Instant.ofEpochMilli(change.scheduledWallMillis()));
         }

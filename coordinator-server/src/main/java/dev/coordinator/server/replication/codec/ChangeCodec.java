@@ -8,6 +8,7 @@ import dev.coordinator.lease.Change.RankedCandidate.Verdict;
 import dev.coordinator.lease.Change.Trigger;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolName;
+import java.util.Optional;
 
 /** Changes of a pool, with what triggered them ↔ protobuf messages. */
 final class ChangeCodec {
@@ -25,6 +26,7 @@ final class ChangeCodec {
                 .setVacantForMs(change.vacantForMillis())
                 .setPreviousSilentForMs(change.previousSilentForMillis())
                 .setScheduledWallMs(change.scheduledWallMillis());
+        change.job().ifPresent(event -> out.setJob(JobCodec.encode(event)));
         change.rankedCandidates()
                 .forEach(rankedCandidate -> out.addCandidates(Candidate.newBuilder()
                         .setInstanceId(rankedCandidate.instance().value())
@@ -48,7 +50,8 @@ final class ChangeCodec {
                         in.getCandidatesList(),
                         candidate -> new dev.coordinator.lease.Change.RankedCandidate(
                                 InstanceId.of(candidate.getInstanceId()),
-                                CodecSupport.enumConstant(Verdict.values(), candidate.getVerdict()))));
+                                CodecSupport.enumConstant(Verdict.values(), candidate.getVerdict()))),
+                in.hasJob() ? Optional.of(JobCodec.decode(in.getJob())) : Optional.empty());
     }
 
     static dev.coordinator.journal.v1.Trigger encode(Trigger trigger) {

@@ -15,6 +15,7 @@ import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.RenewalHandle;
+import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.RulesVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,6 +92,9 @@ final class CommandCodec {
                 .setExistingPoolOnly(!checkIn.mayCreatePool())
                 .setDefaultTtlMs(checkIn.defaultTtlMillis());
         checkIn.write().ifPresent(write -> out.setWrite(CheckpointCodec.encode(write)));
+        if (!checkIn.jobs().isEmpty()) {
+            out.setJobReport(JobCodec.encode(checkIn.jobs()));
+        }
         checkIn.supersedes().forEach(each -> out.addSupersedes(each.bits()));
         return out.build();
     }
@@ -172,7 +176,8 @@ final class CommandCodec {
                 in.getRelease(),
                 !in.getExistingPoolOnly(),
                 in.hasWrite() ? Optional.of(CheckpointCodec.decode(in.getWrite())) : Optional.empty(),
-                in.getDefaultTtlMs());
+                in.getDefaultTtlMs(),
+                in.hasJobReport() ? JobCodec.decode(in.getJobReport()) : ReportedJobs.NONE);
     }
 
     private static Command decodeSet(SetPoolSettings in) {
@@ -247,6 +252,10 @@ final class CommandCodec {
                         .setInstanceId(evict.instance().value());
                 evict.incarnation().ifPresent(each -> evicted.setIncarnation(each.bits()));
                 out.setEvict(evicted);
+            } else if (operation instanceof Operation.HoldJobs) {
+                out.setHoldJobs(Operate.HoldJobs.getDefaultInstance());
+            } else if (operation instanceof Operation.StopRun stop) {
+                out.setStopRun(JobCodec.encode(stop.run()));
             } else if (operation instanceof Operation.Delete) {
                 out.setDelete(Operate.Delete.getDefaultInstance());
             } else {
@@ -289,6 +298,8 @@ final class CommandCodec {
                             CodecSupport.optional(in.getSchedule().getTo(), InstanceId::of),
                             in.getSchedule().getAtWallMs());
                 case UNSCHEDULE -> new Operation.Unschedule();
+                case HOLD_JOBS -> new Operation.HoldJobs();
+                case STOP_RUN -> new Operation.StopRun(JobCodec.decode(in.getStopRun()));
                 case DELETE -> new Operation.Delete();
                 case OPERATION_NOT_SET -> throw new DecodingException("an operation that this release does not know");
             };

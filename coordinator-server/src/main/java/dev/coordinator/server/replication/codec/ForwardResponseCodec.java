@@ -18,6 +18,7 @@ import dev.coordinator.lease.CommandResult.NextCheckIn;
 import dev.coordinator.lease.CommandResult.RejectionReason;
 import dev.coordinator.lease.CommandResult.Violation;
 import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.JobOrders;
 import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView.PrimaryView;
@@ -252,6 +253,8 @@ public final class ForwardResponseCodec {
             extras.checkpoints().ifPresent(view -> out.setCheckpoints(CheckpointCodec.encode(view)));
             extras.write().ifPresent(result -> out.setWrite(CheckpointCodec.encode(result)));
             out.setLeaseTtlNotice(extras.leaseTtlNotice());
+            out.setHoldJobsForMs(extras.jobOrders().holdForMillis());
+            extras.jobOrders().stops().forEach(run -> out.addStopRuns(JobCodec.encode(run)));
         }
         return out;
     }
@@ -334,13 +337,15 @@ public final class ForwardResponseCodec {
     }
 
     private static CheckInExtras extras(Answer in) {
-        if (!in.hasCheckpoints() && !in.hasWrite() && in.getLeaseTtlNotice().isEmpty()) {
+        boolean hasJobOrders = in.getHoldJobsForMs() != 0 || in.getStopRunsCount() > 0;
+        if (!in.hasCheckpoints() && !in.hasWrite() && in.getLeaseTtlNotice().isEmpty() && !hasJobOrders) {
             return CheckInExtras.NONE;
         }
         return new CheckInExtras(
                 in.hasCheckpoints() ? Optional.of(CheckpointCodec.decode(in.getCheckpoints())) : Optional.empty(),
                 in.hasWrite() ? Optional.of(CheckpointCodec.decode(in.getWrite())) : Optional.empty(),
-                in.getLeaseTtlNotice());
+                in.getLeaseTtlNotice(),
+                new JobOrders(in.getHoldJobsForMs(), CodecSupport.decodeList(in.getStopRunsList(), JobCodec::decode)));
     }
 
     private static PrimaryView decode(Primary in) {

@@ -73,6 +73,9 @@ public final class LogEntryCodec {
                     && !CodecSupport.isWellFormed(checkIn.write().get().values())) {
                 throw notEncodable("a checkpoint of pool " + checkIn.pool());
             }
+            if (!checkIn.jobs().isEmpty() && !JobCodec.isEncodable(checkIn.jobs())) {
+                throw notEncodable("the report about the jobs of instance " + checkIn.instance());
+            }
         } else if (command instanceof Command.UpdateCheckpoints update) {
             requireEncodable(update.requester(), "the checkpoints of pool " + update.pool());
             if (!CodecSupport.isWellFormed(update.values())) {

@@ -16,6 +16,7 @@ import dev.coordinator.lease.LeaseState;
 import dev.coordinator.lease.LeaseState.DrainCause;
 import dev.coordinator.lease.LeaseState.LeaseGrant;
 import dev.coordinator.lease.PoolCheckpoints;
+import dev.coordinator.lease.PoolJobState;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 import dev.coordinator.lease.StatedLease;
@@ -43,6 +44,9 @@ final class PoolCodec {
         if (!pool.checkpoints().equals(PoolCheckpoints.NONE)) {
             out.setCheckpoints(CheckpointCodec.encode(pool.checkpoints()));
         }
+        if (!pool.jobState().equals(PoolJobState.NONE)) {
+            out.setJobs(JobCodec.encode(pool.jobState()));
+        }
         if (!pool.statedLease().equals(StatedLease.NONE)) {
             out.setStatedLease(SettingsCodec.encode(pool.statedLease()));
         }
@@ -66,7 +70,8 @@ final class PoolCodec {
                 CodecSupport.decodeList(in.getHistoryList(), change -> ChangeCodec.decode(name, change)),
                 CodecSupport.decodeList(in.getSeatsList(), InstanceCodec::decode),
                 in.hasCheckpoints() ? CheckpointCodec.decode(in.getCheckpoints()) : PoolCheckpoints.NONE,
-                in.hasStatedLease() ? SettingsCodec.decode(in.getStatedLease()) : StatedLease.NONE);
+                in.hasStatedLease() ? SettingsCodec.decode(in.getStatedLease()) : StatedLease.NONE,
+                in.hasJobs() ? JobCodec.decode(in.getJobs()) : PoolJobState.NONE);
     }
 
     /** State of a pool's lease ↔ the messages of a snapshot. */

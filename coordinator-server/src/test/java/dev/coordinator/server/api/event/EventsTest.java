@@ -15,6 +15,9 @@ import dev.coordinator.v1.EventCause;
 import dev.coordinator.v1.EventGroup;
 import dev.coordinator.v1.EventServiceGrpc;
 import dev.coordinator.v1.IncompleteHistory;
+import dev.coordinator.v1.JobIncident;
+import dev.coordinator.v1.JobIncidentKind;
+import dev.coordinator.v1.JobReport;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.ListEventsRequest;
@@ -244,6 +247,48 @@ final class EventsTest {
                 .singleElement()
                 .asString()
                 .startsWith("crash loop");
+    }
+
+    @Test
+    void primariesThatGetTheirLeasesAgainBlameNoHost() {
+        for (int pool = 0; pool < 4; pool++) {
+            CheckInRequest.Builder request =
+                    TestNode.checkIn("p" + pool, "a", 7, 1).putLabels("host", "h" + pool % 2);
+            node.leases().checkIn(request.build());
+            node.leases().checkIn(request.setSeq(2).setHoldingEpoch(0).build());
+        }
+
+        assertThat(texts(all().setSeverity(Severity.SEVERITY_WARNING)))
+                .singleElement()
+                .asString()
+                .startsWith("the cluster was unreachable for 4 primaries")
+                .doesNotContain("host", "failover");
+    }
+
+    @Test
+    void aJobThatFailsEveryMinuteIsOneGroupBesideOtherFailures() {
+        for (int minute = 1; minute <= 30; minute++) {
+            failRun("queue", minute);
+            node.log.pass(60_000);
+        }
+        failRun("nightly", 30);
+
+        assertThat(texts(all().setCause(EventCause.EVENT_CAUSE_JOB)))
+                .satisfiesExactlyInAnyOrder(
+                        text -> assertThat(text).startsWith("30 runs of jobs failed in "),
+                        text -> assertThat(text).startsWith("job nightly: the run for"));
+    }
+
+    private void failRun(String job, int minute) {
+        JobIncident.Builder incident = JobIncident.newBuilder()
+                .setJob(job)
+                .setKind(JobIncidentKind.JOB_INCIDENT_KIND_FAILED)
+                .setInstanceId("a")
+                .setDue(PoolProtoMapper.timestamp(START + minute * 60_000L));
+        node.leases()
+                .checkIn(request(job, "a", "h1")
+                        .setJobReport(JobReport.newBuilder().addIncidents(incident))
+                        .build());
     }
 
     private void crash(String pool, int times, long pauseMillis) {

@@ -6,6 +6,7 @@ import static dev.coordinator.server.api.TestNode.statusOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.Timestamp;
 import com.google.rpc.Code;
 import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.server.api.AccessControlledNode;
@@ -13,6 +14,7 @@ import dev.coordinator.server.api.RecordingStreamObserver;
 import dev.coordinator.server.api.access.Audit;
 import dev.coordinator.server.api.text.ChangeText;
 import dev.coordinator.testing.ManualTime;
+import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.CheckpointServiceGrpc;
 import dev.coordinator.v1.CountJobsRequest;
 import dev.coordinator.v1.Finding;
@@ -20,9 +22,18 @@ import dev.coordinator.v1.GetCheckpointsRequest;
 import dev.coordinator.v1.GetHistoryRequest;
 import dev.coordinator.v1.GetJobRequest;
 import dev.coordinator.v1.GetPoolRequest;
+import dev.coordinator.v1.HoldJobsRequest;
+import dev.coordinator.v1.HostProblem;
+import dev.coordinator.v1.HostProblemKind;
 import dev.coordinator.v1.Job;
+import dev.coordinator.v1.JobDescription;
+import dev.coordinator.v1.JobIncident;
+import dev.coordinator.v1.JobIncidentKind;
+import dev.coordinator.v1.JobReport;
+import dev.coordinator.v1.JobRequests;
 import dev.coordinator.v1.JobRun;
 import dev.coordinator.v1.JobServiceGrpc;
+import dev.coordinator.v1.JobSource;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.ListJobsRequest;
 import dev.coordinator.v1.ListJobsResponse;
@@ -34,6 +45,7 @@ import dev.coordinator.v1.ResumeJobRequest;
 import dev.coordinator.v1.RunJobRequest;
 import dev.coordinator.v1.SessionRequest;
 import dev.coordinator.v1.SessionResponse;
+import dev.coordinator.v1.StopJobRequest;
 import dev.coordinator.v1.UpdateCheckpointsRequest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -276,6 +288,90 @@ final class JobEndpointTest {
                 .isEqualTo(1);
         assertThat(reason(() -> as("admin").listJobs(all.setPageToken("eA").build())))
                 .isEqualTo("INVALID_FIELD");
+    }
+
+    @Test
+    void aReportedFailureIsOneChangeAndExplainsTheFinding() {
+        store("orders", "backup", "{\"next\":" + (now + 600) + ",\"due\":20,\"result\":\"failed\"}");
+        JobReport.Builder report = described()
+                .addIncidents(JobIncident.newBuilder()
+                        .setJob("backup")
+                        .setKind(JobIncidentKind.JOB_INCIDENT_KIND_FAILED)
+                        .setDue(Timestamp.newBuilder().setSeconds(20))
+                        .setInstanceId("not an id")
+                        .setErrorOutput("x".repeat(5_000) + "\n\u001b[31mdisk\u0007 full\u001b[0m\n"))
+                .addIncidents(JobIncident.newBuilder().setJob("no name").setKindValue(99));
+
+        report(report);
+        report(report);
+
+        assertThat(pools().getHistory(
+                                GetHistoryRequest.newBuilder().setPool("orders").build())
+                        .getChangesList())
+                .filteredOn(change -> change.hasJob())
+                .singleElement()
+                .satisfies(change -> {
+                    assertThat(change.getText())
+                            .startsWith("job pg_dump (/etc/cron.d/db:3): ")
+                            .endsWith("failed: disk? full");
+                    assertThat(change.getJob().getErrorOutput()).hasSize(1_000);
+                });
+        assertThat(job("backup").getFindings(0).getText()).contains("pg_dump (/etc/cron.d/db:3)", "disk? full");
+    }
+
+    @Test
+    void onlyARunInProgressOfAPrimaryThatFollowsStopsIsStopped() {
+        StopJobRequest stop =
+                StopJobRequest.newBuilder().setPool("orders").setJob("backup").build();
+        assertThat(reason(() -> as("ops").stopJob(stop))).isEqualTo("JOB_NOT_RUNNING");
+        store("orders", "backup", "{\"next\":" + (now + 600) + ",\"due\":" + now + ",\"result\":\"running\"}");
+        assertThat(reason(() -> as("ops").stopJob(stop))).isEqualTo("JOB_NOT_OPERABLE");
+        report(described());
+        assertThat(statusOf(() -> as("reader").stopJob(stop)).getCode()).isEqualTo(Code.PERMISSION_DENIED_VALUE);
+
+        as("ops").stopJob(stop);
+        as("ops").holdJobs(HoldJobsRequest.newBuilder().setPool("orders").build());
+
+        JobRequests requests = report(described()).getJobRequests();
+        assertThat(requests.getHoldForMs()).isPositive();
+        assertThat(requests.getStopsList())
+                .singleElement()
+                .satisfies(run -> assertThat(run.getDue().getSeconds()).isEqualTo(now));
+    }
+
+    @Test
+    void aProblemOfAHostIsAFindingWhileItIsReported() {
+        report(described()
+                .addProblems(HostProblem.newBuilder()
+                        .setKind(HostProblemKind.HOST_PROBLEM_KIND_LINE_REJECTED)
+                        .setText("/etc/cron.d/db: line 4: wrong")));
+        assertThat(pool("orders").getFindingsList())
+                .filteredOn(finding -> finding.getCheck().equals("crontab-rejected"))
+                .map(Finding::getText)
+                .containsExactly("on a: /etc/cron.d/db: line 4: wrong");
+
+        join("orders", "a", Map.of(JOBS, BACKUP));
+
+        assertThat(pool("orders").getFindingsList()).map(Finding::getCheck).doesNotContain("crontab-rejected");
+    }
+
+    private static JobReport.Builder described() {
+        return JobReport.newBuilder()
+                .addJobs(JobDescription.newBuilder()
+                        .setName("backup")
+                        .setStoppable(true)
+                        .setSource(JobSource.newBuilder()
+                                .setTitle("pg_dump")
+                                .setFile("/etc/cron.d/db")
+                                .setLine(3)));
+    }
+
+    private CheckInResponse report(JobReport.Builder report) {
+        return LeaseServiceGrpc.newBlockingStub(guarded.showing("hosts"))
+                .checkIn(checkIn("orders", "a", 7, ++seq)
+                        .putLabels(JOBS, BACKUP)
+                        .setJobReport(report)
+                        .build());
     }
 
     private List<String> list(String principal, ListJobsRequest.Builder request) {

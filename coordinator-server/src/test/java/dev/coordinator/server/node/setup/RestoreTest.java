@@ -13,6 +13,7 @@ import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 import dev.coordinator.server.api.backup.Backup;
@@ -134,7 +135,8 @@ final class RestoreTest {
                 false,
                 true,
                 Optional.empty(),
-                0);
+                0,
+                ReportedJobs.NONE);
         machine.apply(new EntryTimestamp(new ClusterTime(2_000), ID_CREATED), List.of(checkIn), change -> {});
         PoolSnapshot pool = machine.snapshot().pools().get(0);
         StateSnapshot state = machine.snapshot()

@@ -32,6 +32,7 @@ import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.lease.Liveness;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolCheckpoints;
+import dev.coordinator.lease.PoolJobState;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolSetting;
 import dev.coordinator.lease.PoolSettings;
@@ -249,7 +250,8 @@ final class FixedValues {
                 List.of(granted),
                 List.of(instance),
                 PoolCheckpoints.NONE,
-                StatedLease.NONE);
+                StatedLease.NONE,
+                PoolJobState.NONE);
         StateSnapshot state = new StateSnapshot(
                 new ClusterTime(5_000),
                 WALL,
@@ -346,7 +348,8 @@ final class FixedValues {
                 List.of(),
                 List.of(),
                 PoolCheckpoints.NONE,
-                StatedLease.NONE);
+                StatedLease.NONE,
+                PoolJobState.NONE);
     }
 
     private static PoolSnapshot fullPool(LeaseState leaseState) {
@@ -366,7 +369,8 @@ final class FixedValues {
                 List.of(grant(), settingsChanged()),
                 List.of(fullInstance(), plainInstance()),
                 PoolCheckpoints.NONE,
-                StatedLease.NONE);
+                StatedLease.NONE,
+                PoolJobState.NONE);
     }
 
     private static Change grant() {

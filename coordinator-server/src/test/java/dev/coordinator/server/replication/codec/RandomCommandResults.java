@@ -63,7 +63,8 @@ final class RandomCommandResults {
                 new CheckInExtras(
                         any.maybe(this::checkpoints),
                         any.maybe(() -> new CheckpointResult(any.any(CheckpointResult.WriteOutcome.class), any.text())),
-                        any.text()));
+                        any.text(),
+                        any.jobOrders()));
     }
 
     private CheckpointsView checkpoints() {

@@ -19,6 +19,8 @@ import dev.coordinator.lease.IncarnationInfo;
 import dev.coordinator.lease.InstanceAttributes;
 import dev.coordinator.lease.InstanceAttributes.Info;
 import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.JobEvent;
+import dev.coordinator.lease.JobOrders;
 import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.lease.LeaseState;
 import dev.coordinator.lease.LeaseState.DrainCause;
@@ -28,11 +30,13 @@ import dev.coordinator.lease.Liveness;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PolicyChange;
 import dev.coordinator.lease.PoolCheckpoints;
+import dev.coordinator.lease.PoolJobState;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolSetting;
 import dev.coordinator.lease.Recovery.PossiblyGrantedEpochs;
 import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.lease.ReplacedIncarnation;
+import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.lease.ScheduledSwitchover;
@@ -62,6 +66,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.SortedMap;
@@ -124,7 +129,7 @@ public final class RandomValues {
     }
 
     public Operation operation() {
-        return switch (random.nextInt(11)) {
+        return switch (random.nextInt(13)) {
             case 0 -> new Operation.Switchover(maybe(this::instance));
             case 1 -> new Operation.Failover(maybe(this::instance), random.nextBoolean(), maybeLong());
             case 2 -> new Operation.CallOff();
@@ -134,6 +139,8 @@ public final class RandomValues {
             case 6 -> new Operation.Uncordon(instance());
             case 8 -> new Operation.Schedule(maybe(this::instance), random.nextLong());
             case 9 -> new Operation.Unschedule();
+            case 10 -> new Operation.HoldJobs();
+            case 11 -> new Operation.StopRun(runId());
             case 7 -> new Operation.Evict(instance(), maybe(this::incarnation));
             default -> new Operation.Delete();
         };
@@ -157,7 +164,8 @@ public final class RandomValues {
                 random.nextBoolean(),
                 random.nextBoolean(),
                 maybe(() -> new CheckpointWrite(number(), labels())),
-                bool() ? 0 : positive() % 100_000);
+                bool() ? 0 : positive() % 100_000,
+                bool() ? ReportedJobs.NONE : reportedJobs());
     }
 
     private Command leave() {
@@ -247,7 +255,57 @@ public final class RandomValues {
                 list(6, () -> change(name)),
                 List.copyOf(instances.values()),
                 random.nextBoolean() ? PoolCheckpoints.NONE : checkpoints(),
-                random.nextBoolean() ? StatedLease.NONE : new StatedLease(positive() % 100_000, bool(), time()));
+                random.nextBoolean() ? StatedLease.NONE : new StatedLease(positive() % 100_000, bool(), time()),
+                bool() ? PoolJobState.NONE : jobState());
+    }
+
+    private PoolJobState jobState() {
+        return new PoolJobState(
+                list(3, () -> new PoolJobState.Reporter(instance(), incarnation(), reportedJobs())),
+                time(),
+                list(3, this::runId),
+                time());
+    }
+
+    private ReportedJobs reportedJobs() {
+        return new ReportedJobs(
+                list(
+                        3,
+                        () -> new ReportedJobs.ReportedJob(
+                                text(),
+                                origin(),
+                                number(),
+                                bool(),
+                                maybe(() ->
+                                        new ReportedJobs.Background(number(), random.nextInt(), number(), number())))),
+                list(3, this::jobEvent),
+                list(3, () -> new ReportedJobs.ReportedProblem(any(ReportedJobs.ProblemKind.class), text())));
+    }
+
+    private JobEvent jobEvent() {
+        return new JobEvent(
+                text(),
+                origin(),
+                any(JobEvent.RunOutcome.class),
+                bool(),
+                number(),
+                number(),
+                random.nextInt(),
+                maybe(this::instance),
+                bool() ? OptionalInt.empty() : OptionalInt.of(random.nextInt()),
+                text());
+    }
+
+    private ReportedJobs.JobOrigin origin() {
+        return new ReportedJobs.JobOrigin(text(), text(), random.nextInt());
+    }
+
+    private JobOrders.RunId runId() {
+        return new JobOrders.RunId(text(), number());
+    }
+
+    JobOrders jobOrders() {
+        return new JobOrders(bool() ? 0 : number(), list(2, this::runId));
     }
 
     private PoolCheckpoints checkpoints() {
@@ -292,6 +350,13 @@ public final class RandomValues {
     }
 
     public Change change(PoolName pool) {
+        Change change = changeWithoutJob(pool);
+        return change.kind().isJobEvent() || change.kind() == ChangeKind.JOB_STOP_REQUESTED
+                ? change.withJob(jobEvent())
+                : change;
+    }
+
+    private Change changeWithoutJob(PoolName pool) {
         return new Change(
                 pool,
                 any(ChangeKind.class),

@@ -1,0 +1,131 @@
+package dev.coordinator.client.internal.job;
+
+import dev.coordinator.client.Membership;
+import dev.coordinator.job.internal.JobReportLimits;
+import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.HostProblem;
+import dev.coordinator.v1.JobDescription;
+import dev.coordinator.v1.JobIncident;
+import dev.coordinator.v1.JobReport;
+import dev.coordinator.v1.JobRequests;
+import dev.coordinator.v1.Role;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * The typed messages about scheduled jobs that travel with the check-ins of a membership: its report, and the requests
+ * of operators. Safe for use by any thread; no method blocks.
+ *
+ * <p>A change of the report is sent no later than a write of checkpoints that the same thread begins afterwards.
+ */
+public final class JobChannel {
+
+    /** Implemented by the memberships of the client library. */
+    public interface Provider {
+        JobChannel jobChannel();
+    }
+
+    /** The requests in the response to the check-in with this sequence number. */
+    public record ReceivedRequests(long seq, JobRequests requests) {}
+
+    private static final int MAX_IN_FLIGHT = 8;
+
+    private final Consumer<JobReport> sender;
+    private final SortedMap<String, JobDescription> jobs = new TreeMap<>();
+    private final List<JobIncident> incidents = new ArrayList<>();
+
+    /** The reports of the check-ins that wait for a response, by sequence number. */
+    private final NavigableMap<Long, JobReport> inFlight = new TreeMap<>();
+
+    private List<HostProblem> problems = List.of();
+    private JobReport current = JobReport.getDefaultInstance();
+    private JobReport delivered = current;
+    private ReceivedRequests received = new ReceivedRequests(0, JobRequests.getDefaultInstance());
+
+    /** @param sender receives each new report, in order */
+    public JobChannel(Consumer<JobReport> sender) {
+        this.sender = sender;
+    }
+
+    /** Returns the channel of a membership. That of an application's own implementation leads nowhere. */
+    public static JobChannel of(Membership membership) {
+        return membership instanceof Provider provider ? provider.jobChannel() : new JobChannel(report -> {});
+    }
+
+    public synchronized void describe(JobDescription job) {
+        if (!job.equals(jobs.put(job.getName(), job))) {
+            send();
+        }
+    }
+
+    /** Reports the incident until the cluster has received it. If too many wait, the oldest is dropped. */
+    public synchronized void report(JobIncident incident) {
+        if (incidents.size() == JobReportLimits.MAX_INCIDENTS) {
+            incidents.remove(0);
+        }
+        incidents.add(incident);
+        send();
+    }
+
+    /** Replaces the problems of this host. */
+    public synchronized void setProblems(List<HostProblem> all) {
+        problems = all.stream()
+                .limit(JobReportLimits.MAX_PROBLEMS)
+                .map(problem -> problem.toBuilder()
+                        .setText(JobReportLimits.firstOf(problem.getText(), JobReportLimits.MAX_PROBLEM_TEXT))
+                        .build())
+                .toList();
+        send();
+    }
+
+    /** Whether the cluster has received everything that was reported. */
+    public synchronized boolean isDelivered() {
+        return incidents.isEmpty() && delivered.getJobsList().equals(current.getJobsList());
+    }
+
+    public synchronized ReceivedRequests requests() {
+        return received;
+    }
+
+    private void send() {
+        JobReport report = JobReport.newBuilder()
+                .addAllJobs(
+                        jobs.values().stream().limit(JobReportLimits.MAX_JOBS).toList())
+                .addAllIncidents(incidents)
+                .addAllProblems(problems)
+                .build();
+        if (!report.equals(current)) {
+            current = report;
+            sender.accept(report);
+        }
+    }
+
+    /** Called by the membership for each check-in. It waits for the responses to a few. */
+    public synchronized void sent(long seq, JobReport report) {
+        if (!report.equals(delivered) || !inFlight.isEmpty()) {
+            inFlight.put(seq, report);
+            inFlight.headMap(seq - MAX_IN_FLIGHT).clear();
+        }
+    }
+
+    /** Called by the membership for each response, before anything else sees its result. */
+    public synchronized void responded(CheckInResponse response) {
+        long seq = response.getSeq();
+        if (seq <= received.seq()) {
+            return;
+        }
+        received = new ReceivedRequests(seq, response.getJobRequests());
+        boolean wasApplied = response.getRole() != Role.ROLE_SUPERSEDED && response.getNonce() == 0;
+        JobReport report = inFlight.get(seq);
+        inFlight.headMap(seq, true).clear();
+        if (wasApplied && report != null) {
+            delivered = report;
+            incidents.removeAll(report.getIncidentsList());
+            send();
+        }
+    }
+}

@@ -1,0 +1,169 @@
+package dev.coordinator.lease;
+
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.ChangeKind;
+import dev.coordinator.lease.Change.Trigger;
+import dev.coordinator.lease.CommandResult.RejectionReason;
+import dev.coordinator.lease.JobEvent.RunOutcome;
+import dev.coordinator.lease.JobOrders.RunId;
+import dev.coordinator.lease.PoolJobState.Reporter;
+import dev.coordinator.lease.ReportedJobs.JobOrigin;
+import dev.coordinator.lease.ReportedJobs.ReportedJob;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+
+/**
+ * Processor of what instances report about their scheduled jobs, and of the requests to hold or stop runs. It never
+ * changes a lease. Before version 5 of the rules it stores nothing.
+ */
+final class JobProcessor {
+
+    /** A drain repeats its hold. If the drain is killed, the jobs continue after this time. */
+    static final long HOLD_MILLIS = 20_000;
+
+    private static final int MAX_STOPS = 16;
+
+    private final ApplyContext context;
+    private final Pool pool;
+
+    JobProcessor(ApplyContext context, Pool pool) {
+        this.context = context;
+        this.pool = pool;
+    }
+
+    /** Stores the report of the current incarnation. Must be called before its check-in can end the lease. */
+    void report(Instance instance, ReportedJobs report) {
+        if (!context.usesRules(RulesVersion.V5)) {
+            return;
+        }
+        Optional<Reporter> before = pool.jobState().reporter(instance.id());
+        if (before.isEmpty() && report.isEmpty()) {
+            return;
+        }
+        // The new report would hide what the replaced incarnation leaves unfinished.
+        before.filter(earlier -> !earlier.incarnation().equals(instance.incarnation()))
+                .flatMap(earlier -> pool.epochHeldBy(earlier.instance(), earlier.incarnation()))
+                .ifPresent(epoch -> interruptBackground(before.orElseThrow(), epoch));
+        report.events().forEach(this::record);
+        ReportedJobs stored = new ReportedJobs(report.jobs(), List.of(), report.problems());
+        pool.setJobState(
+                pool.jobState().with(new Reporter(instance.id(), instance.incarnation(), stored), pool::isPrimary));
+    }
+
+    /** Ends the requests for a primary, and records the work that it still had in the background. */
+    void leaseEnded(LeaseState.LeaseGrant grant) {
+        pool.jobState().reporter(grant.primary()).ifPresent(holder -> interruptBackground(holder, grant.epoch()));
+        pool.setJobState(pool.jobState().withoutRequests());
+    }
+
+    private void interruptBackground(Reporter holder, LeaseEpoch epoch) {
+        ReportedJobs report = holder.report();
+        for (ReportedJob job : report.jobs()) {
+            job.background()
+                    .filter(background -> background.epoch() == epoch.number())
+                    .ifPresent(background -> record(new JobEvent(
+                            job.name(),
+                            job.origin(),
+                            RunOutcome.INTERRUPTED,
+                            true,
+                            background.firstDue(),
+                            background.lastDue(),
+                            background.count(),
+                            Optional.of(holder.instance()),
+                            OptionalInt.empty(),
+                            "")));
+        }
+        List<ReportedJob> idle =
+                report.jobs().stream().map(ReportedJob::withoutBackground).toList();
+        pool.setJobState(pool.jobState()
+                .with(
+                        new Reporter(
+                                holder.instance(),
+                                holder.incarnation(),
+                                new ReportedJobs(idle, List.of(), report.problems())),
+                        pool::isPrimary));
+    }
+
+    private void record(JobEvent event) {
+        pool.recordJobEvent(
+                context, change(event.outcome().changeKind(), Trigger.NONE, event.instance(), Optional.empty(), event));
+    }
+
+    CommandResult hold() {
+        return rejection().orElseGet(() -> {
+            PoolJobState state = pool.jobState();
+            pool.setJobState(new PoolJobState(
+                    state.reporters(), context.now().plusMillis(HOLD_MILLIS), state.stops(), state.stopsUntil()));
+            return accepted(OptionalLong.of(HOLD_MILLIS));
+        });
+    }
+
+    /** A holder that stays primary receives a response before its present deadline. */
+    CommandResult stop(RunId run, Requester requester) {
+        return rejection().orElseGet(() -> {
+            PoolJobState state = pool.jobState();
+            List<RunId> stops = new ArrayList<>(state.ordersAt(context.now()).stops());
+            stops.remove(run);
+            stops.add(run);
+            ClusterTime afterOneTtl = context.now().plusMillis(pool.settings().leaseTtlMillis());
+            pool.setJobState(new PoolJobState(
+                    state.reporters(),
+                    state.heldUntil(),
+                    stops.subList(Math.max(0, stops.size() - MAX_STOPS), stops.size()),
+                    ClusterTime.later(pool.leaseDeadline(), afterOneTtl)));
+            recordStop(run, requester);
+            return accepted(OptionalLong.empty());
+        });
+    }
+
+    /** The change names the primary, so that the node of that instance can nudge it. */
+    private void recordStop(RunId run, Requester requester) {
+        JobOrigin origin = primary()
+                .flatMap(pool.jobState()::reporter)
+                .flatMap(reporter -> reporter.report().job(run.job()))
+                .map(ReportedJob::origin)
+                .orElse(JobOrigin.UNKNOWN);
+        JobEvent event = new JobEvent(
+                run.job(),
+                origin,
+                RunOutcome.STOPPED,
+                false,
+                run.due(),
+                run.due(),
+                1,
+                primary(),
+                OptionalInt.empty(),
+                "");
+        Trigger trigger = Trigger.requestedBy(requester, ChangeCause.REQUESTED);
+        pool.recordChange(context, change(ChangeKind.JOB_STOP_REQUESTED, trigger, Optional.empty(), primary(), event));
+    }
+
+    private Optional<CommandResult> rejection() {
+        if (!context.usesRules(RulesVersion.V5)) {
+            return Optional.of(CommandResult.Rejected.needsRules(RulesVersion.V5));
+        }
+        return primary().isPresent()
+                ? Optional.empty()
+                : Optional.of(CommandResult.Rejected.of(
+                        RejectionReason.NO_PRIMARY,
+                        "pool",
+                        "a pool with a primary",
+                        pool.name().value()));
+    }
+
+    private CommandResult accepted(OptionalLong withinMillis) {
+        return new CommandResult.OperationAccepted(primary(), Optional.empty(), withinMillis);
+    }
+
+    private Optional<InstanceId> primary() {
+        return pool.held().map(held -> held.grant().primary());
+    }
+
+    private Change change(
+            ChangeKind kind, Trigger trigger, Optional<InstanceId> from, Optional<InstanceId> to, JobEvent event) {
+        return new Change(pool.name(), kind, trigger, from, to, 0, context.wallMillis(), 0, List.of()).withJob(event);
+    }
+}

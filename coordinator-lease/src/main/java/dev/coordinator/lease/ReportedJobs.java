@@ -1,0 +1,79 @@
+package dev.coordinator.lease;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What an instance reports about its scheduled jobs with a check-in. The caller limits its size.
+ *
+ * @param events to record; they are not part of the stored report
+ */
+public record ReportedJobs(List<ReportedJob> jobs, List<JobEvent> events, List<ReportedProblem> problems) {
+
+    public static final ReportedJobs NONE = new ReportedJobs(List.of(), List.of(), List.of());
+
+    public ReportedJobs {
+        jobs = List.copyOf(jobs);
+        events = List.copyOf(events);
+        problems = List.copyOf(problems);
+    }
+
+    public boolean isEmpty() {
+        return jobs.isEmpty() && events.isEmpty() && problems.isEmpty();
+    }
+
+    /** All texts that it contains. */
+    public Stream<String> texts() {
+        return Stream.of(
+                        jobs.stream()
+                                .flatMap(job -> Stream.of(
+                                        job.name(),
+                                        job.origin().title(),
+                                        job.origin().file())),
+                        events.stream()
+                                .flatMap(event -> Stream.of(
+                                        event.job(),
+                                        event.origin().title(),
+                                        event.origin().file(),
+                                        event.errorOutput())),
+                        problems.stream().map(ReportedProblem::text))
+                .flatMap(texts -> texts);
+    }
+
+    public Optional<ReportedJob> job(String name) {
+        return jobs.stream().filter(job -> job.name().equals(name)).findFirst();
+    }
+
+    /**
+     * A job of the instance.
+     *
+     * @param timeLimitMillis 0 for none
+     * @param stoppable whether the instance follows requests to stop a run
+     */
+    public record ReportedJob(
+            String name, JobOrigin origin, long timeLimitMillis, boolean stoppable, Optional<Background> background) {
+
+        ReportedJob withoutBackground() {
+            return new ReportedJob(name, origin, timeLimitMillis, stoppable, Optional.empty());
+        }
+    }
+
+    /** Where a job comes from, for people. Each part is empty or 0 if it is unknown. */
+    public record JobOrigin(String title, String file, int line) {
+        public static final JobOrigin UNKNOWN = new JobOrigin("", "", 0);
+    }
+
+    /** Runs whose work continues after their command has ended. Due times are seconds since 1970. */
+    public record Background(long epoch, int count, long firstDue, long lastDue) {}
+
+    /** Something that an operator must repair on the host of the instance. */
+    public record ReportedProblem(ProblemKind kind, String text) {}
+
+    /** Kind of a problem. The order is part of the log format: append only. */
+    public enum ProblemKind {
+        LINE_REJECTED,
+        FILE_UNREADABLE,
+        PROCESS_SURVIVES
+    }
+}
