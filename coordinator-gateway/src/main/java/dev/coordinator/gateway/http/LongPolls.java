@@ -144,6 +144,10 @@ public final class LongPolls {
                         CHANGE_KIND_SWITCHOVER_BEGUN,
                         CHANGE_KIND_SWITCHOVER_DROPPED,
                         CHANGE_KIND_CHECKPOINTS_CHANGED,
+                        CHANGE_KIND_JOB_FAILED,
+                        CHANGE_KIND_JOB_INTERRUPTED,
+                        CHANGE_KIND_JOB_MISSED,
+                        CHANGE_KIND_JOB_STOP_REQUESTED,
                         CHANGE_KIND_UNSPECIFIED,
                         UNRECOGNIZED -> false;
             };

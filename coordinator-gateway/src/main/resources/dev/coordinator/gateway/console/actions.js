@@ -61,7 +61,10 @@ export class Actions {
     if (pool.state === 'POOL_STATE_DRAINING') {
       verbs.push('callOffHandover');
     }
-    return this.#context.offersActions && verbs.map((verb) => actionButton(verb, `${VERBS[verb].words}…`, () => this.#ask(verb, '')));
+    // Pausing a pool doesn't pause its jobs.
+    /** @param {Verb} verb */
+    const words = (verb) => VERBS[verb].words + (pool.jobs.length > 0 && ['pause', 'resume'].includes(verb) ? ' failover' : '');
+    return this.#context.offersActions && verbs.map((verb) => actionButton(verb, `${words(verb)}…`, () => this.#ask(verb, '')));
   }
 
   /** @param {Instance} instance */

@@ -4,7 +4,7 @@
 
 import { h } from './dom.js';
 import { words } from './format.js';
-import { clock, counted, icon, number, toneOf } from './parts.js';
+import { clock, counted, errorOutput, icon, number, toneOf } from './parts.js';
 import { toPage, toPool } from './route.js';
 import { around } from './time-range.js';
 
@@ -32,6 +32,7 @@ function entry(group, now, isBrief) {
       'div',
       {},
       h('p', {}, h('span', { class: 'unseen' }, `${words(group.severity, 'SEVERITY_')}: `), headline),
+      !isBrief && group.pool !== '' && errorOutput(latest.job),
       !isSingle && (isBrief ? h('small', { class: 'one-line' }, `Latest: ${latest.pool}: ${latest.text}`) : members(group, now)),
     ),
     h('time', { datetime: group.firstTime }, period(group, now)),

@@ -21,7 +21,9 @@ const RANGES = [['1h', '1h'], ['12h', '12h'], ['24h', '24h'], ['7d', '7d'], ['30
 const CAUSES = [
   ['', 'Every cause'],
   ['silent', 'Primary fell silent'],
+  ['unreachable', 'Cluster was unreachable'],
   ['crash', 'Process died'],
+  ['job', 'Run of a job went wrong'],
   ['unhealthy', 'Primary was unhealthy'],
   ['forced', 'Forced failover'],
   ['planned', 'Planned handover'],

@@ -7,7 +7,7 @@
 
 /**
  * @typedef {{pool: string, kind: string, instanceIds: string[], text: string, withinMs: string, successor: string,
- *   job: string, warning: string, remedy: string, losesLastStandby: boolean}} DrainStep
+ *   job: string, holdJobs: boolean, warning: string, remedy: string, losesLastStandby: boolean}} DrainStep
  * @typedef {{steps: DrainStep[], truncated: boolean, comment: string, drainedLabels: string}} DrainPreview
  */
 
@@ -253,6 +253,7 @@ async function finish(run, first, redraw) {
     drained_labels: run.drainedLabels,
     interrupt_jobs: run.interruptsJobs,
     planned_successor: first.successor,
+    holds_jobs: true,
   };
   let began = performance.now();
   let hasSwitched = false;
@@ -274,6 +275,10 @@ async function finish(run, first, redraw) {
       if (!run.waitingForJobs.has(pool)) {
         run.waitingForJobs.add(pool);
         redraw();
+      }
+      if (step.holdJobs) {
+        // If this fails, the next step asks for it again.
+        await post(`${path}:holdJobs`, run.body).catch(() => {});
       }
       await delay(RETRY_MS);
       began = performance.now();

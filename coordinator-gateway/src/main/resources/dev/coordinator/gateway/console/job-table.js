@@ -8,7 +8,7 @@ import { open } from './dialog.js';
 import { fill, h } from './dom.js';
 import { rough } from './durations.js';
 import { words } from './format.js';
-import { actionButton, badge, clock, command, commandLine, icon, number, toneOf } from './parts.js';
+import { actionButton, badge, clock, command, commandLine, counted, errorOutput, icon, number, toneOf } from './parts.js';
 import { RequestForm, operationFailed } from './request-form.js';
 import { toPool } from './route.js';
 
@@ -20,6 +20,11 @@ const VERBS = {
     words: 'Run now',
     effect: ['The primary would start one run now.', 'The schedule stays as it is.'],
     done: 'A run is requested',
+  },
+  stop: {
+    words: 'Stop run',
+    effect: ['The primary would stop the run in progress, or else the oldest one that works in the background.', 'It counts as failed, and is not repeated.'],
+    done: 'The run is asked to stop',
   },
   pause: {
     words: 'Pause',
@@ -58,41 +63,67 @@ export class JobTable {
       { class: 'stacks job-table' },
       h('caption', { class: 'unseen' }, 'Jobs'),
       h('thead', {}, h('tr', {}, headings.map((heading) => h('th', { scope: 'col' }, heading)))),
-      h('tbody', {}, jobs.map((job) => this.#row(job, now, withPools))),
+      h('tbody', {}, byUrgency(jobs).map((job) => this.#row(job, now, withPools))),
     );
   }
 
   /** @type {(job: Job, now: number, withPool: boolean) => HTMLElement} */
   #row = (job, now, withPool) => {
-    /** @type {(keyof VERBS)[]} */
-    const verbs = this.#context.offersActions ? ['run', job.pause ? 'resume' : 'pause'] : [];
     const key = `${job.pool} ${job.name}`;
     const notes = [
       job.pause && `paused by ${job.pause.actor}${job.pause.comment && `: ${job.pause.comment}`}`,
+      job.background && `${counted(job.background.count, 'run')} in the background`,
       job.missed !== '0' && `${number(job.missed)} missed`,
       job.interrupted !== '0' && `${number(job.interrupted)} interrupted`,
     ].filter(Boolean);
     return h(
       'tr',
       { 'data-key': key },
-      h('th', { scope: 'row' }, job.name, withPool && h('small', { class: 'reason' }, h('a', { href: toPool(job.pool) }, job.pool))),
+      h(
+        'th',
+        { scope: 'row' },
+        titleOf(job),
+        job.source?.file && h('small', { class: 'reason' }, `${job.source.file}:${job.source.line}`),
+        withPool && h('small', { class: 'reason' }, h('a', { href: toPool(job.pool) }, job.pool)),
+      ),
       h('td', {}, h('span', { class: 'chips' }, status(job)), notes.length > 0 && h('small', { class: 'reason' }, notes.join('; '))),
-      h('td', { 'data-label': 'Schedule' }, job.schedule ? h('code', {}, job.schedule) : 'unknown', ' ', h('small', {}, job.timeZone)),
+      h('td', { 'data-label': 'Schedule' }, job.schedule ? h('code', {}, job.schedule) : 'unknown', ' ', h('small', {}, job.timeZone), limit(job)),
       h('td', { 'data-label': 'Next run' }, job.nextRun ? clock(job.nextRun, now) : '–'),
       h('td', { class: 'wide' }, runs(job, now)),
-      h('td', { class: 'buttons' }, verbs.map((verb) => actionButton(`${verb} job ${key}`, `${VERBS[verb].words}…`, () => this.#ask(verb, job), key))),
+      h('td', { class: 'buttons' }, this.#verbs(job).map((verb) => actionButton(`${verb} job ${key}`, `${VERBS[verb].words}…`, () => this.#ask(verb, job), key))),
     );
+  };
+
+  /**
+   * The buttons of a job for the head of its page.
+   *
+   * @param {Job} job
+   */
+  buttons(job) {
+    const words = { run: 'Run now', stop: 'Stop run', pause: 'Pause job', resume: 'Resume job' };
+    return this.#verbs(job).map((verb) => actionButton(`${verb} job`, `${words[verb]}…`, () => this.#ask(verb, job)));
+  }
+
+  /** @type {(job: Job) => (keyof VERBS)[]} */
+  #verbs = (job) => {
+    const isRunning = job.result === 'JOB_RESULT_RUNNING';
+    /** @type {(keyof VERBS)[]} */
+    const stop = job.stoppable && (isRunning || job.background) ? ['stop'] : [];
+    /** @type {(keyof VERBS)[]} */
+    const run = isRunning && job.stoppable ? [] : ['run'];
+    return this.#context.offersActions ? [...run, ...stop, job.pause ? 'resume' : 'pause'] : [];
   };
 
   /**
    * @param {keyof VERBS} verb
    * @param {Job} job
    */
-  #ask(verb, { pool, name }) {
+  #ask(verb, job) {
+    const { pool, name } = job;
     const { words: confirm, effect, done } = VERBS[verb];
     const form = new RequestForm();
     const dialog = open({
-      title: `${confirm}: ${name} of ${pool}`,
+      title: `${confirm}: ${titleOf(job)} of ${pool}`,
       confirm,
       content: [form.effect, form.fields()],
       confirmed: async () => {
@@ -116,11 +147,29 @@ export class JobTable {
 }
 
 /** @param {Job} job */
+const titleOf = (job) => job.source?.title || job.name;
+
+/** @param {Job} job */
+const limit = (job) => Number(job.timeLimitMs) > 0 && h('small', { class: 'reason' }, `at most ${rough(Number(job.timeLimitMs))}`);
+
+/**
+ * Returns the jobs that need attention first, the most urgent at the top, and the others in their order.
+ *
+ * @param {Job[]} jobs
+ */
+function byUrgency(jobs) {
+  /** @param {Job} job */
+  const urgency = ({ findings }) => Math.min(Number.MAX_SAFE_INTEGER, ...findings.map((each) => (each.severity === 'SEVERITY_PROBLEM' ? 0 : each.rank)));
+  return [...jobs].sort((one, other) => urgency(one) - urgency(other));
+}
+
+/** @param {Job} job */
 function status(job) {
   const result = words(job.result, 'JOB_RESULT_');
   const badges = [
     ...job.findings.map((each) => h('span', { title: each.text }, badge(toneOf(each.severity), each.title.replace(/^job /, '') || each.text))),
     job.paused && badge('plain', 'paused'),
+    Number(job.heldForMs) > 0 && badge('plain', 'held for a drain'),
     job.runRequested && badge('plain', 'run requested'),
     result === 'running' && badge('plain', result),
   ].filter(Boolean);
@@ -128,7 +177,7 @@ function status(job) {
 }
 
 /**
- * The last run, and the last failed one. The others unfold.
+ * A strip of the last runs, then the last run and the last failed one with its error. The others unfold.
  *
  * @type {(job: Job, now: number) => unknown[] | string}
  */
@@ -139,18 +188,40 @@ function runs(job, now) {
   const failed = job.runs.find((run) => run.result === 'JOB_RESULT_FAILED');
   const first = job.runs.filter((run, index) => index === 0 || run === failed);
   const list = (/** @type {JobRun[]} */ some) => h('ul', { class: 'runs' }, some.map((run) => runLine(run, now)));
-  return [list(first), job.runs.length > first.length && h('details', {}, h('summary', {}, `The last ${job.runs.length} runs`), list(job.runs))];
+  return [
+    strip(job.runs, now),
+    list(first),
+    (failed || job.findings.length > 0) && errorOutput(job.lastIncident),
+    job.runs.length > first.length && h('details', {}, h('summary', {}, `The last ${job.runs.length} runs`), list(job.runs)),
+  ];
 }
 
+/**
+ * One mark for each run, the oldest on the left. A run that has gone wrong is taller, so that colour is not the only sign.
+ *
+ * @type {(all: JobRun[], now: number) => HTMLElement}
+ */
+function strip(all, now) {
+  const oldestFirst = [...all].reverse();
+  const label = `The last runs, oldest first: ${oldestFirst.map((run) => words(run.result, 'JOB_RESULT_')).join(', ')}`;
+  const marks = oldestFirst.map((run) => h('i', { class: toneOfRun(run), title: runText(run, now) }));
+  return h('span', { class: 'run-strip', role: 'img', 'aria-label': label }, marks);
+}
+
+/** @type {(run: JobRun) => Tone} */
+const toneOfRun = (run) => RESULT_TONES[words(run.result, 'JOB_RESULT_')] ?? 'plain';
+
 /** @type {(run: JobRun, now: number) => HTMLElement} */
-function runLine(run, now) {
+const runLine = (run, now) => h('li', { class: toneOfRun(run) }, icon(toneOfRun(run)), runText(run, now));
+
+/** @type {(run: JobRun, now: number) => string} */
+function runText(run, now) {
   const result = words(run.result, 'JOB_RESULT_');
-  const tone = RESULT_TONES[result] ?? 'plain';
   const facts = [
     `${clock(run.started ?? run.due, now)} ${result}${run.instanceId && ` on ${run.instanceId}`}`,
     run.durationMs !== undefined && rough(Number(run.durationMs)),
     run.exitStatus !== undefined && `exit status ${run.exitStatus}`,
     run.requested && 'requested',
   ];
-  return h('li', { class: tone }, icon(tone), facts.filter(Boolean).join(' · '));
+  return facts.filter(Boolean).join(' · ');
 }

@@ -59,7 +59,17 @@ export class JobsView {
       return { jobs: [], nextPageToken: '' }; // No pool has such a name.
     }
     const request = { prefix, with_findings: state !== '', page_size: PAGE, page_token: this.#tokens.at(-1), consistency };
-    return get('jobs', request, { signal, patience: PATIENCE_MS });
+    const options = { signal, patience: PATIENCE_MS };
+    /** @type {{jobs: Job[], nextPageToken: string}} */
+    const page = await get('jobs', request, options);
+    if (state !== '' || this.#tokens.length > 0 || page.nextPageToken === '') {
+      return page;
+    }
+    // The first page also has the jobs of later pages that need attention.
+    /** @type {{jobs: Job[]}} */
+    const urgent = await get('jobs', { ...request, with_findings: true }, options);
+    const later = urgent.jobs.filter((job) => !page.jobs.some(({ pool, name }) => pool === job.pool && name === job.name));
+    return { ...page, jobs: [...page.jobs, ...later] };
   }
 
   /** @param {Record<string, string>} change */

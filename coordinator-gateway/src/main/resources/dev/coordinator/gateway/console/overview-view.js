@@ -1,6 +1,6 @@
 /** First page: the health of the cluster, what needs attention, and the events of the last day. */
 
-/** @import {Cluster, Context, Events, Page, Search, Tone} from './types.js' */
+/** @import {Cluster, Context, Events, Host, Hosts, Page, Search, Tone} from './types.js' */
 
 import { get } from './api.js';
 import { activityCharts } from './charts.js';
@@ -16,6 +16,7 @@ const PAUSE_MS = 2_000;
 const PATIENCE_MS = 30_000;
 const POOLS = 8;
 const EVENTS = 8;
+const NAMED_HOSTS = 3;
 const SLOW_PAUSE_MS = 10_000;
 
 /** @type {[string, string, Tone][]} */
@@ -36,6 +37,7 @@ export class OverviewView {
   #feed;
   #events;
   #jobs;
+  #hosts;
 
   /** @param {Context} context */
   constructor(context) {
@@ -51,6 +53,8 @@ export class OverviewView {
     this.#events = new Feed((consistency, signal) => get('events', { limit: EVENTS, consistency }, { signal, patience: PATIENCE_MS }), SLOW_PAUSE_MS, context);
     /** @type {Feed<{failed: number}>} */
     this.#jobs = new Feed((_, signal) => get('jobs:count', {}, { signal, patience: PATIENCE_MS }), SLOW_PAUSE_MS, context);
+    /** @type {Feed<Hosts>} */
+    this.#hosts = new Feed((consistency, signal) => get('hosts', { consistency }, { signal, patience: PATIENCE_MS }), SLOW_PAUSE_MS, context);
     this.source = this.#feed.source;
   }
 
@@ -59,11 +63,13 @@ export class OverviewView {
     this.#feed.run(signal);
     this.#events.run(signal);
     this.#jobs.run(signal);
+    this.#hosts.run(signal);
   }
 
   poolChanged() {
     this.#feed.poke();
     this.#events.poke();
+    this.#hosts.poke();
     this.#context.cluster.poke();
   }
 
@@ -106,7 +112,7 @@ export class OverviewView {
     if (this.source.isStale) {
       return ['doubtful', 'The health of the cluster is unknown, because its data can’t be read.'];
     }
-    return cluster && search ? health(cluster, search) : ['plain', 'Checking all pools…'];
+    return cluster && search ? health(cluster, search, this.#hosts.data?.hosts ?? []) : ['plain', 'Checking all pools…'];
   };
 
   /** @param {Search} search */
@@ -121,8 +127,27 @@ export class OverviewView {
   }
 }
 
-/** @type {(cluster: Cluster, search: Search) => [Tone, string]} */
-function health(cluster, search) {
+/**
+ * Names the hosts on which nothing checks in any more, because they explain the findings of many pools. If that is true
+ * of all hosts, the cause is more likely on the side of the cluster.
+ *
+ * @param {Host[]} hosts
+ */
+function hostsDown(hosts) {
+  const inUse = hosts.filter((host) => host.live + host.lost > 0);
+  const down = inUse.filter((host) => host.live === 0).map((host) => host.name);
+  if (down.length === 0) {
+    return '';
+  }
+  if (down.length === inUse.length && down.length > 1) {
+    return 'No host checks in: the cluster may be unreachable. ';
+  }
+  const names = new Intl.ListFormat('en').format(down.length > NAMED_HOSTS ? [...down.slice(0, NAMED_HOSTS), `${down.length - NAMED_HOSTS} more`] : down);
+  return down.length === 1 ? `Host ${names} is down. ` : `Hosts ${names} are down. `;
+}
+
+/** @type {(cluster: Cluster, search: Search, hosts: Host[]) => [Tone, string]} */
+function health(cluster, search, hosts) {
   /** @type {(amount: number, noun: string, one: string, many: string) => string} */
   const clause = (amount, noun, one, many) => (amount > 0 ? `${counted(amount, noun)} ${amount === 1 ? one : many}` : '');
   const findings = clusterFindings(cluster);
@@ -140,7 +165,8 @@ function health(cluster, search) {
       : ['good', 'All is well: every active pool has a primary and a successor.'];
   }
   const isBad = countOf(search, 'problem') > 0 || findings.some((each) => each.severity === 'SEVERITY_PROBLEM');
-  return [isBad ? 'bad' : 'doubtful', `${capitalized(new Intl.ListFormat('en').format(clauses))}.`];
+  const cause = countOf(search, 'attention') > 0 ? hostsDown(hosts) : '';
+  return [isBad ? 'bad' : 'doubtful', `${cause}${capitalized(new Intl.ListFormat('en').format(clauses))}.`];
 }
 
 /** @type {(cluster: Cluster, search: Search | null) => HTMLElement[]} */

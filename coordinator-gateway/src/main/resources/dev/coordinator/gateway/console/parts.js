@@ -1,7 +1,7 @@
 /** Parts that all pages use: icons, badges, cards, meters, findings and commands. */
 
 /** @import {Child} from './dom.js' */
-/** @import {Change, Finding, Tone} from './types.js' */
+/** @import {Change, Finding, JobIncident, Tone} from './types.js' */
 
 import { announce } from './announce.js';
 import { h, svg } from './dom.js';
@@ -190,6 +190,13 @@ function toneOfChange({ severity, planned, outageMs }) {
 }
 
 /**
+ * The last lines that a run has written to standard error.
+ *
+ * @param {JobIncident | undefined} incident
+ */
+export const errorOutput = (incident) => Boolean(incident?.errorOutput) && h('samp', { class: 'error-output' }, incident?.errorOutput);
+
+/**
  * List of the changes of one pool.
  *
  * @param {Change[]} changes
@@ -203,7 +210,7 @@ export function changeList(changes, now, details) {
       'li',
       { class: toneOfChange(change), 'data-key': `${change.time} ${change.kind}` },
       icon(toneOfChange(change)),
-      h('p', {}, change.text, details(change)),
+      h('p', {}, change.text, details(change), errorOutput(change.job)),
       h('time', { datetime: change.time }, clock(change.time, now)),
     );
   return h('ol', { class: 'changes' }, changes.map(entry));

@@ -162,10 +162,19 @@ export class PoolView {
           h('h1', { tabindex: '-1' }, this.title),
           data && h('p', { class: 'state' }, summary(data.explanation.pool).map(({ tone, word }) => badge(tone, word))),
         ),
-        data && h('div', { class: 'buttons', role: 'group', 'aria-label': 'Actions' }, this.#actions.ofPool(data)),
+        data && h('div', { class: 'buttons', role: 'group', 'aria-label': 'Actions' }, this.#buttons(data)),
       ),
       data ? this.#content(data) : this.source.at !== null && h('div', { class: 'card' }, empty('This pool does not exist.')),
     );
+  }
+
+  /**
+   * On the page of a single job, operators expect "Pause" to pause that job.
+   *
+   * @param {PoolData} data
+   */
+  #buttons(data) {
+    return [data.jobs.length === 1 && this.#jobs.buttons(data.jobs[0]), this.#actions.ofPool(data)];
   }
 
   /** @param {PoolData} data */
@@ -179,8 +188,8 @@ export class PoolView {
     return [
       this.#actions.render(),
       findingList(pool.findings.filter((each) => pool.primary || !isAboutVacancy(each))),
-      h('div', { id: 'now', class: 'columns even' }, primaryCard(data, age, now), forecastCard(explanation)),
       data.jobs.length > 0 && card('jobs', 'Jobs', zoneNote(), this.#jobs.render(data.jobs, now, false)),
+      h('div', { id: 'now', class: 'columns even' }, primaryCard(data, age, now), forecastCard(explanation)),
       this.#timeline(data, now),
       card(
         'instances',

@@ -2,14 +2,16 @@
 
 /**
  * @typedef {'good' | 'doubtful' | 'bad' | 'plain'} Tone
- * @typedef {{check: string, severity: string, title: string, text: string, remedy: string, nodeId: string}} Finding
+ * @typedef {{check: string, severity: string, title: string, text: string, remedy: string, rank: number, nodeId: string}} Finding
  * @typedef {{actor: string, comment: string, remainingMs?: string}} Suspension
  * @typedef {{instanceId: string, verdict: string, text: string}} Candidate
  * @typedef {{pool: string, kind: string, cause: string, from: string, to: string, epoch: string, time: string,
  *   logIndex: string, text: string, severity: string, planned: boolean, outageMs: string,
- *   candidates: Candidate[]}} Change
+ *   candidates: Candidate[], job?: JobIncident}} Change
+ * @typedef {{title: string, file: string, line: number}} JobSource
+ * @typedef {{job: string, kind: string, due: string, instanceId: string, errorOutput: string}} JobIncident
  * @typedef {{pool: string, time: string, severity: string, text: string, host: string, outageMs: string,
- *   ongoing: boolean}} PoolEvent
+ *   ongoing: boolean, job?: JobIncident}} PoolEvent
  * @typedef {{text: string, cause: string, severity: string, firstTime: string, lastTime: string, pool: string,
  *   host: string, count: number, events: PoolEvent[]}} EventGroup
  * @typedef {{groups: EventGroup[], omittedEvents: string, incompletePools: number,
@@ -21,7 +23,8 @@
  *   holdDownMs: string}} Settings
  * @typedef {{name: string, result: string, lastRun?: string, nextRun?: string, overdue: boolean, missed: string,
  *   interrupted: string, pool: string, schedule: string, timeZone: string, paused: boolean, pause?: Suspension,
- *   runRequested: boolean, runs: JobRun[], findings: Finding[]}} Job
+ *   runRequested: boolean, runs: JobRun[], findings: Finding[], source?: JobSource, timeLimitMs: string,
+ *   stoppable: boolean, background?: {count: number, firstDue: string}, heldForMs: string, lastIncident?: JobIncident}} Job
  * @typedef {{due: string, result: string, started?: string, instanceId: string, durationMs?: string,
  *   exitStatus?: number, requested: boolean}} JobRun
  * @typedef {{name: string, state: string, primary?: Primary, designated: string, leaseRemainingMs: string,

@@ -71,7 +71,12 @@ final class ConsoleEventsIT {
                 {"next": 4000000000, "due": %2$d, "result": "ok", "failed": 1, "failedAt": %1$d,
                  "runs": [[%2$d, %2$d, "db-1", 0, "ok", 61000, 0], [%1$d, %1$d, "db-2", 0, "failed", 4200, 3]]}""".formatted(failed, succeeded);
         settings("nightly", LONG_LEASE);
-        checkIn("nightly", "db-1", "{\"labels\": {\"coordinator/jobs\": \"backup|0 3 * * *|Europe/Berlin\"}}");
+        checkIn("nightly", "db-1", """
+                {"labels": {"coordinator/jobs": "backup|0 3 * * *|Europe/Berlin"},
+                 "jobReport": {
+                   "jobs": [{"name": "backup", "source": {"title": "manage.py backup", "file": "/etc/cron.d/shop", "line": 4}}],
+                   "incidents": [{"job": "backup", "kind": "JOB_INCIDENT_KIND_FAILED", "due": "%s", "instanceId": "db-2",
+                                  "exitStatus": 3, "errorOutput": "Traceback\\nOSError: <b>disk</b> is full"}]}}""".formatted(Instant.ofEpochSecond(failed)));
         node.rest()
                 .send(
                         "POST",
@@ -100,6 +105,8 @@ final class ConsoleEventsIT {
         browser.awaitText(".latest", "host app-04 fell silent: 12 failovers; no working primary for up to");
         assertThat(browser.text(".latest")).containsOnlyOnce("crash loop").contains("Events may be missing");
         browser.awaitText("#tile-flapping strong", "1");
+        browser.awaitText("#health", "Host app-04 is down.");
+        browser.awaitText(".latest", "job manage.py backup (/etc/cron.d/shop:4)");
 
         browser.click(".latest a[href*='host=app-04'][href*='cause=silent']");
         browser.awaitText("#summary", "12 events");
@@ -121,7 +128,21 @@ final class ConsoleEventsIT {
         browser.click("#tile-failed_jobs");
 
         browser.awaitText(".job-table", "failed on db-2 · 4.2s · exit status 3");
-        assertThat(browser.text(".job-table")).contains("backup", "0 3 * * *", "Europe/Berlin", "ok on db-1 · 1m 1s");
+        assertThat(browser.text(".job-table"))
+                .contains("backup", "0 3 * * *", "Europe/Berlin", "ok on db-1 · 1m 1s")
+                .contains("manage.py backup", "/etc/cron.d/shop:4", "OSError: <b>disk</b> is full");
+        assertThat(browser.holds("document.querySelector('.run-strip .bad + .good')"))
+                .isTrue();
+    }
+
+    @Test
+    void theFirstPauseOnTheJobsPagePausesTheJob() throws Exception {
+        open("#/pools/nightly");
+        browser.awaitText(".page-head .buttons", "Pause job");
+
+        assertThat(browser.text(".page-head .buttons")).containsSubsequence("Pause job", "Pause failover");
+        browser.click("[data-action='pause job']");
+        assertThat(browser.text("dialog")).contains("coordctl jobs pause nightly backup");
     }
 
     @Test
