@@ -54,6 +54,7 @@ import dev.coordinator.cli.job.JobPauseCommand;
 import dev.coordinator.cli.job.JobResumeCommand;
 import dev.coordinator.cli.job.JobRunCommand;
 import dev.coordinator.cli.job.JobShowCommand;
+import dev.coordinator.cli.job.JobStopCommand;
 import dev.coordinator.cli.job.JobsCommand;
 import dev.coordinator.cli.join.JoinPoolCommand;
 import dev.coordinator.cli.operation.CallOffCommand;
@@ -135,7 +136,8 @@ final class CommandRegistry {
                         new JobShowCommand(),
                         new JobRunCommand(),
                         new JobPauseCommand(),
-                        new JobResumeCommand()));
+                        new JobResumeCommand(),
+                        new JobStopCommand()));
         factories.put("switchover", SwitchoverCommand::new);
         factories.put("failover", FailoverCommand::new);
         factories.put("call-off", CallOffCommand::new);

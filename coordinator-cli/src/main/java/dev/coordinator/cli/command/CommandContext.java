@@ -377,13 +377,18 @@ public final class CommandContext {
         }
     }
 
+    /** Whether {@code --quiet} is given. */
+    public boolean isQuiet() {
+        return options.quiet;
+    }
+
     /** Prints an error message. */
     public void printError(String text) {
         printDiagnostic("coordctl: " + SanitizedText.of(text));
     }
 
     /** Prints to standard error, also with {@code --quiet}. */
-    void printDiagnostic(String text) {
+    public void printDiagnostic(String text) {
         for (String line : Secrets.hide(text).split("\n", -1)) {
             String words = line.stripLeading();
             String indent = line.substring(0, line.length() - words.length());

@@ -7,7 +7,9 @@ import dev.coordinator.cli.text.Formats;
 import dev.coordinator.v1.CordonRequest;
 import dev.coordinator.v1.DrainStep;
 import dev.coordinator.v1.DrainStepKind;
+import dev.coordinator.v1.HoldJobsRequest;
 import dev.coordinator.v1.Instance;
+import dev.coordinator.v1.JobServiceGrpc;
 import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PreviewDrainRequest;
@@ -27,7 +29,7 @@ import picocli.CommandLine.Option;
         description = {
             "Take a host out of all pools, or put it back. For a node, see 'coordctl cluster drain'.",
             "In each pool, a primary with the label hands over, and then the instances with the label are cordoned.",
-            "A primary with a running scheduled job hands over when the job has ended.",
+            "A primary with a running scheduled job hands over when that run has ended. The next run waits for it.",
             "A pool is left as it is if it has no other candidate, if it is paused and its primary would move, or if",
             "its primary or its job doesn't stop. The exit status is then 1. It is safe to run the command again.",
         },
@@ -125,7 +127,8 @@ public final class DrainCommand extends FleetCommand {
                 .setLabel(given)
                 .setUndo(undo)
                 .setPrefix(prefix())
-                .setInterruptJobs(interruptsJobs());
+                .setInterruptJobs(interruptsJobs())
+                .setHoldsJobs(true);
     }
 
     /** Asks a node for the plan. Pools that wait for a job come last, so that they don't hold up the others. */
@@ -239,7 +242,7 @@ public final class DrainCommand extends FleetCommand {
             DrainStep step = next.get();
             Optional<String> job = awaitedJob(pool, step);
             if (job.isPresent()) {
-                waitFor(client, job.get());
+                waitFor(client, step, job.get());
                 current = handovers.awaitEnd();
                 continue;
             }
@@ -266,11 +269,20 @@ public final class DrainCommand extends FleetCommand {
         return Optional.empty();
     }
 
-    /** Pauses before the next look at a job, unless the time for jobs is over. */
-    private void waitFor(PatientClient client, String job) {
+    /** Holds back the job's next run, and pauses before the next look at it, unless the time for jobs is over. */
+    private void waitFor(PatientClient client, DrainStep step, String job) {
         if (context.time().since(jobWaitBeganNanos.get()).compareTo(jobPatience) >= 0) {
             throw new PoolLeftException("its job " + job + " is still running. Drain again later, or use "
                     + "--wait-for-jobs or --interrupt-jobs");
+        }
+        if (step.getHoldJobs()) {
+            client.write(
+                    JobServiceGrpc.getHoldJobsMethod(),
+                    HoldJobsRequest.newBuilder()
+                            .setPool(step.getPool())
+                            .setRequestedBy(requestedBy())
+                            .setComment(comment())
+                            .build());
         }
         client.sleep(JOB_POLL);
     }

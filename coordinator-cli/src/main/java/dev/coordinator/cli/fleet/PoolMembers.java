@@ -35,7 +35,8 @@ record PoolMembers(Pool pool, List<Instance> instances) {
     /** Name of a scheduled job that a handover would interrupt. */
     Optional<String> runningJob() {
         return pool.getJobsList().stream()
-                .filter(job -> job.getResult() == JobResult.JOB_RESULT_RUNNING || job.getStartsSoon())
+                .filter(job ->
+                        job.getResult() == JobResult.JOB_RESULT_RUNNING || job.hasBackground() || job.getStartsSoon())
                 .map(Job::getName)
                 .findFirst();
     }

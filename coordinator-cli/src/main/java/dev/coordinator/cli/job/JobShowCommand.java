@@ -39,6 +39,7 @@ public final class JobShowCommand extends OneJobCommand {
             lines.add("");
             lines.addAll(JobText.runs(job, context.zone()).lines(context.layout()));
         }
+        lines.addAll(JobText.errorOutput(job, context.zone()));
         context.printResult(response, lines);
         return ExitStatus.OK.code();
     }

@@ -2,16 +2,21 @@ package dev.coordinator.cli.job;
 
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.KeyValueList;
+import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Cell;
 import dev.coordinator.cli.text.Table.Columns;
 import dev.coordinator.common.text.DurationText;
+import dev.coordinator.v1.BackgroundRuns;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Job;
+import dev.coordinator.v1.JobIncident;
 import dev.coordinator.v1.JobResult;
 import dev.coordinator.v1.JobRun;
+import dev.coordinator.v1.JobSource;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -30,6 +35,7 @@ public final class JobText {
 
     static Table ofAllPools(List<Job> jobs, boolean wide, ZoneId zone) {
         return addColumns(new Columns<Job>().add("POOL", Job::getPool), zone)
+                .addIf(wide, "FILE", JobText::place)
                 .addIf(wide, "INSTANCE", job -> latest(job).getInstanceId())
                 .addIf(wide, "DURATION", job -> duration(latest(job)))
                 .addIf(wide, "EXIT", job -> exitStatus(latest(job)))
@@ -38,7 +44,11 @@ public final class JobText {
     }
 
     private static Columns<Job> addColumns(Columns<Job> columns, ZoneId zone) {
-        return columns.add("JOB", Job::getName)
+        return columns.add(
+                        "JOB",
+                        job -> job.getSource().getTitle().isEmpty()
+                                ? job.getName()
+                                : job.getSource().getTitle())
                 .add("SCHEDULE", Job::getSchedule)
                 .add("ZONE", Job::getTimeZone)
                 .add("LAST RUN", job -> job.hasLastRun() ? Formats.timestamp(job.getLastRun(), zone) : "")
@@ -47,13 +57,19 @@ public final class JobText {
     }
 
     static KeyValueList details(Job job, ZoneId zone) {
-        KeyValueList list = new KeyValueList().add("Job", job.getName()).add("Pool", job.getPool());
+        KeyValueList list = new KeyValueList()
+                .add("Job", job.getName())
+                .add("Pool", job.getPool())
+                .add("Runs", job.getSource().getTitle())
+                .add("Defined in", place(job));
         for (Finding finding : job.getFindingsList()) {
             list.add("", finding.getText(), Style.of(finding.getSeverity())).add("", "fix: " + finding.getRemedy());
         }
         list.add("Schedule", job.getSchedule())
                 .add("Time zone", job.getTimeZone())
-                .add("Next run", nextRun(job, zone));
+                .add("Time limit", job.getTimeLimitMs() == 0 ? "" : DurationText.exact(job.getTimeLimitMs()))
+                .add("Next run", nextRun(job, zone))
+                .add("Background", background(job, zone));
         if (job.hasPause()) {
             String actor = job.getPause().getActor();
             list.add(
@@ -70,6 +86,31 @@ public final class JobText {
                                 + " interrupted");
     }
 
+    /** The last lines that the latest failed or interrupted run has written to standard error, under a heading. */
+    static List<String> errorOutput(Job job, ZoneId zone) {
+        JobIncident incident = job.getLastIncident();
+        List<String> lines = new ArrayList<>();
+        if (!incident.getErrorOutput().isEmpty()) {
+            lines.add("");
+            lines.add("Standard error of the run that was due at " + Formats.timestamp(incident.getDue(), zone) + ":");
+            incident.getErrorOutput().lines().forEach(line -> lines.add("  " + SanitizedText.of(line)));
+        }
+        return lines;
+    }
+
+    private static String place(Job job) {
+        JobSource source = job.getSource();
+        return source.getFile() + (source.getLine() == 0 ? "" : ":" + source.getLine());
+    }
+
+    private static String background(Job job, ZoneId zone) {
+        BackgroundRuns runs = job.getBackground();
+        return job.hasBackground()
+                ? Formats.count(runs.getCount(), "run") + ", the oldest due at "
+                        + Formats.timestamp(runs.getFirstDue(), zone)
+                : "";
+    }
+
     static Table runs(Job job, ZoneId zone) {
         return new Columns<JobRun>()
                 .add("DUE", run -> Formats.timestamp(run.getDue(), zone) + (run.getRequested() ? " (requested)" : ""))
@@ -84,6 +125,9 @@ public final class JobText {
     private static String nextRun(Job job, ZoneId zone) {
         if (job.getPaused()) {
             return "paused";
+        }
+        if (job.getHeldForMs() > 0) {
+            return "held for a drain";
         }
         String time = job.hasNextRun() ? Formats.timestamp(job.getNextRun(), zone) : "";
         return job.getOverdue() ? time + " (overdue)" : time;

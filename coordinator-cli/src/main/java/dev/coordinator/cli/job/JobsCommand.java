@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "jobs",
-        description = "List the scheduled jobs of all pools, or show, run, pause or resume one.",
+        description = "List the scheduled jobs of all pools, or show, run, stop, pause or resume one.",
         footer = {
             "",
             "  coordctl jobs --with-findings",

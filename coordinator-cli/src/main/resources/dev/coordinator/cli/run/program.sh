@@ -5,6 +5,7 @@
 #   IGNORED  numbers of the signals that coordctl's caller ignores, separated by spaces
 #   LAST     0, or the number of last arguments of coordctl that are the command: they may contain bytes that Java can't pass on
 #   COMMAND...
+# For the run of a job, coordctl sets coordctl_leaves_unlocked before this script. A daemon that the run starts would keep the lock forever.
 
 # Java blocks QUIT in child processes, and bash can't unblock a signal. A recent `env` can. Otherwise `sh` does on some systems, after it has waited
 # for a process; but it drops variables with a dot in their names.
@@ -33,7 +34,7 @@ choose_interpreter() {
 }
 
 prepare() { # LOCK WORD PARENT IGNORED LAST COMMAND...
-  local lock=$1 word=$2 parent=$3 ignored=$4 last=$5 line stat
+  local lock=$1 word=$2 parent=$3 ignored=$4 last=$5 line stat silent='' pause=5
   shift 5
   coordctl_command=("$@") coordctl_env=(env)
   coordctl_find_changes
@@ -43,8 +44,12 @@ prepare() { # LOCK WORD PARENT IGNORED LAST COMMAND...
     stat=${stat##*) ? }
     [[ ${stat%% *} == "$parent" ]] || return 1
     [[ $line != *" $word" ]] || break
-    sleep 0.02 </dev/null
+    # Many jobs may wait here at once on a busy host. So the pauses grow, and start no process: they read from a pipe that stays empty.
+    [[ -n $silent ]] || { exec {silent}<> <(:) && wait "$!" 2>/dev/null; }
+    printf -v line '0.%03d' $((pause = pause < 160 ? pause * 5 / 4 : 200))
+    read -r -t "$line" -u "$silent" || (($? > 128)) || sleep 0.02 </dev/null
   done
+  [[ -z $silent ]] || exec {silent}<&-
   if ((last)); then
     coordctl_command=()
     while IFS= read -r -d '' line; do
@@ -61,5 +66,5 @@ prepare() { # LOCK WORD PARENT IGNORED LAST COMMAND...
   [[ -z $ignored ]] || trap '' $ignored
 }
 
-exec 9<"$1" && flock -s 9 && prepare "$@" || exit 126
+exec 9<"$1" && { ((${coordctl_leaves_unlocked:-0})) || flock -s 9; } && prepare "$@" || exit 126
 exec "${coordctl_env[@]}" "${coordctl_restore[@]}" "${coordctl_command[@]}"

@@ -1,18 +1,23 @@
-# Watchdog process for one program of `coordctl run`: ends the processes of its session at the deadlines, or when coordctl has died.
+# Watchdog process for one program of `coordctl run`: ends the processes of its sessions at the deadlines, or when coordctl has died.
+# ProgramSessions.java says which sessions belong to a program. Each is written as ID:START, with the start time of its leader.
 #
 # `bash -s` reads this script from standard input, and then commands from coordctl, one per line:
-#   watch GROUP SIGNAL STOP TERM KILL
-#                        start: the first process group and id of the session, its stop signal, its time to stop after coordctl has died, and the deadlines
+#   sessions SESSION...  the sessions that coordctl knows
+#   watch GROUP SIGNAL STOP TERM KILL STARTED OWN
+#                        start: the first process group, its stop signal, its time to stop after coordctl has died, the deadlines,
+#                        1 if the program has started already, and 1 if it runs as the user of coordctl
 #   ahead HUNDREDTHS     offset of coordctl's clock to /proc/uptime
 #   until TERM KILL      new deadlines
 #   signal NAME          send a signal to the first group
 #   stop NAME KILL       send the stop signal to all groups, and set the deadline for KILL
 #   done                 the first process of the group has ended: end the remaining ones
-# Output: `watching` once the group exists; `gone WHO` at the end, where WHO is `guard` if a deadline ended the first process, else `other`.
+#   empty                like `done`, but coordctl has found no remaining process
+# Output: `watching` once the group exists; `session SESSION` for each further session that it finds; `gone WHO` at the end. WHO is `guard`
+# if a deadline ended the first process, `background` if a deadline ended only other processes, else `other`.
 # The end of standard input means that coordctl has died.
 #
 # Times are hundredths of a second of /proc/uptime, which continues while the machine is suspended or coordctl is stopped.
-# The watchdog and the program hold a lock on the file PRIMARY_GUARD_LOCK while they live.
+# The watchdog holds a lock on the file PRIMARY_GUARD_LOCK while it lives.
 # It inherits no variable of coordctl's caller: see SystemTool.java.
 set -u
 LC_ALL=C
@@ -34,44 +39,97 @@ has_exited() { # FIELD... of /proc/PID/stat after the name: the first is the sta
   [[ $1 == [ZX] ]] && ((${18:-1} <= 1))
 }
 
-# Looks for processes of the session among these. Sets `members` to their files, `others` to their process groups except the first,
-# and `live` to whether one of them is no zombie. A command such as `timeout` creates a process group, but stays in the session.
+# Looks for processes of the program among these. Sets `members` to their files, `groups` to their process groups, and `live` to whether
+# one of them is no zombie. Adds each session whose leader is the child of a member, as under `su -c`: a signal may end that parent.
 scan() { # /proc/PID/stat...
-  local entry stat
-  members=() others=' ' live=0
+  local entry stat id grown=1
+  local -a session_of=() files_of=() groups_of=() live_in=() parent_of=() start_of=() orphans_in=()
   for entry; do
     stat=''
     { IFS= read -r -d '' stat <"$entry"; } 2>/dev/null
-    [[ $stat == *" $group "* ]] || continue
     # shellcheck disable=SC2086 # State, parent, group, session and further numbers.
     set -- ${stat##*) }
-    [[ ${4:-} == "$group" ]] || continue
-    members+=("$entry")
-    has_exited "$@" || live=1
-    [[ $3 == "$group" || $others == *" $3 "* ]] || others+="$3 "
+    (($# >= 20 && ${4:-0} > 0)) || continue
+    id=${stat%% *}
+    # The id of a session that has ended may belong to another process by now.
+    [[ ${sessions[id]:-${20}} == "${20}" ]] || unset 'sessions[id]'
+    ((id != $4)) || parent_of[id]=$2 start_of[id]=${20}
+    ((!adopts || ${20} < first_start || (${31:-0} & 6) != 6)) || [[ -O ${entry%/stat} || ! ${entry%stat}fd/9 -ef $PRIMARY_GUARD_LOCK ]] || orphans_in[$4]=1
+    session_of[id]=$4 files_of[$4]+=" $entry" groups_of[$4]+=" $3"
+    [[ ${live_in[$4]:-} ]] || has_exited "$@" || live_in[$4]=1
+  done
+  # What `su -c 'work &'` has left behind, in case coordctl was stopped or killed before it could look.
+  for id in "${!orphans_in[@]}"; do
+    [[ ${sessions[id]:-}${session_of[id]:-} ]] || add_session "$id" 0
+  done
+  while ((grown)); do
+    grown=0
+    for id in "${!parent_of[@]}"; do
+      entry=${session_of[${parent_of[id]}]:-0}
+      [[ -z ${sessions[id]:-} && -n ${sessions[entry]:-} ]] || continue
+      add_session "$id" "${start_of[id]}"
+      grown=1
+    done
+  done
+  members='' groups=() live=0
+  for id in "${!sessions[@]}"; do
+    members+=${files_of[id]:-} live=$((live | ${live_in[id]:-0}))
+    # A command such as `timeout` creates a process group, but stays in the session.
+    for entry in "$id" ${groups_of[id]:-}; do groups[entry]=1; done
   done
 }
+add_session() { # ID START
+  sessions[$1]=$2
+  ((!reports_sessions)) || echo "session $1:$2" 2>/dev/null
+}
 
-# Sends a signal once to each process group of the session. The known ones come first, because a host may have many processes.
+# Scans only the known processes, which is quick on a host with many others.
+scan_known() {
+  local id leaders=''
+  for id in "${!sessions[@]}"; do [[ $members == *" /proc/$id/stat"* ]] || leaders+=" /proc/$id/stat"; done
+  # shellcheck disable=SC2086 # Lists of files.
+  scan $leaders $members
+}
+signal_groups() { # SIGNAL
+  local each
+  for each in "${!groups[@]}"; do kill -s "$1" -- "-$each" 2>/dev/null; done
+}
+# Sends a signal once to each process group of the program. It first looks for sessions, while their parents still live. KILL can't wait
+# for that, so it begins with STOP, which ends the work at once and leaves the parents in place.
 send() { # SIGNAL
-  local each sent
+  local known _
   ((!emptied)) || return 0
-  kill -s "$1" -- "-$group" 2>/dev/null
-  scan ${members[@]+"${members[@]}"}
-  sent=$others
-  for each in $sent; do kill -s "$1" -- "-$each" 2>/dev/null; done
-  scan /proc/[0-9]*/stat
-  for each in $others; do [[ $sent == *" $each "* ]] || kill -s "$1" -- "-$each" 2>/dev/null; done
+  if [[ $1 == KILL ]]; then
+    scan_known
+    for _ in 1 2 3; do
+      known=${!groups[*]}
+      signal_groups STOP
+      scan /proc/[0-9]*/stat
+      [[ ${!groups[*]} != "$known" ]] || break
+    done
+  else
+    scan /proc/[0-9]*/stat
+  fi
+  signal_groups "$1"
 }
-
-# Whether the session has a live process. Zombies don't count, if /proc shows them.
+# Whether the program has a live process. Zombies don't count, if /proc shows them.
 lives() {
+  local each
   ((!emptied)) || return 1
-  scan ${members[@]+"${members[@]}"}
+  scan_known
   ((live)) || scan /proc/[0-9]*/stat
-  ((live)) || { [[ -z ${members[*]+any} ]] && kill -s 0 -- "-$group" 2>/dev/null; }
+  ((!live)) || return 0
+  [[ -z $members ]] || return 1
+  for each in "${!sessions[@]}"; do kill -s 0 -- "-$each" 2>/dev/null && return 0; done
+  return 1
 }
-
+# While the program is being stopped, the sessions that this script has found stay.
+set_sessions() { # SESSION...
+  local each
+  ((termed)) || sessions=()
+  reports_sessions=1
+  for each; do sessions[${each%:*}]=${each#*:}; done
+}
 # Whether the first process runs. While coordctl is stopped, one that has exited remains as a zombie.
 first_runs() {
   local stat=''
@@ -86,11 +144,17 @@ stop() { # SIGNAL KILL
   kill_at=$2
 }
 
-watch() { # GROUP SIGNAL STOP TERM KILL
-  local tries
-  group=$1 stop_signal=$2 stop_time=$3 term_at=$4 kill_at=$5
+watch() { # GROUP SIGNAL STOP TERM KILL STARTED OWN
+  local tries stat='' fields
+  group=$1 stop_signal=$2 stop_time=$3 term_at=$4 kill_at=$5 is_own_user=${7:-0} first_start=${sessions[$1]:-0}
+  # A coordctl of release 1.1.0 or older sends no sessions. It reads this script if its jar was upgraded while it was a standby.
+  if ((!reports_sessions)); then
+    IFS= read -r -d '' stat <"/proc/$group/stat"
+    read -r -a fields <<<"${stat##*) }"
+    sessions[group]=${fields[19]:-0}
+  fi
   for ((tries = 0; tries < 200; tries++)); do
-    kill -s 0 -- "-$group" 2>/dev/null && { echo watching; return; }
+    if ((${6:-0})) || kill -s 0 -- "-$group" 2>/dev/null; then echo watching && return; fi
     sleep 0.01
   done
   exit 1
@@ -98,6 +162,7 @@ watch() { # GROUP SIGNAL STOP TERM KILL
 
 obey() { # WORD...
   case ${1:-} in
+    sessions) set_sessions "${@:2}" ;;
     watch) watch "${@:2}" ;;
     ahead)
       now # First detects a step back of the clock, so that it isn't counted twice.
@@ -106,7 +171,8 @@ obey() { # WORD...
     until) ((termed)) || { term_at=$2 kill_at=$3; } ;;
     signal) kill -s "$2" -- "-$group" 2>/dev/null ;;
     stop) asked=1 && stop "$2" "$3" ;;
-    done)
+    done | empty)
+      [[ $1 == 'done' ]] || ((termed)) || emptied=1
       # The remaining processes may not know the stop signal of the first one: they get TERM.
       [[ $stop_signal == TERM ]] || termed=0
       finishing=1 asked=1
@@ -117,15 +183,23 @@ obey() { # WORD...
 }
 
 act_by_the_clock() {
+  # All runs of a job share the lock file, which marks their orphans. So those count only when all runs must end.
+  ((asked || now < term_at)) || adopts=$is_own_user
   if ((now >= kill_at)); then
     ((asked || emptied)) || ! first_runs || by=guard
     send KILL
+    note_background
     # coordctl may stay stopped for hours. An empty session stays empty.
     lives || emptied=1
   elif ((now >= term_at && !termed)); then
     ! first_runs || by=guard
     stop "$stop_signal" "$kill_at"
+    note_background
   fi
+}
+# Call it after a signal at a deadline.
+note_background() {
+  ((asked || !live)) || [[ $by == guard ]] || by=background
 }
 
 outlive_coordctl() {
@@ -133,7 +207,7 @@ outlive_coordctl() {
   finishing=1
   now
   stop "$stop_signal" $((now + stop_time < kill_at ? now + stop_time : kill_at))
-  # A process that survives KILL keeps the lock, so that no other run starts on this host.
+  # A process that survives KILL keeps the lock, so that a restarted coordctl starts no second program on this host.
   # If the watchdog itself was stopped, its deadlines may be long past.
   last=$(((now > kill_at ? now : kill_at) + 500))
   while lives && ((now < last)); do
@@ -166,7 +240,7 @@ rest() {
 main() {
   local now=0 line='' carry='' pause next
   group='' stop_signal=TERM stop_time=0 term_at=0 kill_at=0 termed=0 asked=0 finishing=0 by=other
-  members=() others=' ' live=0 emptied=0
+  sessions=() members='' groups=() live=0 emptied=0 reports_sessions=0 adopts=0 is_own_user=0 first_start=0
   exec 9<"$PRIMARY_GUARD_LOCK" && flock -s 9 || exit 1
   while :; do
     line=''
@@ -187,6 +261,8 @@ main() {
       lives || { echo "gone $by"; exit 0; }
       pause=2
     fi
+    # A process that has survived KILL for a second may do so for hours.
+    ((!termed || now < kill_at + 100)) || pause=90
     # A timeout may split a line: the rest follows with the next read.
     if IFS= read -r -t "0.$((pause / 10))$((pause % 10))" line; then
       # shellcheck disable=SC2086 # A list of words on purpose.
@@ -195,6 +271,7 @@ main() {
     elif (($? > 128)); then
       carry+=$line
     else
+      adopts=$is_own_user
       [[ -n $group ]] && lives && outlive_coordctl
       exit 0
     fi

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A crontab of 20 jobs on three hosts, each job due every ten seconds. One fault of each kind, or {@code -Dcron.faults} in
- * random order.
+ * random order. Five more jobs have work that is hard to follow: see {@link LongWork}.
  */
 @Tag("jobs")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
@@ -62,18 +62,22 @@ final class CronFaultsIT {
     private final Random random = new Random(SEED);
     private final List<Process> hosts = new ArrayList<>();
     private ClusterFixture cluster;
+    private LongWork longWork;
     private int edits;
+    private int drains;
 
     @BeforeEach
     void start() throws Exception {
         assumeTrue(Files.exists(Path.of("/proc/uptime")), "it runs on Linux");
         cluster = new ClusterFixture(folder, 1);
         Files.createFile(cluster.file("events"));
+        longWork = new LongWork(cluster, PREFIX);
     }
 
     @AfterEach
     void stop() {
         if (cluster != null) {
+            longWork.killDaemons();
             cluster.close();
         }
     }
@@ -86,7 +90,7 @@ final class CronFaultsIT {
             hosts.add(launch(host));
         }
         awaitARunOfEachJob();
-
+        longWork.awaitWorkOfEachJob();
         List<Fault> faults = new ArrayList<>();
         for (int i = 0; i < FAULTS; i++) {
             faults.add(Fault.values()[i % Fault.values().length]);
@@ -95,8 +99,10 @@ final class CronFaultsIT {
         for (Fault fault : faults) {
             awaitEvents(1 + random.nextInt(4));
             inject(fault, random.nextInt(HOSTS));
+            longWork.collectReports(this::json);
         }
         Set<String> pools = awaitARunOfEachJob();
+        System.out.println("CRON " + FAULTS + " faults, " + longWork.verify(this::json));
         for (Process host : hosts) {
             assertThat(host.isAlive())
                     .as("seed %d: only faults end a host", SEED)
@@ -157,7 +163,11 @@ final class CronFaultsIT {
             case DRAIN -> {
                 // A drain may leave a pool as it is, while the other hosts recover from their faults.
                 String label = "--label=host=h" + host;
-                assertThat(cluster.run("drain", label, "--interrupt-jobs", "--yes"))
+                assertThat(cluster.run(
+                                "drain",
+                                label,
+                                drains++ % 2 == 0 ? "--interrupt-jobs" : "--wait-for-jobs=40s",
+                                "--yes"))
                         .as(cluster.output())
                         .isIn(0, 1);
                 json("drain", label, "--undo", "--yes");
@@ -196,7 +206,7 @@ final class CronFaultsIT {
             lines.add("*/10 * * * * * true");
         }
         Collections.shuffle(lines, random);
-        return "EVENTS=" + cluster.file("events") + "\n" + String.join("\n", lines);
+        return "EVENTS=" + cluster.file("events") + "\n" + String.join("\n", lines) + "\n" + longWork.crontab();
     }
 
     private boolean isPrimary(int host) {

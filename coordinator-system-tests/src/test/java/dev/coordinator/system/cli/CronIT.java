@@ -155,6 +155,105 @@ final class CronIT {
         cron.destroy();
     }
 
+    @Test
+    void aRunThatFailsOrIsStoppedExplainsItselfAlsoWithQuiet() throws Exception {
+        Process cron = cron("errors", "a", """
+                * * * * * * PASSWORD=hunter2 ls --color=never /no/such/file
+                # name: hangs
+                * * * * * * echo waits; sleep 600
+                # name: slow
+                # time-limit: 1s
+                * * * * * * sleep 600 &
+                """, "--error-lines=2", "--quiet");
+        awaitLog("errors", "a", "hangs: waits");
+        awaitLog("errors", "a", "exited with 2");
+        assertThat(cluster.run("jobs", "stop", "cron/errors/hangs"))
+                .as(cluster.output())
+                .isZero();
+
+        awaitOutput("was stopped by an operator on a", "history", "cron/errors/hangs");
+        awaitOutput("was stopped at the time limit", "history", "cron/errors/slow");
+        awaitOutput("No such file", "history", "--since=1h");
+        assertThat(cluster.output())
+                .contains("job ls (" + file("errors", "a") + ":1)")
+                .doesNotContain("hunter2");
+        assertThat(cluster.file("errorsa.log")).content().doesNotContain("Starting the run");
+        cron.destroy();
+    }
+
+    @Test
+    void aRestartLetsRunsFinishAndAWrongLineCostsOnlyItself() throws Exception {
+        Path go = cluster.file("finish");
+        String text = """
+                # name: tasks
+                * * * * * * (until [ -e '%s' ]; do sleep 0.1; done; echo complete) &
+                # name: paused
+                0 0 0 29 2 * true
+                """.formatted(go);
+        Process cron = cron("restart", "a", text, "--wait-for-jobs=10m");
+        awaitOutput(" runs, the oldest due", "jobs", "show", "cron/restart/tasks");
+        awaitOutput("Paused job", "jobs", "pause", "cron/restart/paused");
+
+        cron.destroy();
+        awaitLog("restart", "a", "Waiting up to 10m for 1 job");
+        Files.createFile(go);
+
+        assertThat(cron.waitFor()).isEqualTo(143);
+        assertThat(cluster.file("restarta.log"))
+                .content()
+                .contains("tasks: complete")
+                .doesNotContain("interrupted");
+        assertThat(cluster.run("history", "cron/restart/tasks")).isZero();
+        assertThat(cluster.output()).doesNotContain("interrupted");
+
+        Process restarted =
+                cron("restart", "a", text.replace("0 0 0 29", "0 0 24 29").replace("complete", "again"));
+        awaitLog("restart", "a", "tasks: again");
+        awaitOutput("line 4: the hour must be", "pool", "cron/restart");
+        assertThat(cluster.file("restarta.log")).content().doesNotContain("no longer in the file");
+        Files.writeString(file("restart", "a"), text);
+        await("the end of the finding")
+                .until(() -> cluster.run("pool", "cron/restart") == 0
+                        && !cluster.output().contains("line 4"));
+        awaitOutput("Paused ", "jobs", "show", "cron/restart/paused");
+        restarted.destroy();
+    }
+
+    @Test
+    void aDrainMovesBusyJobsAndCutsNothingOff() throws Exception {
+        String text = """
+                # name: queue
+                * * * * * * echo works; sleep 1.5
+                # name: tasks
+                * * * * * * (sleep 1.5; echo complete) &
+                """;
+        Process first = cron("busy", "c", text);
+        awaitLog("busy", "c", "queue: works");
+        awaitLog("busy", "c", "tasks: complete");
+        Process second = cron("busy", "d", text);
+        awaitLog("busy", "d", "Job queue: Standby");
+        awaitLog("busy", "d", "Job tasks: Standby");
+
+        assertThat(cluster.run("drain", "--label=host=c", "--yes", "--wait-for-jobs=50s"))
+                .as(cluster.output())
+                .isZero();
+
+        awaitLog("busy", "d", "queue: works");
+        awaitLog("busy", "d", "tasks: complete");
+        assertThat(List.of(cluster.file("busyc.log"), cluster.file("busyd.log")))
+                .allSatisfy(log -> assertThat(log).content().doesNotContain("interrupted"));
+        first.destroy();
+        second.destroy();
+    }
+
+    /** Repeats a command until its output contains the text. */
+    private static void awaitOutput(String text, String... command) {
+        await(text).untilAsserted(() -> {
+            cluster.run(command);
+            assertThat(cluster.output()).contains(text);
+        });
+    }
+
     private static void awaitNoJobIn(String pool) {
         await("the end of " + pool).until(() -> {
             int status = cluster.run("pool", pool, "-o", "json");

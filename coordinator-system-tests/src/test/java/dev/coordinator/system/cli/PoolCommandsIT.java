@@ -187,7 +187,7 @@ class PoolCommandsIT {
     }
 
     @Test
-    @RunsCommands({"jobs", "jobs show", "jobs run", "jobs pause", "jobs resume"})
+    @RunsCommands({"jobs", "jobs show", "jobs run", "jobs stop", "jobs pause", "jobs resume"})
     void aJobIsOperated() {
         Membership host = join("nightly", "host-1");
         JobSchedule yearly = new JobSchedule.FixedDelay(Duration.ofDays(365), Duration.ofDays(365));
@@ -211,6 +211,7 @@ class PoolCommandsIT {
         terminal.expect(0, "repair.*host-1 .*failed +7", "jobs", "show", "nightly");
         terminal.expect(0, "nightly +backup .*failed", "jobs", "--with-findings");
         terminal.expect(0, "not paused", "jobs", "resume", "nightly");
+        terminal.expect(5, "job ", "jobs", "stop", "nightly");
     }
 
     @Test

@@ -38,6 +38,15 @@ record Account(String name, String uid, String gid, String home, boolean isOther
         }
     }
 
+    /** Whether this host has such a user; false if that can't be looked up. */
+    static boolean exists(String name, Time time) {
+        try {
+            return !passwdLine(name, time).isBlank();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     static Account parse(String name, String passwdLine, String ownUid) {
         List<String> fields = Splitter.on(':').splitToList(passwdLine.strip());
         if (fields.size() != PASSWD_FIELDS) {

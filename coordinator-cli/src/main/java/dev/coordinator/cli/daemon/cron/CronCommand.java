@@ -5,19 +5,28 @@ import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.TzVariable;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
+import dev.coordinator.cli.daemon.run.JobHost;
 import dev.coordinator.cli.daemon.run.RunLog;
 import dev.coordinator.cli.daemon.run.RunRejectedException;
+import dev.coordinator.cli.daemon.run.RunSettings;
 import dev.coordinator.cli.daemon.run.StateOptions;
 import dev.coordinator.cli.join.MemberOptions;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.internal.job.JobDefinition;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,16 +42,17 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "",
-            "Each job has its own pool, PREFIX/NAME. A comment such as '# name: backup' above a line names its job. "
+            "Each job has its own pool, PREFIX/NAME, or PREFIX/FILE/NAME in a directory. A comment such as '# name: backup' above a line names its job, and so do those of Ansible, Puppet and Chef. "
                     + "Without one, the name is derived from the command, so a changed command is a new job.",
             "",
-            "The file is read again when it changes, and on HUP; on a terminal, HUP ends the command. A file with an error changes nothing. The output of the jobs "
+            "The file is read again when it changes, and on HUP; on a terminal, HUP ends the command. A file with an error changes nothing; at the start, its valid lines run. The output of the jobs "
                     + "goes to standard output, with their names. --spread is always on, and the label host defaults to the id.",
             "",
             "Examples:",
             "  coordctl cron --check /etc/billing.cron",
             "  coordctl cron /etc/billing.cron",
-            "  coordctl cron --user-column --pool-prefix cron/web /etc/web/crontab",
+            "  coordctl cron --user-column --pool-prefix cron/web /etc/web/cron.d",
+            "  coordctl cron --wait-for-jobs 10m --error-lines 5 /etc/billing.cron",
         })
 public final class CronCommand extends CliCommand {
 
@@ -52,7 +62,7 @@ public final class CronCommand extends CliCommand {
     /** Of a member's 16 labels, the others describe the host, and the file or the job. */
     private static final int MAX_LABELS = 13;
 
-    @Parameters(paramLabel = "FILE", description = "The crontab.")
+    @Parameters(paramLabel = "FILE", description = "The crontab, or a directory of crontabs such as /etc/cron.d.")
     private Path path = Path.of("");
 
     @Option(names = "--check", order = 0, description = "Only check the file, and show each job's next three runs.")
@@ -121,59 +131,183 @@ public final class CronCommand extends CliCommand {
     @Nullable
     private Duration stopTimeout;
 
+    @Option(
+            names = "--wait-for-jobs",
+            order = 16,
+            paramLabel = "DURATION",
+            description = "On TERM or INT, let running jobs finish for at most this long before they are stopped. "
+                    + "Another signal ends the wait. Default: 0s.")
+    private Duration jobPatience = Duration.ZERO;
+
+    @Option(
+            names = "--time-limit",
+            order = 17,
+            paramLabel = "DURATION",
+            description = "Stop a run after this time, unless a comment such as '# time-limit: 2h' above its line sets "
+                    + "another. It counts as failed. Default: no limit.")
+    @Nullable
+    private Duration timeLimit;
+
+    @Option(
+            names = "--error-lines",
+            order = 18,
+            paramLabel = "NUMBER",
+            description = "Send up to 20 last lines of a failed run's standard error to the cluster, where all readers "
+                    + "of its pool and webhooks see them. Default: 0.")
+    private int errorLines;
+
+    @Option(
+            names = "--show-commands",
+            order = 19,
+            description =
+                    "Show each job in the cluster with the beginning of its command, which may contain passwords. "
+                            + "Default: only with its program and task.")
+    private boolean showsCommands;
+
+    @Option(
+            names = "--tool-names",
+            order = 20,
+            arity = "0..1",
+            paramLabel = "true|false",
+            description = "Whether the comments of Ansible, Puppet and Chef name jobs. Default: true, unless the jobs "
+                    + "already run under other names.")
+    @Nullable
+    private Boolean usesToolNames;
+
     @Mixin
     private final StateOptions stateOptions = new StateOptions();
 
     @Override
     public Integer call() throws InterruptedException {
-        CommonOptions.requireRange("--catch-up", catchUp, JobDefinition.MIN_CATCH_UP, JobDefinition.MAX_CATCH_UP);
-        if (stopTimeout != null) {
-            CommonOptions.requireRange("--stop-timeout", stopTimeout, Duration.ZERO, Duration.ofHours(1));
-        }
-        RunLog log = new RunLog(context);
-        Dialect dialect = new Dialect(hasSeconds, hasUserColumn, zone());
-        JobSpecs specs = new JobSpecs(
-                member(), catchUp, repeatsInterrupted, user -> Account.find(user, context.time()), log::output);
-        CrontabFile file = new CrontabFile(path, context.time());
-        if (check) {
-            return check(requireValid(() -> CrontabParser.parse(file.read(), dialect)), specs);
-        }
-        CronDaemon daemon = requireValid(
-                () -> new CronDaemon(context, log, file, dialect, specs, Optional.ofNullable(stopTimeout)));
-        try {
-            return daemon.run(stateOptions.root(context));
+        requireRanges();
+        Dialect dialect =
+                new Dialect(hasSeconds, hasUserColumn, zone(), Objects.requireNonNullElse(usesToolNames, true));
+        try (RunLog log = new RunLog(context)) {
+            JobSpecs specs = new JobSpecs(
+                    member(),
+                    catchUp,
+                    repeatsInterrupted,
+                    user -> Account.find(user, context.time()),
+                    log::output,
+                    new JobSpecs.RunOptions(Optional.ofNullable(timeLimit), errorLines, showsCommands));
+            return check ? check(dialect, specs) : runJobs(dialect, specs, log);
         } catch (RunRejectedException rejected) {
             context.printError(String.valueOf(rejected.getMessage()));
             return rejected.status();
         }
     }
 
-    /** Users are only a warning here, because a file is often checked on another host than it runs on. */
-    private int check(Crontab crontab, JobSpecs specs) {
-        crontab.warnings().forEach(warning -> warn(path + ": " + warning + "."));
-        try {
-            specs.of(crontab);
-        } catch (IllegalArgumentException e) {
-            warn(path + ": " + e.getMessage() + ", so the file can't run here.");
+    private void requireRanges() {
+        CommonOptions.requireRange("--catch-up", catchUp, JobDefinition.MIN_CATCH_UP, JobDefinition.MAX_CATCH_UP);
+        CommonOptions.requireRange("--wait-for-jobs", jobPatience, Duration.ZERO, RunSettings.MAX_TIME_LIMIT);
+        if (stopTimeout != null) {
+            CommonOptions.requireRange("--stop-timeout", stopTimeout, Duration.ZERO, Duration.ofHours(1));
         }
-        CrontabListing listing =
-                new CrontabListing(crontab, specs, context.time().instant());
+        if (timeLimit != null) {
+            CommonOptions.requireRange(
+                    "--time-limit", timeLimit, RunSettings.MIN_TIME_LIMIT, RunSettings.MAX_TIME_LIMIT);
+        }
+        if (errorLines < 0 || errorLines > RunSettings.MAX_ERROR_LINES) {
+            throw new UsageException(
+                    "--error-lines must be from 0 to " + RunSettings.MAX_ERROR_LINES + ", not " + errorLines + ".");
+        }
+    }
+
+    private int runJobs(Dialect dialect, JobSpecs specs, RunLog log) throws InterruptedException {
+        Path stateRoot = stateOptions.root(context);
+        List<String> earlierPools = JobHost.earlierPools(stateRoot, specs.host());
+        boolean hasRunBefore = earlierPools.contains(specs.host().pool());
+        boolean wasDirectory = hasRunBefore
+                && earlierPools.stream().anyMatch(pool -> pool.matches(Pattern.quote(specs.pool("")) + "[^/]+/[^/]+"));
+        Optional<Boolean> toolNames = Optional.ofNullable(usesToolNames);
+        CrontabSet crontabs;
+        if (Files.isDirectory(path) || (wasDirectory && Files.notExists(path))) {
+            crontabs = CrontabSet.ofDirectory(new CrontabDirectory(path), specs, log, context.time());
+            toolNames = Optional.of(dialect.usesToolNames()); // No release has run a directory without these names.
+        } else {
+            CrontabFile file = new CrontabFile(path, context.time());
+            if (!hasRunBefore) {
+                requireSomeJob(file, dialect, specs);
+            }
+            crontabs = CrontabSet.ofFile(file, specs, log, context.time());
+        }
+        CronDaemon.DaemonOptions options =
+                new CronDaemon.DaemonOptions(dialect, toolNames, Optional.ofNullable(stopTimeout), jobPatience);
+        return new CronDaemon(context, log, crontabs, specs.host(), options).run(stateRoot);
+    }
+
+    /** At the first start on a host, a file that is missing or has only wrong lines is a mistake in the command line. */
+    private void requireSomeJob(CrontabFile file, Dialect dialect, JobSpecs specs) {
+        Crontab crontab = requireValid(
+                path,
+                () -> specs.of(CrontabParser.parseValidLines(file.read(), dialect, name -> true), path)
+                        .crontab());
+        if (crontab.jobs().isEmpty() && !crontab.rejections().isEmpty()) {
+            throw new UsageException(path + ": " + crontab.describeRejections() + ".");
+        }
+    }
+
+    private int check(Dialect dialect, JobSpecs specs) {
+        SortedMap<String, Crontab> crontabs = new TreeMap<>();
+        if (Files.isDirectory(path)) {
+            CrontabDirectory.Listing files = requireValid(path, new CrontabDirectory(path)::list);
+            files.warnings().forEach(warning -> warn(path + ": " + warning + "."));
+            List<String> errors = new ArrayList<>();
+            for (String name : files.crontabs()) {
+                try {
+                    crontabs.put(
+                            name,
+                            check(
+                                    new CrontabFile(path.resolve(name), true, context.time()),
+                                    dialect,
+                                    specs.forFile(name)));
+                } catch (UsageException e) {
+                    errors.add(String.valueOf(e.getMessage()));
+                }
+            }
+            if (!errors.isEmpty()) {
+                throw new UsageException(String.join(" ", errors));
+            }
+        } else {
+            crontabs.put("", check(new CrontabFile(path, context.time()), dialect, specs));
+        }
+        CrontabListing listing = new CrontabListing(
+                Crontab.merge(crontabs), specs, context.time().instant());
         context.printResult(listing::json, () -> context.print(listing.text()));
         return 0;
     }
 
-    private <T> T requireValid(Supplier<T> reading) {
+    /** Users are only a warning here, because a file is often checked on another host than it runs on. */
+    private Crontab check(CrontabFile file, Dialect dialect, JobSpecs specs) {
+        Crontab crontab = requireValid(file.path(), () -> CrontabParser.parse(file.read(), dialect));
+        crontab.warnings().forEach(warning -> warn(file + ": " + warning + "."));
+        specs.of(crontab, file.path())
+                .crontab()
+                .rejections()
+                .forEach(line -> warn(file + ": " + line + ", so this line can't run here."));
+        new UserColumnCheck(user -> Account.exists(user, context.time()), context.environmentVariable("PATH"))
+                .warning(crontab)
+                .ifPresent(warning -> warn(file + ": " + warning + "."));
+        return crontab;
+    }
+
+    private static <T> T requireValid(Path file, Supplier<T> reading) {
         try {
             return reading.get();
         } catch (IllegalArgumentException e) {
-            throw new UsageException(path + ": " + e.getMessage() + ".");
+            throw new UsageException(file + ": " + e.getMessage() + ".");
         }
     }
 
     private Member member() {
         String pool = prefix != null
                 ? prefix
-                : "cron/" + String.valueOf(path.getFileName()).replaceAll("[^A-Za-z0-9._:-]", "_");
+                : "cron/"
+                        + String.valueOf((path.endsWith(".") || path.endsWith("..")
+                                                ? path.toAbsolutePath().normalize()
+                                                : path)
+                                        .getFileName())
+                                .replaceAll("[^A-Za-z0-9._:-]", "_");
         if (pool.length() > MAX_PREFIX_LENGTH) {
             throw new UsageException(
                     "--pool-prefix must have at most " + MAX_PREFIX_LENGTH + " characters, had " + pool.length() + ".");

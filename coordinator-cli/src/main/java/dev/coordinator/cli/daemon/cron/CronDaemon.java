@@ -8,199 +8,232 @@ import dev.coordinator.cli.daemon.run.RunLog;
 import dev.coordinator.cli.daemon.run.SupervisedJob;
 import dev.coordinator.cli.daemon.run.SupervisedJob.JobSpec;
 import dev.coordinator.cli.join.MemberOptions;
-import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.Membership;
+import dev.coordinator.client.internal.job.JobChannel;
+import dev.coordinator.common.text.DurationText;
+import dev.coordinator.job.internal.JobLabels;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** Main loop of {@code coordctl cron}: keeps one supervised job for each job of the file, until a signal ends it. */
+/** Main loop of {@code coordctl cron}: keeps one supervised job for each job of its crontabs, until a signal ends it. */
 final class CronDaemon {
 
     private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration STOP_POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Set<String> ENDING_SIGNALS = Set.of("TERM", "INT", "QUIT");
 
-    /** A version of the file that this host can run. */
-    private record Loaded(Crontab crontab, Map<String, JobSpec> specs, Member member) {}
-
-    /** A version of the file that this host can't run. It is reported once, however often it is tried. */
-    private record Rejection(Optional<String> text, String reason) {}
+    /**
+     * Options of the command.
+     *
+     * @param usesToolNames empty: see {@link CrontabReader}
+     * @param jobPatience how long running jobs may continue after a signal to exit
+     */
+    record DaemonOptions(
+            Dialect dialect, Optional<Boolean> usesToolNames, Optional<Duration> stopTimeout, Duration jobPatience) {}
 
     private final CommandContext context;
     private final RunLog log;
-    private final CrontabFile file;
-    private final Dialect dialect;
-    private final JobSpecs specs;
-    private final Optional<Duration> stopTimeout;
+    private final CrontabSet crontabs;
+    private final Member member;
+    private final DaemonOptions options;
     private final BlockingQueue<String> signals = new LinkedBlockingQueue<>();
 
-    /** Also contains removed jobs, until they have left their pools. */
+    /** By key. Also contains removed jobs, until they have left their pools. */
     private final Map<String, SupervisedJob> jobs = new HashMap<>();
 
-    private Loaded current;
-    private Optional<Rejection> lastRejection = Optional.empty();
+    /** Jobs that are leaving their pools, and whose records stay. Unlike a removal, that can't be taken back. */
+    private final Set<String> suspended = new HashSet<>();
 
-    /**
-     * Reads the file for the first time.
-     *
-     * @throws IllegalArgumentException if it is invalid
-     */
-    CronDaemon(
-            CommandContext context,
-            RunLog log,
-            CrontabFile file,
-            Dialect dialect,
-            JobSpecs specs,
-            Optional<Duration> stopTimeout) {
+    /** Keys of jobs that this host has had, and whose removal it has not handled yet. */
+    private final Set<String> earlierJobs = new HashSet<>();
+
+    private Map<String, JobSpec> wanted = Map.of();
+
+    /** @param member this instance in the pool of the hosts */
+    CronDaemon(CommandContext context, RunLog log, CrontabSet crontabs, Member member, DaemonOptions options) {
         this.context = context;
         this.log = log;
-        this.file = file;
-        this.dialect = dialect;
-        this.specs = specs;
-        this.stopTimeout = stopTimeout;
-        this.current = load(file.read());
+        this.crontabs = crontabs;
+        this.member = member;
+        this.options = options;
     }
 
     /** Returns the exit status, after all jobs have ended. */
     int run(Path stateRoot) throws InterruptedException {
         JobHost.handleSignals(signals::add);
-        try (JobHost host = JobHost.open(context, stateRoot, current.member(), log::report)) {
+        try (JobHost host = JobHost.open(context, stateRoot, member, log::report)) {
             try {
-                announce();
-                forgetRemovedJobs(host);
-                return followFile(host);
+                return followCrontabs(host);
             } finally {
                 stopJobs();
             }
         }
     }
 
-    private int followFile(JobHost host) throws InterruptedException {
+    private int followCrontabs(JobHost host) throws InterruptedException {
         Membership membership = host.membership();
         HostComparison comparison = new HostComparison(log::report);
+        CrontabReader reader = new CrontabReader(
+                options.dialect(),
+                options.usesToolNames(),
+                host::earlierPools,
+                () -> fingerprintElsewhere(membership),
+                log::report);
+        host.earlierPools().forEach(pool -> crontabs.keyOf(pool).ifPresent(earlierJobs::add));
         long start = context.time().nanoTime();
         boolean hintPrinted = false;
+        boolean readsAtOnce = true;
         while (membership.status().role() != MemberRole.SUPERSEDED) {
-            startMissingJobs(host);
-            comparison.observe(membership.member(), membership.primary());
-            if (!hintPrinted
-                    && !membership.isRegistered()
-                    && context.time().since(start).compareTo(context.timeout()) >= 0) {
+            // No job can run before the first response, and its names may depend on that response.
+            if (membership.isRegistered()) {
+                reload(host, reader, readsAtOnce);
+                readsAtOnce = false;
+                comparison.observe(membership.member(), membership.primary());
+            } else if (!hintPrinted && context.time().since(start).compareTo(context.timeout()) >= 0) {
                 hintPrinted = true;
                 MemberOptions.printNoResponseHint(context);
             }
-            String signal = context.time().poll(signals, RELOAD_INTERVAL).orElse("");
+            String signal = nextSignal(readsAtOnce ? POLL_INTERVAL : RELOAD_INTERVAL);
             boolean isHangup = signal.equals("HUP");
             if (ENDING_SIGNALS.contains(signal)
                     || (isHangup && context.layout().columns().isPresent())) {
+                finishJobs();
                 return JobHost.exitStatusOf(signal);
             }
-            reload(membership, isHangup);
+            readsAtOnce |= isHangup;
         }
-        log.report("Another process has taken the id " + current.member().instanceId()
+        log.alert("Another process has taken the id " + member.instanceId()
                 + ", or an operator has evicted this one. Each host needs its own --id.");
         return ExitStatus.SUPERSEDED.code();
     }
 
-    private Loaded load(String text) {
-        Crontab crontab = CrontabParser.parse(text, dialect);
-        return new Loaded(crontab, specs.of(crontab), HostComparison.describe(specs.host(), crontab, dialect.zone()));
+    private String nextSignal(Duration timeout) throws InterruptedException {
+        return context.time().poll(signals, timeout).orElse("");
     }
 
-    private void reload(Membership membership, boolean evenIfUnchanged) {
-        Loaded before = current;
-        Optional<String> text = Optional.empty();
-        try {
-            text = evenIfUnchanged ? Optional.of(file.read()) : file.readIfChanged();
-            if (text.isEmpty()) {
-                return;
-            }
-            current = load(text.get());
-            lastRejection = Optional.empty();
-        } catch (IllegalArgumentException e) {
-            file.retryLater(); // A user is also unknown while the directory service is down.
-            Optional<Rejection> rejection = Optional.of(new Rejection(text, String.valueOf(e.getMessage())));
-            if (evenIfUnchanged || !rejection.equals(lastRejection)) {
-                log.report(SanitizedText.of(file + ": " + e.getMessage()) + ". Nothing has changed: the "
-                        + count(before.specs().size()) + " of the last valid file will still run.");
-            }
-            lastRejection = rejection;
-            return;
+    private Optional<String> fingerprintElsewhere(Membership membership) {
+        return membership
+                .primary()
+                .filter(primary -> !primary.instanceId().equals(member.instanceId()))
+                .map(primary -> primary.labels().get(JobLabels.FILE));
+    }
+
+    private void reload(JobHost host, CrontabReader reader, boolean evenIfUnchanged) {
+        if (crontabs.refresh(reader, evenIfUnchanged)) {
+            host.membership()
+                    .update(HostComparison.describe(
+                            member, crontabs.merged(), options.dialect().zone()));
+            jobs.values().removeIf(SupervisedJob::hasEnded); // So a job that was evicted joins again.
+            replaceJobs(crontabs.jobs());
         }
-        announce();
-        membership.update(current.member());
-        jobs.values().removeIf(SupervisedJob::hasEnded); // So a job that was evicted joins again.
-        jobs.forEach((name, job) -> {
-            JobSpec spec = current.specs().get(name);
+        JobChannel.of(host.membership()).setProblems(crontabs.problems());
+        jobs.values().removeIf(job -> job.hasEnded() && !job.wasSuperseded());
+        suspended.retainAll(jobs.keySet());
+        wanted.forEach((key, spec) -> {
+            if (!jobs.containsKey(key)) {
+                addJob(host, key, spec).start();
+            }
+        });
+        forgetRemovedJobs(host);
+    }
+
+    private void replaceJobs(Map<String, JobSpec> latest) {
+        jobs.forEach((key, job) -> {
+            JobSpec spec = latest.get(key);
             if (spec != null) {
                 job.replace(spec);
-            } else if (before.specs().containsKey(name)) {
-                report(name, "The job has left the file. A current run may finish.");
+            } else if (wanted.containsKey(key) && crontabs.confirmsRemovalOf(key) && !suspended.contains(key)) {
+                log.report(about(key, "The job has left the file. A current run may finish."));
                 job.remove();
+            } else if (wanted.containsKey(key)) {
+                log.report(about(key, "No valid line has the job. A current run may finish, and its record stays."));
+                suspended.add(key);
+                earlierJobs.add(key);
+                job.finish();
             }
         });
+        wanted = latest;
     }
 
-    private void announce() {
-        Crontab crontab = current.crontab();
-        log.report("Read " + file + ": " + count(crontab.jobs().size()) + " in the pools " + specs.pool("*")
-                + ", fingerprint " + crontab.fingerprint() + ".");
-        crontab.warnings().forEach(warning -> log.report(SanitizedText.of(file + ": " + warning) + "."));
-    }
-
-    private void startMissingJobs(JobHost host) {
-        jobs.values().removeIf(job -> job.hasEnded() && !job.wasSuperseded());
-        current.specs().forEach((name, spec) -> {
-            if (!jobs.containsKey(name)) {
-                addJob(host, name, spec).start();
-            }
-        });
-    }
-
-    /** Deletes the records of jobs that have left the file while coordctl was not running. */
+    /** Deletes the records of jobs that have left the file while this host didn't run them. */
     private void forgetRemovedJobs(JobHost host) {
-        host.earlierPools().stream()
-                .flatMap(pool -> specs.jobOf(pool).stream())
-                .filter(name -> !current.specs().containsKey(name))
-                .forEach(name -> {
-                    SupervisedJob job = addJob(host, name, specs.ofRemoved(name));
-                    job.remove();
-                    job.start();
-                });
+        earlierJobs.removeAll(wanted.keySet());
+        for (String key : List.copyOf(earlierJobs)) {
+            if (!jobs.containsKey(key) && crontabs.confirmsRemovalOf(key)) {
+                earlierJobs.remove(key);
+                SupervisedJob job = addJob(host, key, crontabs.ofRemoved(key));
+                job.remove();
+                job.start();
+            }
+        }
     }
 
-    private SupervisedJob addJob(JobHost host, String name, JobSpec spec) {
-        SupervisedJob job = host.newJob(spec, stopTimeout, text -> report(name, text));
-        jobs.put(name, job);
+    private SupervisedJob addJob(JobHost host, String key, JobSpec spec) {
+        SupervisedJob job = host.newJob(
+                spec, options.stopTimeout(), text -> log.report(about(key, text)), text -> log.alert(about(key, text)));
+        jobs.put(key, job);
         return job;
     }
 
-    /** Asks the current runs to stop, and waits for them. A second signal kills them. */
+    /**
+     * Lets the current runs finish, until the time for that is over or another signal arrives. Each job moves as soon as
+     * it is idle. One that no other host could take continues here as long as this host has to wait anyway.
+     */
+    private void finishJobs() throws InterruptedException {
+        if (options.jobPatience().isZero()) {
+            return;
+        }
+        List<SupervisedJob> busy =
+                jobs.values().stream().filter(SupervisedJob::isBusy).toList();
+        if (!busy.isEmpty()) {
+            log.report("Waiting up to " + DurationText.write(options.jobPatience()) + " for "
+                    + FollowedCrontab.count(busy.size()) + " to finish. Another signal stops "
+                    + (busy.size() == 1 ? "it." : "them."));
+        }
+        Set<SupervisedJob> continuing = new HashSet<>(jobs.values());
+        long start = context.time().nanoTime();
+        while (!haveEnded(jobs.values()) && context.time().since(start).compareTo(options.jobPatience()) < 0) {
+            boolean isWaiting = !haveEnded(busy);
+            for (SupervisedJob job : List.copyOf(continuing)) {
+                if (!isWaiting || busy.contains(job) || !job.isOnlyHost()) {
+                    continuing.remove(job);
+                    job.finish();
+                }
+            }
+            if (ENDING_SIGNALS.contains(nextSignal(POLL_INTERVAL))) {
+                return;
+            }
+        }
+    }
+
+    /** Asks the current runs to stop, and waits for them. Another signal kills them. */
     private void stopJobs() throws InterruptedException {
         jobs.values().forEach(SupervisedJob::stop);
-        while (!jobs.values().stream().allMatch(SupervisedJob::hasEnded)) {
-            if (ENDING_SIGNALS.contains(
-                    context.time().poll(signals, STOP_POLL_INTERVAL).orElse(""))) {
+        while (!haveEnded(jobs.values())) {
+            if (ENDING_SIGNALS.contains(nextSignal(POLL_INTERVAL))) {
                 jobs.values().forEach(SupervisedJob::stop);
             }
         }
     }
 
-    /** Some messages already begin with the name of the job. */
-    private void report(String job, String text) {
-        String prefix = "Job " + job + ": ";
-        log.report(text.startsWith(prefix) ? text : prefix + text);
+    private static boolean haveEnded(Collection<SupervisedJob> some) {
+        return some.stream().allMatch(SupervisedJob::hasEnded);
     }
 
-    private static String count(int jobs) {
-        return jobs + (jobs == 1 ? " job" : " jobs");
+    /** Some messages already begin with the name of the job. */
+    private static String about(String key, String text) {
+        String ownPrefix = "Job " + CrontabSet.nameOf(key) + ": ";
+        return "Job " + key + ": " + (text.startsWith(ownPrefix) ? text.substring(ownPrefix.length()) : text);
     }
 }

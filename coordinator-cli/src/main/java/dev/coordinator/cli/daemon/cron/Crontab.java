@@ -5,12 +5,18 @@ import com.google.common.hash.Hashing;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Jobs of a crontab, by their names.
@@ -20,10 +26,20 @@ import java.util.stream.Collectors;
  *
  * @param jobs in the order of the file
  * @param warnings about lines that don't do here what their author may expect
+ * @param rejections the lines that define no job because they are wrong, in the order of the file
  */
-record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings) {
+record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings, List<RejectedLine> rejections) {
+
+    /** A wrong line. Its text may contain passwords, so only the reason is shown. */
+    record RejectedLine(int line, String text, String reason) {
+        @Override
+        public String toString() {
+            return "line " + line + ": " + reason;
+        }
+    }
 
     private static final int DIGEST_LENGTH = 8;
+    private static final int MAX_DESCRIBED = 10;
     private static final int MAX_HINT_LENGTH = 24;
 
     /** Words of a command that say little about its job. */
@@ -31,8 +47,17 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings) {
             "cd", "test", "command", "env", "exec", "nice", "ionice", "flock", "timeout", "sudo", "sh", "bash", "php",
             "python", "python3", "perl", "ruby", "node");
 
-    /** Names the entries. Given names must be unique. */
-    static Crontab of(List<CrontabEntry> entries, List<String> warningsOfLines) {
+    /**
+     * Names the entries. Given names must be unique.
+     *
+     * @param isKnown whether this host has had a job of that name
+     */
+    static Crontab of(
+            List<CrontabEntry> entries,
+            List<String> warningsOfLines,
+            List<RejectedLine> wrongLines,
+            Predicate<String> isKnown) {
+        List<RejectedLine> rejections = new ArrayList<>(wrongLines);
         Map<String, List<CrontabEntry>> unnamedByAction = entries.stream()
                 .filter(entry -> entry.givenName().isEmpty())
                 .collect(Collectors.groupingBy(CrontabEntry::action));
@@ -53,13 +78,65 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings) {
             }
             String base =
                     hint(entry.command()) + "-" + digest(isRepeated ? identityAmong(alike, entry) : entry.action());
+            Optional<RejectedLine> twin = wrongLines.stream()
+                    .filter(wrong -> wrong.text().endsWith(entry.command())
+                            || wrong.text().contains(entry.command() + "%"))
+                    .findFirst();
+            if (twin.isPresent() && !isRepeated) {
+                // The name depends on whether that line counts. Under a new name, the job would run beside its old
+                // self.
+                Optional<String> known = Stream.of(
+                                base, hint(entry.command()) + "-" + digest(identityAmong(alike, entry)))
+                        .filter(isKnown)
+                        .findFirst();
+                if (known.isEmpty()) {
+                    rejections.add(new RejectedLine(
+                            entry.line(),
+                            "",
+                            "its name depends on the wrong line " + twin.get().line()
+                                    + ", which has the same command"));
+                    continue;
+                }
+                base = known.get();
+            }
             String name = base;
             for (int copy = 2; jobs.containsKey(name) || given.contains(name); copy++) {
                 name = base + "-" + copy;
             }
             jobs.put(name, entry);
         }
-        return new Crontab(Collections.unmodifiableMap(jobs), List.copyOf(warnings));
+        return new Crontab(Collections.unmodifiableMap(jobs), List.copyOf(warnings), sorted(rejections));
+    }
+
+    /** Returns this crontab without the jobs that can't run on this host, for these reasons by name. */
+    Crontab without(Map<String, String> reasons) {
+        Map<String, CrontabEntry> remaining = new LinkedHashMap<>(jobs);
+        List<RejectedLine> all = new ArrayList<>(rejections);
+        reasons.forEach((name, reason) -> all.add(
+                new RejectedLine(Objects.requireNonNull(remaining.remove(name)).line(), "", reason)));
+        return new Crontab(Collections.unmodifiableMap(remaining), warnings, sorted(all));
+    }
+
+    /** Returns the jobs of several files as one crontab, each named FILE/NAME. An empty FILE leaves the names as they are. */
+    static Crontab merge(SortedMap<String, Crontab> byFile) {
+        Map<String, CrontabEntry> all = new LinkedHashMap<>();
+        byFile.forEach((file, crontab) ->
+                crontab.jobs.forEach((name, entry) -> all.put(file.isEmpty() ? name : file + "/" + name, entry)));
+        return new Crontab(Collections.unmodifiableMap(all), List.of(), List.of());
+    }
+
+    private static List<RejectedLine> sorted(List<RejectedLine> lines) {
+        return lines.stream()
+                .sorted(Comparator.comparingInt(RejectedLine::line))
+                .toList();
+    }
+
+    /** The first few wrong lines, for people. */
+    String describeRejections() {
+        return rejections.stream()
+                .limit(MAX_DESCRIBED)
+                .map(RejectedLine::toString)
+                .collect(Collectors.joining("; "));
     }
 
     /**
@@ -106,7 +183,7 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings) {
         return "job";
     }
 
-    private static String digest(String text) {
+    static String digest(String text) {
         return Hashing.sha256()
                 .hashString(text, StandardCharsets.UTF_8)
                 .toString()

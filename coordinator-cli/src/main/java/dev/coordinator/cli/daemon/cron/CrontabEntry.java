@@ -1,6 +1,7 @@
 package dev.coordinator.cli.daemon.cron;
 
 import dev.coordinator.client.internal.job.JobSchedule;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -16,6 +17,7 @@ import java.util.SortedMap;
  * @param command for the shell, up to the first {@code %}
  * @param input the text after that, for standard input
  * @param variables those that the file has set above the line
+ * @param timeLimit from a comment above the line
  */
 record CrontabEntry(
         int line,
@@ -26,7 +28,8 @@ record CrontabEntry(
         Optional<String> user,
         String command,
         String input,
-        SortedMap<String, String> variables) {
+        SortedMap<String, String> variables,
+        Optional<Duration> timeLimit) {
 
     /** What the job does. Without a given name, this is its identity. */
     String action() {
@@ -35,6 +38,7 @@ record CrontabEntry(
 
     /** Everything that the file says about the job. The zone of the host is not part of it. */
     String content() {
-        return String.join("\0", action(), scheduleText, variables.toString());
+        return String.join("\0", action(), scheduleText, variables.toString())
+                + timeLimit.map(limit -> "\0" + limit).orElse("");
     }
 }

@@ -5,6 +5,8 @@ import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -23,19 +25,28 @@ final class CrontabFile {
     private record Reading(String text, Optional<String> failure) {}
 
     private final Path path;
+    private final boolean mustBeProtected;
     private final Time time;
     private OptionalLong retrySince = OptionalLong.empty();
-    private Reading accepted = new Reading("", Optional.empty());
+    private Reading accepted = new Reading("", Optional.of("it is not a regular file"));
     private Reading latest = accepted;
+    private boolean wasRead;
 
     CrontabFile(Path path, Time time) {
+        this(path, false, time);
+    }
+
+    /** @param mustBeProtected whether it is rejected if others could have written it, as cron does in /etc/cron.d */
+    CrontabFile(Path path, boolean mustBeProtected, Time time) {
+        this.mustBeProtected = mustBeProtected;
         this.time = time;
         this.path = path;
     }
 
     /** @throws IllegalArgumentException if the file can't be read */
     String read() {
-        latest = readNow();
+        latest = isPipe() && (wasRead || mustBeProtected) ? accepted : readNow();
+        wasRead = true;
         return accept();
     }
 
@@ -46,9 +57,7 @@ final class CrontabFile {
      */
     Optional<String> readIfChanged() {
         Reading before = latest;
-        latest = Files.isRegularFile(path) || !Files.exists(path)
-                ? readNow()
-                : accepted; // A pipe can be read only once.
+        latest = isPipe() ? accepted : readNow();
         return latest.equals(before) && (!latest.equals(accepted) || isRetryDue())
                 ? Optional.of(accept())
                 : Optional.empty();
@@ -57,6 +66,11 @@ final class CrontabFile {
     /** Lets {@link #readIfChanged} return the current text once more after a delay, even if it has not changed. */
     void retryLater() {
         retrySince = accepted.failure().isEmpty() ? OptionalLong.of(time.nanoTime()) : OptionalLong.empty();
+    }
+
+    /** A pipe can be read only once. */
+    private boolean isPipe() {
+        return Files.exists(path) && !Files.isRegularFile(path);
     }
 
     private boolean isRetryDue() {
@@ -74,11 +88,29 @@ final class CrontabFile {
 
     private Reading readNow() {
         try {
-            return new Reading(TextFiles.read(path), Optional.empty());
+            Optional<String> exposure = mustBeProtected ? exposure() : Optional.empty();
+            return new Reading(exposure.isEmpty() ? TextFiles.read(path) : "", exposure);
         } catch (IOException e) {
             return new Reading(
                     "", Optional.of(TextFiles.reason(e.getCause() instanceof IOException cause ? cause : e)));
         }
+    }
+
+    private Optional<String> exposure() throws IOException {
+        PosixFileAttributes attributes = Files.readAttributes(path, PosixFileAttributes.class);
+        boolean isOfRoot = Files.getAttribute(path, "unix:uid").equals(0);
+        if (!isOfRoot && !attributes.owner().equals(Files.getOwner(Path.of("/proc/self")))) {
+            return Optional.of("it belongs to " + attributes.owner().getName()
+                    + ", who could then run commands as the user of coordctl");
+        }
+        // A user's own group usually has no other member.
+        boolean isOpen = attributes.permissions().contains(PosixFilePermission.OTHERS_WRITE)
+                || (isOfRoot && attributes.permissions().contains(PosixFilePermission.GROUP_WRITE));
+        return isOpen ? Optional.of("other users may write it. Run: chmod go-w") : Optional.empty();
+    }
+
+    Path path() {
+        return path;
     }
 
     @Override

@@ -4,6 +4,8 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.util.Values;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.cli.text.SanitizedText;
+import dev.coordinator.common.text.DurationText;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -23,7 +25,11 @@ record CrontabListing(Crontab crontab, JobSpecs specs, Instant now) {
         crontab.jobs().forEach((name, job) -> {
             lines.add(name + " (line " + job.line() + ")");
             lines.add("  pool      " + specs.pool(name));
+            if (!specs.title(job).isEmpty()) {
+                lines.add("  shown as  " + SanitizedText.of(specs.title(job)));
+            }
             lines.add("  schedule  " + job.scheduleText() + " in " + job.zone());
+            specs.timeLimit(job).ifPresent(limit -> lines.add("  limit     " + DurationText.write(limit)));
             job.user().ifPresent(user -> lines.add("  user      " + SanitizedText.of(user)));
             lines.add("  command   " + SanitizedText.of(job.command()));
             job.input().lines().forEach(line -> lines.add("  input     " + SanitizedText.of(line)));
@@ -51,7 +57,10 @@ record CrontabListing(Crontab crontab, JobSpecs specs, Instant now) {
 
     private Struct json(String name, CrontabEntry job) {
         return new JsonObjectBuilder()
-                .with("name", name)
+                .with("name", CrontabSet.nameOf(name))
+                .with("title", specs.title(job))
+                .with("timeLimitMs", Values.of((double)
+                        specs.timeLimit(job).orElse(Duration.ZERO).toMillis()))
                 .with("pool", specs.pool(name))
                 .with("line", Values.of(job.line()))
                 .with("schedule", job.scheduleText())

@@ -3,16 +3,22 @@ package dev.coordinator.cli.daemon.cron;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSortedMap;
 import dev.coordinator.cli.command.TzVariable;
+import dev.coordinator.cli.daemon.cron.Crontab.RejectedLine;
 import dev.coordinator.cli.daemon.run.CronLine;
-import dev.coordinator.client.internal.job.JobDefinition;
+import dev.coordinator.cli.daemon.run.RunSettings;
 import dev.coordinator.client.internal.job.JobSchedule;
+import dev.coordinator.common.text.DurationText;
+import java.time.Duration;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -25,9 +31,10 @@ final class CrontabParser {
     /** Linux passes no longer argument than 128 KiB, and a character needs up to three bytes. */
     private static final int MAX_LINE_LENGTH = 32_000;
 
-    private static final int MAX_ERRORS = 10;
-
-    private static final Pattern NAME_COMMENT = Pattern.compile("#\\h*(?i:name):\\h*(\\S+)\\h*");
+    private static final Map<String, Integer> FIXED_ZONES = Map.of("EST", -5, "MST", -7, "HST", -10);
+    private static final Pattern POSIX_OFFSET =
+            Pattern.compile("(?:[A-Za-z]{3,}|<[^>]+>)([+-]?)(0?[0-9]|1[0-4])(?::([0-5][0-9]))?");
+    private static final Pattern TIME_LIMIT_COMMENT = Pattern.compile("(?s)#\\h*(?i:time[- _]?limit):(.*)");
     private static final Pattern VARIABLE = Pattern.compile("(?s)([A-Za-z_][^\\h=]*)\\h*=\\h*(.*)");
     private static final Pattern BLANKS = Pattern.compile("\\h+");
 
@@ -39,8 +46,18 @@ final class CrontabParser {
      * Form of the file.
      *
      * @param zone of the lines above the first {@code CRON_TZ}
+     * @param usesToolNames whether the comments of Ansible, Puppet and Chef name jobs
      */
-    record Dialect(boolean hasSeconds, boolean hasUserColumn, ZoneId zone) {}
+    record Dialect(boolean hasSeconds, boolean hasUserColumn, ZoneId zone, boolean usesToolNames) {
+
+        Dialect(boolean hasSeconds, boolean hasUserColumn, ZoneId zone) {
+            this(hasSeconds, hasUserColumn, zone, true);
+        }
+
+        Dialect withToolNames(boolean uses) {
+            return new Dialect(hasSeconds, hasUserColumn, zone, uses);
+        }
+    }
 
     private final Dialect dialect;
     private final List<CrontabEntry> entries = new ArrayList<>();
@@ -49,6 +66,13 @@ final class CrontabParser {
     private final Map<String, Integer> linesOfNames = new HashMap<>();
     private Optional<String> nextName = Optional.empty();
     private int lineOfNextName;
+    private boolean isNameOfTool;
+    private Optional<Duration> nextTimeLimit = Optional.empty();
+    private int lineOfNextTimeLimit;
+
+    /** 0 unless the latest CRON_TZ was rejected. */
+    private int lineOfWrongZone;
+
     private ZoneId zone;
     private int number;
 
@@ -59,27 +83,36 @@ final class CrontabParser {
 
     /** @throws IllegalArgumentException if the text is invalid. The message names the wrong lines */
     static Crontab parse(String text, Dialect dialect) {
+        Crontab crontab = parseValidLines(text, dialect, name -> true);
+        require(crontab.rejections().isEmpty(), crontab.describeRejections());
+        return crontab;
+    }
+
+    /**
+     * Returns the jobs of the valid lines, and the other lines as rejections.
+     *
+     * @param isKnown whether this host has had a job of that name
+     * @throws IllegalArgumentException if the text is empty
+     */
+    static Crontab parseValidLines(String text, Dialect dialect, Predicate<String> isKnown) {
         // A failed copy leaves an empty file, which must not delete the records of all jobs.
         require(!text.isBlank(), "the file is empty. If it should have no jobs, write a comment into it");
         CrontabParser parser = new CrontabParser(dialect);
-        List<String> errors = new ArrayList<>();
+        List<RejectedLine> rejections = new ArrayList<>();
         for (String line : text.lines().toList()) {
             parser.number++;
             try {
                 // Joined files have a byte-order mark in their middle.
                 parser.read(line.replaceFirst("^[\\h\\f\\uFEFF]+", ""));
             } catch (IllegalArgumentException e) {
-                errors.add("line " + parser.number + ": " + e.getMessage());
+                if (rejections.size() < MAX_JOBS) {
+                    rejections.add(
+                            new RejectedLine(parser.number, line.stripTrailing(), String.valueOf(e.getMessage())));
+                }
             }
-            if (errors.size() == MAX_ERRORS) {
-                break;
-            }
-        }
-        if (!errors.isEmpty()) {
-            throw new IllegalArgumentException(String.join("; ", errors));
         }
         parser.dropName("no job follows it");
-        return Crontab.of(parser.entries, parser.warnings);
+        return Crontab.of(parser.entries, parser.warnings, rejections, isKnown);
     }
 
     private void read(String line) {
@@ -91,17 +124,20 @@ final class CrontabParser {
             readComment(line);
             return;
         }
-        requireText(line);
         Matcher variable = VARIABLE.matcher(line);
         if (variable.matches()) {
-            readVariable(variable.group(1), unquoted(variable.group(2).stripTrailing()));
+            readVariable(line, variable.group(1), variable.group(2));
             return;
         }
-        Optional<String> name = nextName;
+        // A wrong line uses up its comments too.
+        Optional<String> name = claimableName();
+        Optional<Duration> timeLimit = nextTimeLimit;
         nextName = Optional.empty();
+        nextTimeLimit = Optional.empty();
+        requireText(line);
         try {
             // In cronie, a minus before the line keeps the job out of the log.
-            readJob(line.replaceFirst("^-", "").stripTrailing(), name);
+            readJob(line.replaceFirst("^-", "").stripTrailing(), name, timeLimit);
         } catch (CronLine.NeverDueException e) {
             warn("this line is skipped: " + e.getMessage());
         }
@@ -114,17 +150,51 @@ final class CrontabParser {
 
     /** A name applies to the next job. It must not pass to another one when that job is turned into a comment. */
     private void readComment(String line) {
-        Matcher comment = NAME_COMMENT.matcher(line);
-        if (comment.matches()) {
-            dropName("another name follows it");
-            nextName = Optional.of(JobDefinition.checkName(comment.group(1)));
-            lineOfNextName = number;
-        } else if (line.matches("#\\h*(?i:name):.*")) {
-            dropName("another name follows it");
-            warn("this comment names no job, because a name is one word");
-        } else if (nextName.isPresent() && isJob(line.replaceFirst("^[#\\h]+-?", ""))) {
+        Optional<NameComment> name =
+                NameComment.parse(line).filter(comment -> dialect.usesToolNames() || !comment.isOfTool());
+        Matcher timeLimit = TIME_LIMIT_COMMENT.matcher(line);
+        if (name.isPresent()) {
+            readName(name.get());
+        } else if (timeLimit.matches()) {
+            readTimeLimit(timeLimit.group(1).strip());
+        } else if ((nextName.isPresent() || nextTimeLimit.isPresent()) && isJob(line.replaceFirst("^[#\\h]+-?", ""))) {
             dropName("a job in a comment follows it");
         }
+    }
+
+    /** A name of the user's own wins over that of a tool, in either order. */
+    private void readName(NameComment comment) {
+        Optional<String> name = comment.jobName();
+        boolean isOtherKind = nextName.isPresent() && isNameOfTool != comment.isOfTool();
+        if (isOtherKind && comment.isOfTool()) {
+            return;
+        }
+        if (!isOtherKind) {
+            dropOnlyName("another name follows it");
+        }
+        if (name.isEmpty()) {
+            warn("this comment names no job, because a name is one word of up to 64 characters of A-Za-z0-9._:-");
+            return;
+        }
+        nextName = name;
+        isNameOfTool = comment.isOfTool();
+        lineOfNextName = number;
+    }
+
+    /** A tool may give two jobs names that become the same here. The file is valid all the same. */
+    private Optional<String> claimableName() {
+        if (isNameOfTool && nextName.filter(linesOfNames::containsKey).isPresent()) {
+            dropOnlyName("another job has it");
+        }
+        return nextName;
+    }
+
+    private void readTimeLimit(String text) {
+        nextTimeLimit = DurationText.parse(text)
+                .filter(limit -> limit.compareTo(RunSettings.MIN_TIME_LIMIT) >= 0
+                        && limit.compareTo(RunSettings.MAX_TIME_LIMIT) <= 0);
+        lineOfNextTimeLimit = number;
+        warnIf(nextTimeLimit.isEmpty(), "this comment sets no time limit. Write a time from 1s to 365d, such as 30m");
     }
 
     /** Whether the text begins with a schedule. Prose may begin with a date or an {@code @} too. */
@@ -151,23 +221,36 @@ final class CrontabParser {
 
     /** A name that remains of a deleted job would give that job's record and pause to the next one. */
     private void dropName(String reason) {
+        dropOnlyName(reason);
+        if (nextTimeLimit.isPresent()) {
+            warnings.add("line " + lineOfNextTimeLimit + ": the time limit is not used, because " + reason);
+            nextTimeLimit = Optional.empty();
+        }
+    }
+
+    private void dropOnlyName(String reason) {
         nextName.ifPresent(name ->
                 warnings.add("line " + lineOfNextName + ": the name '" + name + "' is not used, because " + reason));
         nextName = Optional.empty();
     }
 
-    private void readVariable(String name, String value) {
-        variables.put(name, value);
+    /** As in cronie, a wrong variable is skipped. But without their zone, the jobs below it would run at wrong times. */
+    private void readVariable(String line, String name, String quotedValue) {
+        if (name.equals("CRON_TZ")) {
+            lineOfWrongZone = number;
+        }
+        requireText(line);
+        String value = unquoted(quotedValue.stripTrailing());
         switch (name) {
-            case "CRON_TZ" ->
-                zone = value.isEmpty()
-                        ? dialect.zone()
-                        : new TzVariable(value)
-                                .zone()
-                                .orElseThrow(() -> new IllegalArgumentException(
-                                        "CRON_TZ '" + value + "' is unknown. Use a name such as Europe/Berlin or UTC"));
+            case "CRON_TZ" -> {
+                zone = value.isEmpty() ? dialect.zone() : zoneOf(value);
+                lineOfWrongZone = 0;
+            }
             case "SHELL" -> require(!value.isEmpty(), "SHELL is empty. Name a shell, such as /bin/sh");
-            case "MAILTO", "MAILFROM" -> warn(name + " has no effect: the output of jobs goes to the log");
+            case "MAILTO", "MAILFROM" ->
+                warnIf(
+                        !value.isEmpty(),
+                        name + " has no effect: the output of jobs goes to the log, and webhooks report failed runs");
             case "RANDOM_DELAY" -> warn("RANDOM_DELAY has no effect: jobs start at their due time");
             case "TZ" ->
                 warnIf(
@@ -176,6 +259,26 @@ final class CrontabParser {
             case "PATH" -> warnIf(value.contains("$"), "as in cron, variables in the value of PATH are not expanded");
             default -> {}
         }
+        variables.put(name, value);
+    }
+
+    /** Also knows what the C library knows: names with a fixed offset, and offsets in the form of POSIX. */
+    private ZoneId zoneOf(String value) {
+        Optional<ZoneId> named = new TzVariable(value).zone();
+        if (named.isPresent()) {
+            return named.get();
+        }
+        if (FIXED_ZONES.containsKey(value)) {
+            warn("CRON_TZ " + value + " has no daylight saving time. For that, name a place, such as America/New_York");
+            return ZoneOffset.ofHours(FIXED_ZONES.get(value));
+        }
+        Matcher posix = POSIX_OFFSET.matcher(value);
+        require(posix.matches(), "CRON_TZ '" + value + "' is unknown. Use a name such as Europe/Berlin or UTC");
+        int minutes = 60 * Integer.parseInt(posix.group(2))
+                + Integer.parseInt(Objects.requireNonNullElse(posix.group(3), "0"));
+        ZoneOffset offset = ZoneOffset.ofTotalSeconds((posix.group(1).equals("-") ? 60 : -60) * minutes);
+        warnIf(minutes != 0, "as in cron, CRON_TZ " + value + " counts hours west of Greenwich: it is UTC" + offset);
+        return offset;
     }
 
     private static String unquoted(String value) {
@@ -186,7 +289,8 @@ final class CrontabParser {
         return isQuoted ? value.substring(1, value.length() - 1) : value;
     }
 
-    private void readJob(String line, Optional<String> name) {
+    private void readJob(String line, Optional<String> name, Optional<Duration> timeLimit) {
+        require(lineOfWrongZone == 0, "its time zone in line " + lineOfWrongZone + " is wrong");
         require(!line.startsWith("export "), "write a variable as NAME=VALUE, without 'export'");
         int fields = scheduleFieldsOf(line);
         int columns = fields + (dialect.hasUserColumn() ? 2 : 1);
@@ -214,7 +318,8 @@ final class CrontabParser {
                 dialect.hasUserColumn() ? Optional.of(words.get(fields)) : Optional.empty(),
                 parts.get(0),
                 input(parts.subList(1, parts.size())),
-                ImmutableSortedMap.copyOf(variables)));
+                ImmutableSortedMap.copyOf(variables),
+                timeLimit));
     }
 
     /** A file of another form would be accepted, and then each of its runs would fail. */

@@ -37,7 +37,9 @@ final class HostComparison {
 
     /** Reports each difference once, and its end. */
     void observe(Member own, Optional<KnownPrimary> primary) {
-        if (primary.isEmpty() || primary.get().instanceId().equals(own.instanceId())) {
+        if (!own.labels().containsKey(JobLabels.FILE)
+                || primary.isEmpty()
+                || primary.get().instanceId().equals(own.instanceId())) {
             return;
         }
         String other = SanitizedText.of(primary.get().instanceId());

@@ -2,12 +2,16 @@ package dev.coordinator.cli.daemon.cron;
 
 import dev.coordinator.cli.daemon.run.CronLine;
 import dev.coordinator.cli.daemon.run.Detachment;
+import dev.coordinator.cli.daemon.run.RunSettings;
 import dev.coordinator.cli.daemon.run.SupervisedJob.JobSpec;
 import dev.coordinator.cli.daemon.run.SystemTool;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.internal.job.JobAnnouncement;
 import dev.coordinator.client.internal.job.JobDefinition;
 import dev.coordinator.job.internal.JobNames;
+import dev.coordinator.job.internal.JobReportLimits;
+import dev.coordinator.v1.JobSource;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -33,7 +37,16 @@ record JobSpecs(
         Duration catchUp,
         boolean repeatsInterrupted,
         Function<String, Account> accounts,
-        BiConsumer<String, String> output) {
+        BiConsumer<String, String> output,
+        RunOptions options) {
+
+    /**
+     * Options of the command for all runs.
+     *
+     * @param timeLimit of a job that has none of its own
+     * @param showsCommands whether the title of a job is its whole command
+     */
+    record RunOptions(Optional<Duration> timeLimit, int errorLines, boolean showsCommands) {}
 
     /**
      * Prefix of the variables that carry those of the crontab, each as NAME=VALUE, past the programs that start a job.
@@ -73,21 +86,57 @@ record JobSpecs(
             exec /usr/bin/env "${coordctl_restore[@]}" "${coordctl_rest[@]}" "PWD=$PWD" "${coordctl_command[@]}"
             """;
 
-    /** @throws IllegalArgumentException if a job can't run on this host. The message names its line */
-    Map<String, JobSpec> of(Crontab crontab) {
-        Map<String, Account> known = new HashMap<>();
-        Map<String, JobSpec> specs = new LinkedHashMap<>();
-        crontab.jobs().forEach((name, entry) -> {
-            try {
-                specs.put(name, of(name, entry, entry.user().map(user -> known.computeIfAbsent(user, accounts))));
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException("line " + entry.line() + ": " + e.getMessage(), e);
-            }
-        });
-        return specs;
+    /** The jobs of a crontab that this host can run, by name, and the crontab with the other lines rejected. */
+    record RunnableJobs(Crontab crontab, Map<String, JobSpec> specs) {}
+
+    /** Returns the jobs of one file of a directory. Its pools begin with the name of the file. */
+    JobSpecs forFile(String name) {
+        return new JobSpecs(
+                host.inPool(pool(name)),
+                catchUp,
+                repeatsInterrupted,
+                accounts,
+                (job, line) -> output.accept(name + "/" + job, line),
+                options);
     }
 
-    private JobSpec of(String name, CrontabEntry entry, Optional<Account> account) {
+    /** @param file where operators find the crontab */
+    RunnableJobs of(Crontab crontab, Path file) {
+        Map<String, Account> known = new HashMap<>();
+        Map<String, JobSpec> specs = new LinkedHashMap<>();
+        Map<String, String> reasons = new HashMap<>();
+        crontab.jobs().forEach((name, entry) -> {
+            try {
+                Optional<Account> account = entry.user().map(user -> known.computeIfAbsent(user, accounts));
+                specs.put(name, of(name, entry, account, settings(entry, file)));
+            } catch (IllegalArgumentException e) {
+                reasons.put(name, String.valueOf(e.getMessage()));
+            }
+        });
+        return new RunnableJobs(crontab.without(reasons), specs);
+    }
+
+    /** Returns what is shown in place of the job's name; empty if its name was given, and so says enough. */
+    String title(CrontabEntry entry) {
+        String derived = entry.givenName().isPresent() ? "" : CommandTitle.of(entry.command());
+        return JobReportLimits.firstOf(options.showsCommands() ? entry.command() : derived, JobReportLimits.MAX_TITLE);
+    }
+
+    Optional<Duration> timeLimit(CrontabEntry entry) {
+        return entry.timeLimit().or(options::timeLimit);
+    }
+
+    private RunSettings settings(CrontabEntry entry, Path file) {
+        JobSource source = JobSource.newBuilder()
+                .setTitle(title(entry))
+                .setFile(
+                        JobReportLimits.lastOf(file.toAbsolutePath().normalize().toString(), JobReportLimits.MAX_FILE))
+                .setLine(entry.line())
+                .build();
+        return new RunSettings(source, timeLimit(entry), options.errorLines());
+    }
+
+    private JobSpec of(String name, CrontabEntry entry, Optional<Account> account, RunSettings settings) {
         JobDefinition definition =
                 new JobDefinition(name, entry.schedule(), catchUp, repeatsInterrupted, entry.scheduleText());
         Map<String, String> environment = new TreeMap<>(Map.of("SHELL", "/bin/sh"));
@@ -109,7 +158,8 @@ record JobSpecs(
                 definition,
                 command,
                 environment,
-                new Detachment(entry.input(), line -> output.accept(name, line), isOwnUser));
+                new Detachment(entry.input(), line -> output.accept(name, line), isOwnUser),
+                settings);
     }
 
     /** Stands for a job that has left the file while coordctl was not running. It only deletes the job's record. */
@@ -119,7 +169,8 @@ record JobSpecs(
                 new JobDefinition(name, CronLine.parse("@yearly", ZoneOffset.UTC), catchUp, false),
                 List.of("false"),
                 Map.of(),
-                new Detachment("", line -> {}, false));
+                new Detachment("", line -> {}, false),
+                RunSettings.withTimeLimit(Optional.empty()));
     }
 
     String pool(String name) {

@@ -1,10 +1,12 @@
 package dev.coordinator.cli.daemon.run;
 
 import java.io.ByteArrayOutputStream;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
@@ -15,16 +17,28 @@ import java.util.function.Consumer;
  * @param input all of its standard input
  * @param output receives each line of its standard output and standard error
  * @param inheritsVariables false for a process of another user, because coordctl's variables may contain secrets
+ * @param errors also receives each line of standard error. The two streams are then separate, so lines may change places
  */
-public record Detachment(String input, Consumer<String> output, boolean inheritsVariables) {
+public record Detachment(
+        String input, Consumer<String> output, boolean inheritsVariables, Optional<Consumer<String>> errors) {
 
     /** A longer line is split, so that no job can fill the memory of coordctl. */
     static final int MAX_LINE_BYTES = 16_384;
 
     private static final Set<String> HARMLESS_VARIABLES = Set.of("PATH", "LANG", "LC_ALL", "TZ");
 
+    public Detachment(String input, Consumer<String> output, boolean inheritsVariables) {
+        this(input, output, inheritsVariables, Optional.empty());
+    }
+
+    Detachment copyingErrorsTo(Consumer<String> receiver) {
+        return new Detachment(input, output, inheritsVariables, Optional.of(receiver));
+    }
+
     void prepare(ProcessBuilder builder) {
-        builder.redirectOutput(ProcessBuilder.Redirect.PIPE).redirectErrorStream(true);
+        builder.redirectOutput(ProcessBuilder.Redirect.PIPE)
+                .redirectError(ProcessBuilder.Redirect.PIPE)
+                .redirectErrorStream(errors.isEmpty());
         if (!input.isEmpty()) {
             builder.redirectInput(ProcessBuilder.Redirect.PIPE);
         }
@@ -35,15 +49,40 @@ public record Detachment(String input, Consumer<String> output, boolean inherits
 
     /** Starts to pass input and output. The latch opens when the output has ended. */
     CountDownLatch connect(Process process) {
-        CountDownLatch ended = new CountDownLatch(1);
+        CountDownLatch ended = new CountDownLatch(errors.isPresent() ? 2 : 1);
         if (!input.isEmpty()) {
             startThread("job-input", () -> writeInput(process.getOutputStream()));
         }
+        follow(reopen(process, 1, process.getInputStream()), ended);
+        errors.ifPresent(receiver -> new Detachment("", receiver.andThen(output), inheritsVariables)
+                .follow(reopen(process, 2, process.getErrorStream()), ended));
+        return ended;
+    }
+
+    private void follow(InputStream pipe, CountDownLatch ended) {
         startThread("job-output", () -> {
-            readLines(process.getInputStream());
+            readLines(pipe);
             ended.countDown();
         });
-        return ended;
+    }
+
+    /**
+     * Opens the pipe again. Java closes its own end when the process exits, so work that continues in the background
+     * would be killed by its next line of output. The process has written nothing yet, because it waits for its watchdog.
+     */
+    private static InputStream reopen(Process process, int descriptor, InputStream ofJava) {
+        InputStream own;
+        try {
+            own = new FileInputStream("/proc/" + process.pid() + "/fd/" + descriptor);
+        } catch (IOException endedOrHidden) {
+            return ofJava;
+        }
+        try {
+            ofJava.close();
+        } catch (IOException e) {
+            return own; // Java reads at most what is in the pipe when the process exits.
+        }
+        return own;
     }
 
     private void writeInput(OutputStream stream) {

@@ -58,6 +58,11 @@ public final class JobHost implements AutoCloseable {
         }
     }
 
+    /** Pools that the instance has joined from this state directory before. It creates no file. */
+    public static List<String> earlierPools(Path root, Member member) {
+        return StateDirectory.poolsOf(root, member.instanceId());
+    }
+
     /** Passes the name of each signal to the handler, in place of Java's own handlers. */
     public static void handleSignals(Consumer<String> handler) {
         Signals.handle(Optional.empty(), handler);
@@ -69,8 +74,9 @@ public final class JobHost implements AutoCloseable {
     }
 
     /** Creates a job, which the caller starts. Its stop timeout is reduced if its lease turns out to be too short. */
-    public SupervisedJob newJob(JobSpec spec, Optional<Duration> stopTimeout, Consumer<String> reporter) {
-        return new SupervisedJob(this, spec, StopTimeBudget.of(stopTimeout, Optional.empty()), reporter);
+    public SupervisedJob newJob(
+            JobSpec spec, Optional<Duration> stopTimeout, Consumer<String> reporter, Consumer<String> alerts) {
+        return new SupervisedJob(this, spec, StopTimeBudget.of(stopTimeout, Optional.empty()), reporter, alerts);
     }
 
     /** Membership in the pool of the hosts. */
@@ -78,7 +84,7 @@ public final class JobHost implements AutoCloseable {
         return membership;
     }
 
-    /** Pools that this instance has joined in earlier runs on this host, and has not left for good. */
+    /** Pools that this instance has joined on this host before, and has not left for good. */
     public List<String> earlierPools() {
         return Stream.of(root, directory.root())
                 .flatMap(

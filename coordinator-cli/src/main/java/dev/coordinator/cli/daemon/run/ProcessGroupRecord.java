@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.run;
 
+import dev.coordinator.cli.daemon.run.ProcessTable.ProcessStat;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -33,10 +34,13 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
     private static final Pattern FORMAT = Pattern.compile("([0-9]{1,18}) ([0-9]{1,18}) (\\S+) (\\S+) (true|false)");
 
     /**
-     * Length of the text; with its line end the file always has this size. It is overwritten in place, so that this
+     * Length of the text; with its line end it always has this size. It is overwritten in place, so that this
      * works on a full disk.
      */
     private static final int LENGTH = 255;
+
+    /** Size in the file. A {@link SessionRecord} may follow. */
+    static final int BYTES = LENGTH + 1;
 
     /** Value if a sandbox hides the boot id or namespace; it counts as unchanged. */
     private static final String UNKNOWN = "unknown";
@@ -45,41 +49,10 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
     private static final Set<String> MINIMAL_INITS =
             Set.of("tini", "docker-init", "podman-init", "dumb-init", "catatonit");
 
-    /** A process, read from {@code /proc/PID/stat}. */
-    private record ProcessStat(
-            long process, String state, long parent, long group, long session, long threads, long started) {
-
-        static Optional<ProcessStat> of(long process) {
-            try {
-                String stat = Files.readString(directory(process).resolve("stat"), StandardCharsets.ISO_8859_1);
-                // The name before the parenthesis may contain anything.
-                String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-                return Optional.of(new ProcessStat(
-                        process,
-                        fields[0],
-                        Long.parseLong(fields[1]),
-                        Long.parseLong(fields[2]),
-                        Long.parseLong(fields[3]),
-                        Long.parseLong(fields[17]),
-                        Long.parseLong(fields[19])));
-            } catch (IOException ended) {
-                return Optional.empty();
-            }
-        }
-
-        /**
-         * Whether the process lives. One that has exited stays in the list as a zombie, until its parent has read its
-         * status. So does one whose main thread has exited, although its other threads still work.
-         */
-        boolean isAlive() {
-            return threads > 1 || (!state.equals("Z") && !state.equals("X"));
-        }
-    }
-
     /** Creates the record of the process that will become the program. */
     static ProcessGroupRecord of(long process) throws IOException {
         ProcessStat entry = ProcessStat.of(process).orElseThrow(() -> new IOException("it has ended"));
-        return new ProcessGroupRecord(process, entry.started, currentBoot(), currentNamespace(), endsNamespace());
+        return new ProcessGroupRecord(process, entry.started(), currentBoot(), currentNamespace(), endsNamespace());
     }
 
     /**
@@ -88,7 +61,8 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
      * @throws IOException also if it is damaged
      */
     static Optional<ProcessGroupRecord> read(Path file) throws IOException {
-        String text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+        String content = Files.readString(file, StandardCharsets.ISO_8859_1);
+        String text = content.substring(0, Math.min(content.length(), BYTES)).strip();
         if (text.isEmpty()) {
             return Optional.empty();
         }
@@ -128,7 +102,7 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
     static void erase(Path file) throws IOException {
         replace(file, "");
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.truncate(LENGTH + 1);
+            channel.truncate(BYTES);
         }
     }
 
@@ -154,29 +128,21 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
         if (!isOfThisBoot() || !isOfThisNamespace()) {
             return List.of();
         }
-        if (ProcessStat.of(group).filter(first -> first.started != started).isPresent()) {
+        if (ProcessStat.of(group).filter(first -> first.started() != started).isPresent()) {
             return List.of(); // The kernel does not reuse the id of a live group or session.
         }
-        return processes()
-                .filter(entry -> entry.isAlive() && (entry.group == group || entry.session == group))
-                .map(ProcessStat::process)
+        return ProcessTable.read()
+                .live()
+                .filter(entry -> entry.group() == group || entry.session() == group)
+                .map(ProcessStat::id)
                 .toList();
     }
 
     /** Whether the first process has not exited. Java notices an exit only later. */
     boolean firstProcessRuns() {
         return ProcessStat.of(group)
-                .filter(first -> first.started == started && first.isAlive())
+                .filter(first -> first.started() == started && first.isAlive())
                 .isPresent();
-    }
-
-    /** Process groups of a session, except its first. A command such as {@code timeout} creates one. */
-    static List<Long> otherGroupsOf(long session) {
-        return processes()
-                .filter(entry -> entry.session == session && entry.group != session)
-                .map(ProcessStat::group)
-                .distinct()
-                .toList();
     }
 
     /** Reason why a process of the program may live outside of its group and session; empty if there is none. */
@@ -190,11 +156,12 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
                     : Optional.of(
                             "The program of an earlier coordctl process was started in another container, and may still run there");
         }
-        return processes()
-                .filter(entry -> entry.isAlive() && entry.started >= started && isStartedFor(entry, pool, instance))
+        return ProcessTable.read()
+                .live()
+                .filter(entry -> entry.started() >= started && isStartedFor(entry, pool, instance))
                 .findFirst()
                 .map(
-                        entry -> "Process " + entry.process
+                        entry -> "Process " + entry.id()
                                 + ", started by the program of an earlier coordctl process, still runs outside of its process group");
     }
 
@@ -203,16 +170,11 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
      * user's processes is not readable.
      */
     private static boolean isStartedFor(ProcessStat entry, String pool, String instance) {
-        try {
-            String environment =
-                    "\0" + Files.readString(directory(entry.process).resolve("environ"), StandardCharsets.ISO_8859_1);
-            return environment.contains("\0COORDINATOR_POOL=" + pool + "\0")
-                    && environment.contains("\0COORDINATOR_INSTANCE=" + instance + "\0")
-                    && Stream.of("GRANTED", "RESTARTED", "SCHEDULED")
-                            .anyMatch(reason -> environment.contains("\0COORDINATOR_REASON=" + reason + "\0"));
-        } catch (IOException e) {
-            return false;
-        }
+        String environment = entry.environment();
+        return environment.contains("\0COORDINATOR_POOL=" + pool + "\0")
+                && environment.contains("\0COORDINATOR_INSTANCE=" + instance + "\0")
+                && Stream.of("GRANTED", "RESTARTED", "SCHEDULED")
+                        .anyMatch(reason -> environment.contains("\0COORDINATOR_REASON=" + reason + "\0"));
     }
 
     /** Whether the program was started in another container of this machine, whose processes this one can't see. */
@@ -228,10 +190,9 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
         return namespace.equals(currentNamespace());
     }
 
-    private static Stream<ProcessStat> processes() {
-        String[] names = PROC.toFile().list((directory, name) -> Character.isDigit(name.charAt(0)));
-        return Stream.of(names == null ? new String[0] : names)
-                .flatMap(name -> ProcessStat.of(Long.parseLong(name)).stream());
+    /** The boot and the PID namespace, within which process ids and start times are valid. */
+    static String currentPlace() {
+        return currentBoot() + " " + currentNamespace();
     }
 
     private static Path directory(long process) {
@@ -260,7 +221,7 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
         if (self == 1) {
             return true;
         }
-        return ProcessStat.of(self).filter(entry -> entry.parent == 1).isPresent()
+        return ProcessStat.of(self).filter(entry -> entry.parent() == 1).isPresent()
                 && (Boolean.getBoolean("coordctl.first")
                         || MINIMAL_INITS.contains(
                                 Files.readString(directory(1).resolve("comm")).strip()));

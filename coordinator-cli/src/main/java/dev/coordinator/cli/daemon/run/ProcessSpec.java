@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Specification of a process to start.
@@ -61,5 +63,27 @@ record ProcessSpec(
         Map<String, String> more = new TreeMap<>(environment);
         more.put(variable, value);
         return new ProcessSpec(command, more, stopSignal, input, detachment);
+    }
+
+    boolean isRunOfJob() {
+        return environment.containsKey("COORDINATOR_DUE");
+    }
+
+    /** Whether it starts as the user of coordctl. */
+    boolean runsAsOwnUser() {
+        return detachment.map(Detachment::inheritsVariables).orElse(true);
+    }
+
+    /** Whether these variables, each between two null bytes, are those of this very start. */
+    boolean isIdentifiedBy(String variables) {
+        return Stream.of("COORDINATOR_POOL", "COORDINATOR_INSTANCE", "COORDINATOR_EPOCH", "COORDINATOR_DUE")
+                .filter(environment::containsKey)
+                .allMatch(name -> variables.contains("\0" + name + "=" + environment.get(name) + "\0"));
+    }
+
+    /** Also passes each line of standard error to the receiver, if the process has streams of its own. */
+    ProcessSpec copyingErrorsTo(Consumer<String> receiver) {
+        return new ProcessSpec(
+                command, environment, stopSignal, input, detachment.map(streams -> streams.copyingErrorsTo(receiver)));
     }
 }

@@ -106,6 +106,8 @@ public final class RunCommand extends CliCommand {
     @Parameters(paramLabel = "COMMAND", arity = "1..*", description = "The program and its arguments, after --.")
     private List<String> command = List.of();
 
+    private final Supplier<RunLog> log = Suppliers.memoize(() -> new RunLog(context));
+
     private Optional<Time> scheduleTime = Optional.empty();
 
     /** Replaces the time of the schedule only, so that a test can give it a wrong wall clock. */
@@ -115,7 +117,8 @@ public final class RunCommand extends CliCommand {
 
     @Override
     public Integer call() throws InterruptedException {
-        try {
+        RunLog opened = log.get();
+        try (opened) {
             return run();
         } catch (RunRejectedException rejected) {
             context.printError(String.valueOf(rejected.getMessage()));
@@ -139,7 +142,7 @@ public final class RunCommand extends CliCommand {
         }
         try (StateDirectory directory = StateDirectory.open(root, pool, instance, this::report)) {
             return new RunExecution(context, announced, directory, setup.health(), setup.token(), this::report)
-                    .execute(setup.config().withProgramLock(directory.programLock()));
+                    .execute(setup.config().withProgramLock(directory.programLock()), log.get()::alert);
         }
     }
 
@@ -182,8 +185,12 @@ public final class RunCommand extends CliCommand {
                 options.onStandby(environment),
                 options.hookTimeout(),
                 options.restarts(RandomGenerator.getDefault()),
-                job.map(definition ->
-                        new ScheduledProgram(definition, program, this::report, scheduleTime.orElseGet(context::time))),
+                job.map(definition -> new ScheduledProgram(
+                        new ScheduledProgram.JobVersion(
+                                definition, program, RunSettings.withTimeLimit(scheduleOptions.timeLimit())),
+                        this::report,
+                        log.get()::alert,
+                        scheduleTime.orElseGet(context::time))),
                 budget.get(),
                 Path.of(""),
                 context.layout().columns().isPresent());
@@ -218,6 +225,6 @@ public final class RunCommand extends CliCommand {
     }
 
     private void report(String text) {
-        new RunLog(context).report(text);
+        log.get().report(text);
     }
 }

@@ -65,8 +65,8 @@ final class RunExecution {
     }
 
     /** Executes the command and returns the exit status. */
-    int execute(RunConfig runConfig) throws InterruptedException {
-        Supervisor supervisor = new Supervisor(runConfig, reporter, time);
+    int execute(RunConfig runConfig, Consumer<String> alerts) throws InterruptedException {
+        Supervisor supervisor = new Supervisor(runConfig, reporter, alerts, time);
         Signals.handle(runConfig.program().stopSignal(), supervisor::onSignal);
         if (!mayBegin(supervisor, runConfig)) {
             return supervisor.signalExitStatus();
@@ -99,6 +99,12 @@ final class RunExecution {
     synchronized void update(Member changed) {
         member = changed;
         joined.ifPresent(membership -> membership.update(changed));
+    }
+
+    synchronized boolean isPrimaryWithoutStandby() {
+        return joined.filter(membership -> membership.isPrimary()
+                        && membership.status().nextInLine().isEmpty())
+                .isPresent();
     }
 
     private synchronized Membership join(Coordinator coordinator, Incarnation incarnation, Supervisor supervisor) {

@@ -4,9 +4,21 @@ import dev.coordinator.cli.command.CommandContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 
-/** Log of a command that runs programs. Each line has a time stamp, unless it goes to the journal, which adds its own. */
-public final class RunLog {
+/**
+ * Log of a command that runs programs. Each line has a time stamp, unless it goes to the journal, which adds its own. A
+ * log that is not read stops nothing: see {@link LogWriter}.
+ */
+public final class RunLog implements AutoCloseable {
+
+    /** How long a message waits to be written, so that it keeps its place among the lines of a program. */
+    private static final Duration ORDER_TIMEOUT = Duration.ofMillis(100);
+
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
+
+    private final LogWriter output;
+    private final LogWriter messages;
 
     private final CommandContext context;
     private final boolean outputIsJournal;
@@ -14,18 +26,36 @@ public final class RunLog {
 
     public RunLog(CommandContext context) {
         this.context = context;
+        this.output = new LogWriter(context::print, context.time());
+        this.messages = new LogWriter(lines -> lines.forEach(context::printDiagnostic), context.time());
         this.outputIsJournal = isJournal(context, 1);
         this.errorIsJournal = isJournal(context, 2);
     }
 
-    /** Writes a message of coordctl to standard error. */
+    /** Writes a message of coordctl to standard error, unless {@code --quiet} is given. */
     public void report(String text) {
-        context.printNotice((errorIsJournal ? "" : timeStamp()) + "coordctl: " + text);
+        if (!context.isQuiet()) {
+            alert(text);
+        }
+    }
+
+    /** Writes a message about something that has gone wrong to standard error, also with {@code --quiet}. */
+    public void alert(String text) {
+        output.flush(ORDER_TIMEOUT);
+        messages.writeWithoutWaiting((errorIsJournal ? "" : timeStamp()) + "coordctl: " + text);
+        messages.flush(ORDER_TIMEOUT);
+    }
+
+    /** Writes the remaining lines, if the log is being read. */
+    @Override
+    public void close() {
+        output.flush(CLOSE_TIMEOUT);
+        messages.flush(CLOSE_TIMEOUT);
     }
 
     /** Writes a line that a job has printed to standard output. */
     public void output(String job, String line) {
-        context.print((outputIsJournal ? "" : timeStamp()) + job + ": " + line);
+        output.write((outputIsJournal ? "" : timeStamp()) + job + ": " + line);
     }
 
     /** In the format of 'join'. */

@@ -56,14 +56,33 @@ final class ScheduleOptions {
             description = "Start an interrupted run again, at most twice. Default: only report it.")
     private boolean repeatsInterrupted;
 
+    @Option(
+            names = "--time-limit",
+            order = 39,
+            paramLabel = "DURATION",
+            description =
+                    "Stop a run after this time, with its work in the background. It counts as failed. Default: no limit.")
+    @Nullable
+    private Duration timeLimit;
+
+    Optional<Duration> timeLimit() {
+        return Optional.ofNullable(timeLimit);
+    }
+
     /** Returns the job; empty without {@code --schedule}. */
     Optional<JobDefinition> job(Supplier<ZoneId> hostZone) {
         if (schedule == null) {
             if (zone != null || name != null || catchUp != null || repeatsInterrupted) {
                 throw new UsageException("--time-zone, --job, --catch-up and --repeat-interrupted need --schedule.");
             }
+            if (timeLimit != null) {
+                throw new UsageException("--time-limit needs --schedule.");
+            }
             return Optional.empty();
         }
+        timeLimit()
+                .ifPresent(limit -> CommonOptions.requireRange(
+                        "--time-limit", limit, RunSettings.MIN_TIME_LIMIT, RunSettings.MAX_TIME_LIMIT));
         if (schedule.strip().matches("(CRON_)?TZ=.*")) {
             throw new UsageException("--schedule '" + schedule + "' is invalid: give the zone with --time-zone.");
         }

@@ -5,21 +5,30 @@ import dev.coordinator.client.CheckpointException;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.MemberStatus;
 import dev.coordinator.client.Membership;
+import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.client.internal.job.JobDefinition;
 import dev.coordinator.client.internal.job.JobRunner;
+import dev.coordinator.client.internal.job.JobRunner.Mishap;
 import dev.coordinator.time.Time;
+import dev.coordinator.v1.JobIncidentKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
  * Program that the primary starts at its due times. It runs on the thread of the {@link Supervisor}; other threads may
  * replace or remove it, which takes effect between two runs.
+ *
+ * <p>A run is recorded when its command exits. Work that the command leaves in the background continues beside later
+ * runs, until it ends or the lease does.
  */
 final class ScheduledProgram {
 
@@ -29,6 +38,9 @@ final class ScheduledProgram {
      * passed the last due time by then.
      */
     static final Duration REMOVAL_DELAY = Duration.ofSeconds(5);
+
+    /** Each needs a watchdog. A job that leaves a process behind with every run must not fill the host. */
+    static final int MAX_BACKGROUND_RUNS = 100;
 
     private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -44,39 +56,82 @@ final class ScheduledProgram {
         /** Pauses; an event ends the pause early. */
         void rest(Duration longest);
 
-        /** Runs the program under a watchdog. Returns empty if it was not started. */
-        Optional<Exit> runToEnd(ProcessSpec program);
+        /**
+         * Runs the command under a watchdog until it exits. Returns empty if it was not started.
+         *
+         * @param onBackgroundEnd if work continues: receives, during a later call, whether that was cut off
+         */
+        Optional<Exit> runCommand(ProcessSpec program, ActiveRun run, Consumer<Boolean> onBackgroundEnd);
 
-        /** Waits for a write, which ends with the lease at the latest. Returns false if coordctl ends first. */
-        boolean awaitWrite(Future<?> write);
+        /** Waits until the runs in the background have stopped. Call it when this instance no longer continues. */
+        void awaitEndOfBackground();
+
+        /** Waits for something that ends with the lease at the latest. Returns false if coordctl ends first. */
+        boolean await(BooleanSupplier isDone);
+
+        default boolean awaitWrite(Future<?> write) {
+            return await(write::isDone);
+        }
     }
 
-    /** @param wasCutOff whether the program was asked to stop. Its work is then incomplete, whatever its status is */
-    record Exit(int status, boolean wasCutOff) {}
+    /** @param wasCutOff whether the command was asked to stop. Its work is then incomplete, whatever its status is */
+    record Exit(int status, boolean wasCutOff, Leftovers leftovers) {}
 
-    private record Version(JobDefinition definition, ProcessSpec program) {}
+    /** What has become of the processes that a command has left behind. */
+    enum Leftovers {
+        NONE,
+        CONTINUE,
+        CUT_OFF
+    }
 
+    /** A job as its file or its options define it. */
+    record JobVersion(JobDefinition definition, ProcessSpec program, RunSettings settings) {}
+
+    private final Consumer<String> alerts;
     private final Consumer<String> reporter;
     private final Time time;
     private final JobRunner runner;
 
     /** Empty once the job was removed. */
-    private volatile Optional<Version> wanted;
+    private volatile Optional<JobVersion> wanted;
 
     private JobDefinition definition;
     private boolean hasLeft;
+    private boolean isInCommand;
     private boolean hasReportedPause;
 
-    ScheduledProgram(JobDefinition definition, ProcessSpec program, Consumer<String> reporter, Time time) {
+    /** The due times of the runs that work in the background. */
+    private final SortedSet<Instant> background = new TreeSet<>();
+
+    private volatile boolean isBusy;
+    private volatile boolean isFinishing;
+
+    /** @param alerts receives the messages about runs that have gone wrong, which {@code --quiet} must not hide */
+    ScheduledProgram(JobVersion version, Consumer<String> reporter, Consumer<String> alerts, Time time) {
         this.reporter = reporter;
+        this.alerts = alerts;
         this.time = time;
-        this.wanted = Optional.of(new Version(definition, program));
-        this.definition = definition;
-        this.runner = new JobRunner(definition, reporter, time);
+        this.wanted = Optional.of(version);
+        this.definition = version.definition();
+        this.runner = new JobRunner(definition, alerts, time);
     }
 
-    void replace(JobDefinition newDefinition, ProcessSpec program) {
-        wanted = Optional.of(new Version(newDefinition, program));
+    void replace(JobVersion version) {
+        wanted = Optional.of(version);
+    }
+
+    /** Holds the next runs back, as a drain does, until none is in progress. */
+    void finish() {
+        isFinishing = true;
+    }
+
+    /** Whether a run is in progress or in the background. */
+    boolean isBusy() {
+        return isBusy;
+    }
+
+    boolean hasFinished() {
+        return isFinishing && !isBusy;
     }
 
     void remove() {
@@ -103,17 +158,31 @@ final class ScheduledProgram {
 
     /** Runs the program at its due times. Returns the exit status if a signal has ended coordctl during a run. */
     OptionalInt serve(Membership membership, Epoch epoch, Supervision term) {
+        OptionalInt status = followSchedule(membership, epoch, term);
+        term.awaitEndOfBackground();
+        if (term.isLast() || hasLeft) { // The request to leave the pool carries no report.
+            JobChannel channel = JobChannel.of(membership);
+            term.await(() -> channel.isDelivered() || !membership.isPrimary());
+        }
+        return status;
+    }
+
+    private OptionalInt followSchedule(Membership membership, Epoch epoch, Supervision term) {
         boolean announced = false;
         while (term.continues()) {
-            Optional<Version> version = wanted;
+            Optional<JobVersion> version = wanted;
+            if (background.size() >= MAX_BACKGROUND_RUNS || (version.isEmpty() && !background.isEmpty())) {
+                term.rest(SECOND);
+                continue;
+            }
             if (version.isEmpty()) {
                 deleteRecord(membership, epoch, term);
                 continue;
             }
             announced &= !adopt(version.get().definition());
-            Optional<Instant> due = settle(runner.advance(membership, epoch), term);
+            Optional<Instant> due = advance(version.get().settings(), membership, epoch, term);
             if (due.isPresent()) {
-                OptionalInt status = run(version.get().program(), due.get(), membership, epoch, term);
+                OptionalInt status = run(version.get(), due.get(), membership, epoch, term);
                 if (term.isLast() && !term.continues()) {
                     return status;
                 }
@@ -126,6 +195,15 @@ final class ScheduledProgram {
             }
         }
         return OptionalInt.empty();
+    }
+
+    /** Returns the due time of a run whose start the cluster has confirmed. */
+    private Optional<Instant> advance(RunSettings settings, Membership membership, Epoch epoch, Supervision term) {
+        runner.describe(settings.source(), settings.timeLimit());
+        if (isFinishing) {
+            runner.holdRuns();
+        }
+        return settle(runner.advance(membership, epoch), term);
     }
 
     /** Returns whether the definition is a new one. */
@@ -142,23 +220,79 @@ final class ScheduledProgram {
         return Instant.ofEpochSecond(definition.schedule().after(time.instant().getEpochSecond()));
     }
 
-    private OptionalInt run(ProcessSpec program, Instant due, Membership membership, Epoch epoch, Supervision term) {
+    private OptionalInt run(JobVersion version, Instant due, Membership membership, Epoch epoch, Supervision term) {
+        isBusy = true;
         reporter.accept("Starting the run for " + due + ".");
-        Optional<Exit> exit =
-                term.runToEnd(program.forLease(epoch.toString(), "SCHEDULED").with("COORDINATOR_DUE", due.toString()));
-        if (exit.isEmpty()) {
-            settle(runner.cancel(membership, epoch), term);
-            return OptionalInt.empty();
+        ActiveRun run = new ActiveRun(due, version.settings(), () -> runner.isStopRequested(due), time);
+        isInCommand = true;
+        try {
+            Optional<Exit> exit = term.runCommand(
+                    run.process(version.program(), epoch),
+                    run,
+                    wasCutOff -> endBackground(run, wasCutOff, membership, epoch));
+            settle(
+                    exit.isEmpty() ? runner.cancel(membership, epoch) : recordEnd(run, exit.get(), membership, epoch),
+                    term);
+            return exit.isEmpty()
+                    ? OptionalInt.empty()
+                    : OptionalInt.of(exit.get().status());
+        } finally {
+            isInCommand = false;
+            isBusy = !background.isEmpty();
         }
-        int status = exit.get().status();
-        if (exit.get().wasCutOff()) {
-            reporter.accept("The run for " + due + " was interrupted, status " + status + ".");
-            settle(runner.interrupt(membership, epoch, status), term);
+    }
+
+    private Future<?> recordEnd(ActiveRun run, Exit exit, Membership membership, Epoch epoch) {
+        String subject = "The run for " + run.due();
+        OptionalInt status = OptionalInt.of(exit.status());
+        if (exit.wasCutOff()) {
+            alerts.accept(subject + " " + run.describeCutOff() + ", status " + exit.status() + ".");
+            Mishap mishap = new Mishap(run.cutOffCause(), status, run.errorOutput());
+            if (mishap.kind() != JobIncidentKind.JOB_INCIDENT_KIND_INTERRUPTED) {
+                return runner.fail(membership, epoch, mishap);
+            }
+            runner.report(membership, mishap);
+            return runner.interrupt(membership, epoch, exit.status());
+        }
+        (exit.status() == 0 ? reporter : alerts).accept(subject + " exited with " + exit.status() + ".");
+        switch (exit.leftovers()) {
+            case CONTINUE -> beginBackground(run, epoch);
+            case CUT_OFF -> reportCutOffBackground(run, membership);
+            case NONE -> {}
+        }
+        return exit.status() == 0
+                ? runner.finish(membership, epoch, 0)
+                : runner.fail(
+                        membership,
+                        epoch,
+                        new Mishap(JobIncidentKind.JOB_INCIDENT_KIND_FAILED, status, run.errorOutput()));
+    }
+
+    private void beginBackground(ActiveRun run, Epoch epoch) {
+        background.add(run.due());
+        runner.setBackground(epoch, background);
+        reporter.accept("The run for " + run.due() + " continues in the background.");
+        if (background.size() == MAX_BACKGROUND_RUNS) {
+            alerts.accept(MAX_BACKGROUND_RUNS
+                    + " runs work in the background. The next one waits until one of them has ended.");
+        }
+    }
+
+    private void endBackground(ActiveRun run, boolean wasCutOff, Membership membership, Epoch epoch) {
+        if (wasCutOff) {
+            reportCutOffBackground(run, membership);
         } else {
-            reporter.accept("The run for " + due + " exited with " + status + ".");
-            settle(runner.finish(membership, epoch, status), term);
+            reporter.accept("The background work of the run for " + run.due() + " has ended.");
         }
-        return OptionalInt.of(status);
+        background.remove(run.due());
+        runner.setBackground(epoch, background);
+        isBusy = isInCommand || !background.isEmpty();
+    }
+
+    private void reportCutOffBackground(ActiveRun run, Membership membership) {
+        alerts.accept("The background work of the run for " + run.due() + " " + run.describeCutOff() + ".");
+        runner.reportBackground(
+                membership, run.due(), new Mishap(run.cutOffCause(), OptionalInt.empty(), run.errorOutput()));
     }
 
     /** The last host that has had the job deletes its record. Otherwise the job would be overdue for ever. */

@@ -32,8 +32,8 @@ import java.util.stream.Stream;
  * State directory of one instance on this host: three files named after the instance, in a directory for the pool.
  *
  * <p>{@code .lock} is locked by the one {@code coordctl run} of the instance. {@code .program} is locked, shared, by
- * every watchdog and every program while they live, and contains a {@link ProcessGroupRecord}, because a program may
- * close the file. {@code .state} contains the {@link IncarnationRecord} and is replaced as a whole.
+ * every watchdog and every program while they live. It contains a {@link ProcessGroupRecord} and a {@link SessionRecord},
+ * because a program may close the file, and the run of a job doesn't lock it. {@code .state} contains the {@link IncarnationRecord} and is replaced as a whole.
  *
  * <p>An earlier process is reported as dead only by one that has the first lock, has found the second one free, and
  * finds no process of the recorded program. Both must be the very files that the record names; see {@link StateProof}.
@@ -366,7 +366,7 @@ final class StateDirectory implements AutoCloseable {
 
     private void rejectLivingProgram() throws IOException {
         Optional<ProcessGroupRecord> record = ProcessGroupRecord.read(programLock);
-        List<Long> living = record.map(ProcessGroupRecord::liveProcesses).orElse(List.of());
+        List<Long> living = recordedProcesses();
         if (!living.isEmpty()
                 || record.filter(ProcessGroupRecord::isOfOtherContainer).isPresent()) {
             throw new RunRejectedException(
@@ -430,10 +430,14 @@ final class StateDirectory implements AutoCloseable {
     }
 
     private boolean isProgramGone(Time time) throws IOException {
-        return isUnlocked(time)
-                && ProcessGroupRecord.read(programLock)
-                        .filter(record -> !record.liveProcesses().isEmpty())
-                        .isEmpty();
+        return isUnlocked(time) && recordedProcesses().isEmpty();
+    }
+
+    /** Live processes of the sessions that earlier incarnations have recorded. */
+    private List<Long> recordedProcesses() throws IOException {
+        List<Long> living = new ArrayList<>(SessionRecord.liveProcesses(programLock));
+        ProcessGroupRecord.read(programLock).ifPresent(record -> living.addAll(record.liveProcesses()));
+        return living;
     }
 
     /** Whether no program holds the lock. Returns false if the check itself was interrupted, as by Ctrl-C. */

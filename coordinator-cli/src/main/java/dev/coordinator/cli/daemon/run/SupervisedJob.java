@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.run;
 
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.daemon.run.RunExecution.RunConfig;
+import dev.coordinator.cli.daemon.run.ScheduledProgram.JobVersion;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.internal.job.JobDefinition;
 import java.io.IOException;
@@ -33,11 +34,13 @@ public final class SupervisedJob {
             JobDefinition definition,
             List<String> command,
             Map<String, String> environment,
-            Detachment detachment) {}
+            Detachment detachment,
+            RunSettings settings) {}
 
     private final JobHost host;
     private final Path root;
     private final Consumer<String> reporter;
+    private final Consumer<String> alerts;
     private final ScheduledProgram program;
     private final RunConfig runConfig;
     private final Supervisor supervisor;
@@ -47,14 +50,19 @@ public final class SupervisedJob {
     private Optional<RunExecution> execution = Optional.empty();
     private volatile boolean superseded;
 
-    SupervisedJob(JobHost host, JobSpec spec, StopTimeBudget budget, Consumer<String> reporter) {
+    SupervisedJob(
+            JobHost host, JobSpec spec, StopTimeBudget budget, Consumer<String> reporter, Consumer<String> alerts) {
+        this.alerts = alerts;
         this.host = host;
         this.reporter = reporter;
         this.member = spec.member();
         this.root = host.rootFor(member, reporter);
         ProcessSpec process = process(spec, root);
         this.program = new ScheduledProgram(
-                spec.definition(), process, reporter, host.context().time());
+                new JobVersion(spec.definition(), process, spec.settings()),
+                reporter,
+                alerts,
+                host.context().time());
         this.runConfig = new RunConfig(
                 process,
                 Optional.empty(),
@@ -66,7 +74,8 @@ public final class SupervisedJob {
                 budget,
                 StateDirectory.programLock(root, member.pool(), member.instanceId()),
                 false);
-        this.supervisor = new Supervisor(runConfig, reporter, host.context().time());
+        this.supervisor =
+                new Supervisor(runConfig, reporter, alerts, host.context().time());
         this.thread =
                 new Thread(this::runUntilItEnds, "job-" + spec.definition().name());
     }
@@ -90,7 +99,7 @@ public final class SupervisedJob {
     /** Changes the job from its next run on. It also takes back a {@link #remove} that is not complete. */
     public synchronized void replace(JobSpec spec) {
         member = spec.member();
-        program.replace(spec.definition(), process(spec, root));
+        program.replace(new JobVersion(spec.definition(), process(spec, root), spec.settings()));
         execution.ifPresent(each -> each.update(spec.member()));
     }
 
@@ -102,6 +111,21 @@ public final class SupervisedJob {
     /** Stops a current run, and leaves the pool. A second call kills the run. */
     public void stop() {
         supervisor.onSignal("TERM");
+    }
+
+    /** Leaves the pool as soon as no run is in progress or in the background. The record of the job stays. */
+    public void finish() {
+        supervisor.finishRuns();
+    }
+
+    /** Whether a run is in progress or in the background. */
+    public boolean isBusy() {
+        return program.isBusy();
+    }
+
+    /** Whether this host runs the job, and no other one could take it over. */
+    public synchronized boolean isOnlyHost() {
+        return execution.filter(RunExecution::isPrimaryWithoutStandby).isPresent();
     }
 
     public boolean hasEnded() {
@@ -122,10 +146,10 @@ public final class SupervisedJob {
             } catch (RunRejectedException e) {
                 if (!lastFailure.equals(e.getMessage())) {
                     lastFailure = String.valueOf(e.getMessage());
-                    reporter.accept(lastFailure + " Trying again.");
+                    alerts.accept(lastFailure + " Trying again.");
                 }
             } catch (IOException | InterruptedException | RuntimeException e) {
-                reporter.accept("This host has left the pool of the job after an error: " + e);
+                alerts.accept("This host has left the pool of the job after an error: " + e);
                 supervisor.awaitEndingSignal(RETRY_DELAY);
                 return;
             }
@@ -144,7 +168,7 @@ public final class SupervisedJob {
                 directory.deleteFiles();
             } else if (status == ExitStatus.SUPERSEDED.code() && !supervisor.awaitEndingSignal(Duration.ZERO)) {
                 superseded = true;
-                reporter.accept("This instance was evicted or replaced. It runs the job again after a restart.");
+                alerts.accept("This instance was evicted or replaced. It runs the job again after a restart.");
             }
         }
     }

@@ -1,8 +1,5 @@
 package dev.coordinator.cli.daemon.run;
 
-import static com.google.common.collect.Comparators.max;
-import static com.google.common.collect.Comparators.min;
-
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.daemon.run.RunExecution.RunConfig;
 import dev.coordinator.cli.daemon.run.StopTimeBudget.StopDeadlines;
@@ -24,7 +21,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -35,27 +32,21 @@ import java.util.function.Consumer;
  */
 final class Supervisor implements PrimaryListener {
 
-    /** Pause while something is about to happen: a start, a stop or a deadline. */
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-
-    /** Longest pause at other times. Whatever needs a quick reaction wakes the supervisor. */
-    private static final Duration REST_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = TermProcesses.POLL_INTERVAL;
+    private static final Duration REST_INTERVAL = TermProcesses.REST_INTERVAL;
 
     private static final Duration NO_TIMEOUT = Duration.ofDays(36_500);
-
-    /** How late the watchdog may kill a program before the supervisor does, in hundredths of a second. */
-    private static final int WATCHDOG_GRACE = 10;
 
     /** Delay before another attempt to start what the host could not start. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    /** How long an incarnation that is told to end still waits for the record of its job to be confirmed. */
+    /** After a signal to exit, how long coordctl still waits for the cluster to confirm the record of its job. */
     private static final Duration LAST_WRITE_TIMEOUT = Duration.ofSeconds(5);
 
     /**
      * Reason for the end of the program if the host could not start it, or a watchdog for it, while the lease lasted.
      */
-    private static final String UNGUARDED = "UNGUARDED";
+    static final String UNGUARDED = "UNGUARDED";
 
     private static final Set<String> ENDING_SIGNALS = Set.of("TERM", "INT", "QUIT");
 
@@ -63,6 +54,7 @@ final class Supervisor implements PrimaryListener {
     private final Time time;
     private final UptimeClock uptimeClock;
     private final Consumer<String> reporter;
+    private final Consumer<String> alerts;
     private final Deque<String> signals = new ArrayDeque<>();
 
     private Optional<Epoch> grantedEpoch = Optional.empty();
@@ -77,7 +69,10 @@ final class Supervisor implements PrimaryListener {
     private LeaseDurationEstimate leaseDurations = new LeaseDurationEstimate();
     private StopTimeBudget budget;
 
-    Supervisor(RunConfig runConfig, Consumer<String> reporter, Time time) {
+    /** @param alerts receives the messages that {@code --quiet} must not hide */
+    Supervisor(RunConfig runConfig, Consumer<String> reporter, Consumer<String> alerts, Time time) {
+        Watchdog.loadScripts();
+        this.alerts = alerts;
         this.runConfig = runConfig;
         this.time = time;
         this.uptimeClock = new UptimeClock(time);
@@ -129,6 +124,19 @@ final class Supervisor implements PrimaryListener {
         notifyAll();
     }
 
+    /** Ends the incarnation as TERM does, but only when its job has no run in progress or in the background. */
+    synchronized void finishRuns() {
+        runConfig.job().ifPresent(ScheduledProgram::finish);
+        if (!serving) {
+            endAfterLastRun();
+        }
+        notifyAll();
+    }
+
+    private void endAfterLastRun() {
+        endingSignal = endingSignal.or(() -> Optional.of("TERM"));
+    }
+
     /** Waits up to this time for a signal that ends the incarnation. Returns whether there was one. */
     synchronized boolean awaitEndingSignal(Duration timeout) {
         long end = time.nanoTime() + timeout.toNanos();
@@ -160,6 +168,10 @@ final class Supervisor implements PrimaryListener {
                 leaseDurations = new LeaseDurationEstimate();
             }
             signals.clear();
+            if (runConfig.job().filter(ScheduledProgram::hasFinished).isPresent()) {
+                endAfterLastRun();
+                break;
+            }
             pause(lease.isPresent() ? POLL_INTERVAL : REST_INTERVAL);
         }
         return superseded ? ExitStatus.SUPERSEDED.code() : signalExitStatus();
@@ -179,8 +191,8 @@ final class Supervisor implements PrimaryListener {
         serving = true;
         served = Optional.of(epoch);
         reporter.accept("Primary, epoch " + epoch + ".");
+        PrimaryTerm term = new PrimaryTerm(membership, epoch, files);
         try {
-            PrimaryTerm term = new PrimaryTerm(membership, epoch, files);
             runConfig.onPrimary().ifPresent(hook -> term.runOnPrimaryHook(hook.forLease(epoch.toString(), "GRANTED")));
             OptionalInt status = runConfig
                     .job()
@@ -199,8 +211,12 @@ final class Supervisor implements PrimaryListener {
             }
             return status;
         } finally {
-            serving = false;
-            notifyAll();
+            try {
+                term.processes.killBackground();
+            } finally {
+                serving = false;
+                notifyAll();
+            }
         }
     }
 
@@ -280,16 +296,22 @@ final class Supervisor implements PrimaryListener {
         }
     }
 
+    @FunctionalInterface
+    private interface ProcessStart {
+        WatchedProcess run() throws IOException;
+    }
+
     /** One epoch as primary. All methods run on the supervising thread, which holds the monitor. */
-    private final class PrimaryTerm implements ScheduledProgram.Supervision {
+    private final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.LeaseTerm {
 
         private final Membership membership;
         private final Epoch epoch;
-        private final ProgramFiles files;
+        private final TermProcesses processes;
         private String stopReason = "";
 
         PrimaryTerm(Membership membership, Epoch epoch, ProgramFiles files) {
-            this.files = files;
+            this.processes = new TermProcesses(
+                    this, runConfig.programLock(), files, new SurvivorReport(membership, alerts), uptimeClock, time);
             this.membership = membership;
             this.epoch = epoch;
         }
@@ -351,42 +373,64 @@ final class Supervisor implements PrimaryListener {
 
         @Override
         public void rest(Duration longest) {
-            pause(longest);
+            processes.pause(longest);
         }
 
         @Override
-        public Optional<ScheduledProgram.Exit> runToEnd(ProcessSpec program) {
-            return runProcess(program, NO_TIMEOUT)
-                    .map(ended -> new ScheduledProgram.Exit(ended.exitStatus(), ended.wasCutOff()));
+        public Optional<ScheduledProgram.Exit> runCommand(
+                ProcessSpec program, ActiveRun run, Consumer<Boolean> onBackgroundEnd) {
+            return keepTrying(() -> processes.runCommand(program, run, onBackgroundEnd))
+                    .map(ended ->
+                            new ScheduledProgram.Exit(ended.exitStatus(), ended.wasCutOff(), backgroundOf(ended)));
+        }
+
+        private ScheduledProgram.Leftovers backgroundOf(WatchedProcess ended) {
+            if (processes.isInBackground(ended)) {
+                return ScheduledProgram.Leftovers.CONTINUE;
+            }
+            return ended.wasBackgroundCutOff() ? ScheduledProgram.Leftovers.CUT_OFF : ScheduledProgram.Leftovers.NONE;
         }
 
         @Override
-        public boolean awaitWrite(Future<?> write) {
+        public void awaitEndOfBackground() {
+            processes.awaitEndOfBackground();
+        }
+
+        @Override
+        public boolean await(BooleanSupplier isDone) {
             long end = time.nanoTime() + LAST_WRITE_TIMEOUT.toNanos();
-            while (!write.isDone()) {
+            while (!isDone.getAsBoolean()) {
                 if (endingSignal.isPresent() && (killNow || time.nanoTime() - end >= 0)) {
                     return false;
                 }
-                pause(POLL_INTERVAL);
+                processes.pause(POLL_INTERVAL);
             }
             return true;
         }
 
+        private Optional<WatchedProcess> runProcess(ProcessSpec spec, Duration longest) {
+            return keepTrying(() -> processes.runToEnd(spec, longest));
+        }
+
         /**
-         * Runs one process to its end. If this host can't start it, tries again until the current lease ends: a failure
-         * to start is not an exit of the program.
+         * Runs one process. If this host can't start it, tries again until the current lease ends: a failure to start is
+         * not an exit of the program.
          *
          * @return empty if it had to stop before it was started, or could not be started
          */
-        private Optional<WatchedProcess> runProcess(ProcessSpec spec, Duration longest) {
+        private Optional<WatchedProcess> keepTrying(ProcessStart start) {
             long lastTry = currentDeadlines().stopAt();
             while (!mustStop(currentDeadlines())) {
-                Optional<WatchedProcess> ended = startOnce(spec, longest);
-                if (ended.isPresent()) {
-                    return ended;
+                try {
+                    WatchedProcess ended = start.run();
+                    if (ended.hasStarted()) {
+                        return Optional.of(ended);
+                    }
+                } catch (IOException e) {
+                    reporter.accept("This host can't start the program or hook now, trying again: " + e.getMessage());
                 }
-                if (stopReason.isEmpty() && uptimeClock.hundredths() >= lastTry) {
-                    stopReason = UNGUARDED;
+                if (uptimeClock.hundredths() >= lastTry) {
+                    stopFor(UNGUARDED);
                 }
                 if (mustStopWithin(RETRY_DELAY)) {
                     break;
@@ -395,123 +439,59 @@ final class Supervisor implements PrimaryListener {
             return Optional.empty();
         }
 
-        private Optional<WatchedProcess> startOnce(ProcessSpec spec, Duration longest) {
-            try {
-                Registration provided = files.provide();
-                try (provided) {
-                    return Optional.of(startAndFollow(spec, longest)).filter(WatchedProcess::hasStarted);
-                }
-            } catch (IOException e) {
-                reporter.accept("This host can't start the program or hook now, trying again: " + e.getMessage());
-                return Optional.empty();
-            }
+        @Override
+        public void stopFor(String reason) {
+            stopReason = stopReason.isEmpty() ? reason : stopReason;
         }
 
-        private WatchedProcess startAndFollow(ProcessSpec spec, Duration longest) throws IOException {
-            WatchedProcess process = WatchedProcess.start(
-                    spec, runConfig.programLock(), budget.stop(), currentDeadlines(), uptimeClock, time);
-            try (WallClockAlarm alarm = new WallClockAlarm(Supervisor.this::wake, time)) {
-                follow(process, longest, alarm);
-            } catch (RuntimeException | Error unexpected) {
-                kill(process);
-                throw unexpected;
-            }
-            return process;
+        @Override
+        public Duration stopTime() {
+            return budget.stop();
         }
 
-        private void follow(WatchedProcess process, Duration longest, WallClockAlarm alarm) {
-            wakeOnExit(process.process());
-            process.onEndOfWatchdog(Supervisor.this::wake);
-            long end = time.nanoTime() + longest.toNanos();
-            boolean timedOut = false;
-            while (process.isAlive()) {
-                if (!process.hasStarted()) {
-                    end = time.nanoTime() + longest.toNanos();
-                }
-                timedOut = time.nanoTime() - end >= 0;
-                StopDeadlines deadlines = currentDeadlines();
-                if (process.isUnwatched() && !mustStop(deadlines)) {
-                    stopReason = UNGUARDED;
-                }
-                if (!mustStop(deadlines) && !timedOut) {
-                    process.extendDeadlines(deadlines);
-                    forward(process);
-                    Duration untilStop = process.guardedTime();
-                    alarm.ringIn(untilStop);
-                    pause(pauseBefore(min(untilStop, Duration.ofNanos(end - time.nanoTime()))));
-                } else {
-                    stop(process);
-                }
-            }
-            if (process.finish() && stopReason.isEmpty() && !timedOut) {
-                stopReason = "LEASE_ENDING";
-            }
+        @Override
+        public boolean killsNow() {
+            return killNow;
         }
 
-        /** Pauses get shorter as a deadline comes closer, so that a late renewal still reaches the watchdog in time. */
-        private Duration pauseBefore(Duration untilDeadline) {
-            return max(POLL_INTERVAL, min(REST_INTERVAL, untilDeadline.dividedBy(20)));
+        @Override
+        public Optional<String> endingSignal() {
+            return endingSignal.filter(ENDING_SIGNALS::contains);
         }
 
-        /**
-         * Kills the process and waits for its end, whatever the state of clock and lease: an internal error releases
-         * the lease, and no process may be alive then.
-         */
-        private void kill(WatchedProcess process) {
-            try {
-                process.kill();
-            } catch (RuntimeException noClock) {
-                process.killWithoutWatchdog(); // A command to the watchdog needs a reading of the clock.
-            }
-            pause(POLL_INTERVAL);
-            while (process.isAlive()) {
-                process.killWithoutWatchdog();
-                pause(POLL_INTERVAL);
-            }
-            process.finish();
+        @Override
+        public Optional<String> nextSignal() {
+            return Optional.ofNullable(signals.poll());
         }
 
-        private void stop(WatchedProcess process) {
-            long kill = Math.min(
-                    uptimeClock.hundredths() + budget.stopHundredths(),
-                    currentDeadlines().killAt());
-            while (process.isAlive()) {
-                long now = uptimeClock.hundredths();
-                kill = killNow
-                        ? Math.min(kill, now)
-                        : Math.min(kill, Math.max(now, currentDeadlines().killAt()));
-                process.stop(endingSignal.filter(ENDING_SIGNALS::contains), kill);
-                if (now > kill + WATCHDOG_GRACE) {
-                    process.killWithoutWatchdog();
-                }
-                pause(POLL_INTERVAL);
-            }
+        @Override
+        public void pause(Duration longest) {
+            Supervisor.this.pause(longest);
         }
 
-        private void forward(WatchedProcess process) {
-            while (process.hasStarted() && !signals.isEmpty()) {
-                process.signal(signals.remove());
-            }
+        @Override
+        public void wake() {
+            Supervisor.this.wake();
         }
 
         private boolean mustStopWithin(Duration timeout) {
             long end = time.nanoTime() + timeout.toNanos();
             while (!mustStop(currentDeadlines()) && time.nanoTime() - end < 0) {
-                pause(POLL_INTERVAL);
+                processes.pause(POLL_INTERVAL);
             }
             return !stopReason.isEmpty();
         }
 
-        /** Deadlines by the current lease; without a lease, now. */
-        private StopDeadlines currentDeadlines() {
+        @Override
+        public StopDeadlines currentDeadlines() {
             long now = uptimeClock.hundredths();
             return held(membership, epoch)
                     .map(lease -> budget.deadlines(now, lease.remaining()))
                     .orElse(new StopDeadlines(now, now));
         }
 
-        /** Whether the program must stop. Keeps the first reason. */
-        private boolean mustStop(StopDeadlines deadlines) {
+        @Override
+        public boolean mustStop(StopDeadlines deadlines) {
             if (stopReason.isEmpty()) {
                 stopReason = reasonToStop(deadlines);
             }
@@ -521,6 +501,9 @@ final class Supervisor implements PrimaryListener {
         private String reasonToStop(StopDeadlines deadlines) {
             if (superseded) {
                 return StandbyReason.SUPERSEDED.name();
+            }
+            if (runConfig.job().filter(ScheduledProgram::hasFinished).isPresent()) {
+                endAfterLastRun();
             }
             if (endingSignal.isPresent()) {
                 return StandbyReason.CLOSED.name();

@@ -21,8 +21,8 @@ final class UnwatchedProcess {
         return process;
     }
 
-    /** Kills the process and all others of its session. */
+    /** Kills the process and all others of its sessions. */
     static void kill(Process process) {
-        Watchdog.signalSession(process.pid(), "KILL");
+        Watchdog.killAll(process);
     }
 }

@@ -1,5 +1,7 @@
 package dev.coordinator.cli.daemon.run;
 
+import dev.coordinator.cli.daemon.run.ProcessTable.ProcessStat;
+import dev.coordinator.cli.daemon.run.ProgramSessions.ProcessSession;
 import dev.coordinator.cli.daemon.run.StopTimeBudget.StopDeadlines;
 import dev.coordinator.time.Time;
 import java.io.BufferedReader;
@@ -11,16 +13,21 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Watchdog process: ends the session of one program at its deadlines, and when coordctl dies.
+ * Watchdog process: ends the sessions of one program at its deadlines, and when coordctl dies.
  *
  * <p>It is a shell script ({@code watchdog.sh}) that receives itself and then its commands on standard input. The end
- * of the input means that coordctl has died. While it lives, only the watchdog sends signals to the session, so that no
+ * of the input means that coordctl has died. While it lives, only the watchdog sends signals to the sessions, so that no
  * program is asked to stop twice. Commands sent before the script has started wait in the pipe: on a busy host that may
  * take seconds.
  */
@@ -35,6 +42,7 @@ final class Watchdog {
     private static final String LOCK = "PRIMARY_GUARD_LOCK";
     private static final String CLOCK_OFFSET = "PRIMARY_GUARD_AHEAD";
     private static final String WATCHING = "watching";
+    private static final String SESSION = "session ";
 
     /**
      * How many commands in a row may find the watchdog stopped (SIGSTOP) before it is replaced; the first ones wait in
@@ -42,12 +50,22 @@ final class Watchdog {
      */
     private static final int MAX_STOPPED_IN_A_ROW = 3;
 
+    private static final Map<String, String> SCRIPTS = new ConcurrentHashMap<>();
+
     private final Process process;
     private final UptimeClock uptimeClock;
     private final OutputStream in;
     private final BlockingQueue<String> reports = new LinkedBlockingQueue<>();
     private volatile boolean watching;
     private int timesStopped;
+
+    /** What a deadline has ended before coordctl asked for a stop. */
+    enum EndedAtDeadline {
+        NOTHING,
+        /** Other processes, after the first one had exited. */
+        BACKGROUND,
+        FIRST_PROCESS
+    }
 
     private Watchdog(Process process, UptimeClock uptimeClock) {
         this.uptimeClock = uptimeClock;
@@ -58,11 +76,16 @@ final class Watchdog {
     /**
      * Starts a watchdog for the session whose first process group this is.
      *
+     * @param hasStarted whether the program has started already, so that its first group may have ended
+     * @param sessions receives those that the watchdog finds
      * @param stopSignal sent when the time is over, or when coordctl has died
      * @param onWatching runs on another thread once the watchdog watches the group
      */
     static Watchdog start(
             long group,
+            boolean hasStarted,
+            boolean runsAsOwnUser,
+            ProgramSessions sessions,
             Path lock,
             String stopSignal,
             Duration toStop,
@@ -76,12 +99,14 @@ final class Watchdog {
         builder.environment().put(LOCK, lock.toString());
         builder.environment().put(CLOCK_OFFSET, Long.toString(uptimeClock.offset()));
         Watchdog watchdog = new Watchdog(builder.start(), uptimeClock);
-        Thread reader = new Thread(() -> watchdog.read(onWatching), NAME);
+        Thread reader = new Thread(() -> watchdog.read(onWatching, sessions), NAME);
         reader.setDaemon(true);
         reader.start();
         if (!watchdog.write(script())
+                || !watchdog.setSessions(sessions.kept())
                 || !watchdog.send("watch " + group + " " + stopSignal + " " + StopTimeBudget.hundredths(toStop) + " "
-                        + deadlines.stopAt() + " " + deadlines.killAt())) {
+                        + deadlines.stopAt() + " " + deadlines.killAt() + (hasStarted ? " 1" : " 0")
+                        + (runsAsOwnUser ? " 1" : " 0"))) {
             watchdog.process.destroyForcibly();
             throw new IOException("the watchdog exited immediately after its start");
         }
@@ -105,6 +130,10 @@ final class Watchdog {
         return send(clockCorrection() + "until " + deadlines.stopAt() + " " + deadlines.killAt());
     }
 
+    boolean setSessions(List<ProcessSession> sessions) {
+        return send(sessions.stream().map(ProcessSession::text).collect(Collectors.joining(" ", "sessions ", "")));
+    }
+
     boolean signal(String name) {
         return send("signal " + name);
     }
@@ -121,13 +150,21 @@ final class Watchdog {
     /**
      * Lets the watchdog end what the program has left behind, and then itself.
      *
-     * @return whether the watchdog stopped the program at a deadline; empty if it died before it could report
+     * @param isEmpty whether the caller has just found that no process remains, which saves the watchdog its search
      */
-    Optional<Boolean> finish(Duration timeout, Time time) {
-        send("done");
+    boolean stopLeftovers(boolean isEmpty) {
+        return send(isEmpty ? "empty" : "done");
+    }
+
+    /** Waits for the report that follows {@link #stopLeftovers}. Returns empty if the watchdog has died without one. */
+    Optional<EndedAtDeadline> awaitEnd(Duration timeout, Time time) {
         Optional<String> gone = awaitReport(timeout, time);
         process.destroyForcibly();
-        return gone.map("gone guard"::equals);
+        return gone.map(report -> switch (report) {
+            case "gone guard" -> EndedAtDeadline.FIRST_PROCESS;
+            case "gone background" -> EndedAtDeadline.BACKGROUND;
+            default -> EndedAtDeadline.NOTHING;
+        });
     }
 
     void kill() {
@@ -175,12 +212,14 @@ final class Watchdog {
         }
     }
 
-    private void read(Runnable onWatching) {
+    private void read(Runnable onWatching, ProgramSessions sessions) {
         try (BufferedReader lines = process.inputReader(StandardCharsets.US_ASCII)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (line.equals(WATCHING)) {
                     watching = true;
                     onWatching.run();
+                } else if (line.startsWith(SESSION)) {
+                    sessions.keep(ProcessSession.parse(line.substring(SESSION.length())));
                 } else {
                     reports.add(line);
                 }
@@ -198,6 +237,15 @@ final class Watchdog {
 
     /** Reads a script of {@code coordctl run} from the resources. */
     static String resource(String name) {
+        return SCRIPTS.computeIfAbsent(name, Watchdog::readResource);
+    }
+
+    /** Reads the scripts now: a package upgrade may replace the jar while this process waits as a standby. */
+    static void loadScripts() {
+        List.of("watchdog.sh", "program.sh", "environment.sh", "checkpoint.sh").forEach(Watchdog::resource);
+    }
+
+    private static String readResource(String name) {
         try (InputStream script = Watchdog.class.getResourceAsStream("/dev/coordinator/cli/run/" + name)) {
             if (script == null) {
                 throw new IllegalStateException(name + " is missing");
@@ -208,10 +256,20 @@ final class Watchdog {
         }
     }
 
-    /** Sends a signal to all process groups of a session, without a watchdog. */
-    static void signalSession(long session, String name) {
-        signalGroup(session, name);
-        ProcessGroupRecord.otherGroupsOf(session).forEach(group -> signalGroup(group, name));
+    /** Sends a signal to all process groups of a program, without a watchdog. */
+    static void signalAll(ProgramSessions sessions, String name) {
+        List<ProcessStat> processes = sessions.findToStop();
+        Stream.concat(
+                        sessions.kept().stream().map(ProcessSession::id),
+                        processes.stream().map(ProcessStat::group))
+                .distinct()
+                .forEach(group -> signalGroup(group, name));
+    }
+
+    /** Kills a process that has no watchdog, and all others of its sessions. */
+    static void killAll(Process first) {
+        long started = ProcessStat.of(first.pid()).map(ProcessStat::started).orElse(0L);
+        signalAll(new ProgramSessions(new ProcessSession(first.pid(), started), orphan -> false), "KILL");
     }
 
     /** Sends a signal to one process group, without a watchdog. */

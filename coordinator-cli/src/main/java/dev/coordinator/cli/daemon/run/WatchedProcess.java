@@ -1,13 +1,18 @@
 package dev.coordinator.cli.daemon.run;
 
+import dev.coordinator.cli.daemon.run.ProcessTable.ProcessStat;
+import dev.coordinator.cli.daemon.run.ProgramSessions.ProcessSession;
 import dev.coordinator.cli.daemon.run.StopTimeBudget.StopDeadlines;
+import dev.coordinator.cli.daemon.run.Watchdog.EndedAtDeadline;
 import dev.coordinator.time.Time;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +22,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>It starts as a shell ({@code program.sh}) that waits for a start token in the program's {@link
  * ProcessGroupRecord}, and then becomes the program. The token is written once the watchdog watches; if coordctl dies
- * before, the shell exits. The shell locks the record's file, and the program keeps the lock through the open file.
+ * before, the shell exits. The shell locks the record's file, and the program keeps the lock through the open file. The run
+ * of a job only has the file open. {@link ProgramSessions} decides which other processes belong to the program.
  */
 final class WatchedProcess {
 
@@ -42,7 +48,18 @@ final class WatchedProcess {
 
     private static final Duration LAST_OUTPUT_TIMEOUT = Duration.ofMillis(200);
 
+    /**
+     * Range of the time between two searches for the program's sessions, in hundredths of a second. It grows with the age
+     * of the program, which usually starts {@code su} early.
+     */
+    private static final int MIN_SEARCH_INTERVAL = 50;
+
+    private static final int MAX_SEARCH_INTERVAL = 6_000;
+
     private final Process process;
+    private final ProcessSpec spec;
+    private final ProgramSessions sessions;
+    private final long createdAt;
     private final Path lock;
     private final String startToken;
     private final ProcessGroupRecord record;
@@ -51,6 +68,7 @@ final class WatchedProcess {
     private final UptimeClock uptimeClock;
     private final Time time;
     private final Optional<CountDownLatch> output;
+    private Optional<Boolean> finishResult = Optional.empty();
     private Watchdog watchdog;
     private long watchdogStarted;
     private StopDeadlines deadlines;
@@ -58,6 +76,16 @@ final class WatchedProcess {
     private Optional<String> sentStopSignal = Optional.empty();
     private boolean started;
     private boolean cutOff;
+    private boolean backgroundCutOff;
+    private boolean finished;
+
+    private long nextSearchAt;
+    private List<ProcessStat> lastFound = List.of();
+    private List<ProcessSession> sentSessions = List.of();
+
+    /** Whether the last search began after the exit of the first process. */
+    private volatile boolean hasSearchedAfterExit;
+
     private Runnable onEndOfWatchdog = () -> {};
 
     private WatchedProcess(
@@ -71,6 +99,7 @@ final class WatchedProcess {
             Time time)
             throws IOException {
         this.process = process;
+        this.spec = spec;
         this.lock = lock;
         this.startToken = startToken;
         this.stopSignal = spec.stopSignal();
@@ -80,6 +109,10 @@ final class WatchedProcess {
         this.deadlines = deadlines;
         this.watchedUntil = deadlines.stopAt();
         this.record = ProcessGroupRecord.of(process.pid());
+        this.sessions =
+                new ProgramSessions(new ProcessSession(record.group(), record.started()), this::descendsAsOtherUser);
+        this.createdAt = uptimeClock.hundredths();
+        this.nextSearchAt = createdAt + MIN_SEARCH_INTERVAL;
         record.write(lock, "");
         this.output = spec.detachment().map(detachment -> detachment.connect(process));
         this.watchdog = newWatchdog();
@@ -96,7 +129,8 @@ final class WatchedProcess {
         String startToken = UUID.randomUUID().toString();
         int lastArguments = InheritedProcessState.rawArgumentCount(spec.command());
         List<String> command = new ArrayList<>(List.of(SystemTool.SETSID.path()));
-        command.addAll(SystemTool.startScript(Watchdog.resource("program.sh")));
+        command.addAll(SystemTool.startScript(
+                (spec.isRunOfJob() ? "coordctl_leaves_unlocked=1\n" : "") + Watchdog.resource("program.sh")));
         command.addAll(List.of(
                 "coordctl-run",
                 lock.toString(),
@@ -119,8 +153,8 @@ final class WatchedProcess {
         try {
             return new WatchedProcess(process, spec, lock, startToken, toStop, deadlines, uptimeClock, time);
         } catch (IOException e) {
+            Watchdog.killAll(process); // The watchdog may have started it before it died.
             process.destroyForcibly();
-            Watchdog.signalSession(process.pid(), "KILL"); // The watchdog may have started it before it died.
             throw e;
         }
     }
@@ -133,8 +167,64 @@ final class WatchedProcess {
         return process;
     }
 
+    /** Whether the first process lives. */
     boolean isAlive() {
         return process.isAlive();
+    }
+
+    /** Whether any process of the program lives. */
+    synchronized boolean hasLiveProcess() {
+        if (process.isAlive()) {
+            return true;
+        }
+        if (!started || (hasSearchedAfterExit && sessions.kept().isEmpty())) {
+            return false;
+        }
+        return (hasSearchedAfterExit && lastFound.stream().anyMatch(this::isInKeptSession)) || !search().isEmpty();
+    }
+
+    private boolean isInKeptSession(ProcessStat earlier) {
+        return ProcessStat.of(earlier.id())
+                .filter(now -> now.isAlive() && now.started() == earlier.started())
+                .filter(now -> sentSessions.stream().anyMatch(session -> session.id() == now.session()))
+                .isPresent();
+    }
+
+    /** Finds the live processes, and informs the watchdog of their sessions. */
+    private List<ProcessStat> search() {
+        boolean hasExited = !process.isAlive();
+        lastFound = sessions.find();
+        hasSearchedAfterExit = hasExited;
+        List<ProcessSession> kept = sessions.kept();
+        if (!kept.equals(sentSessions) && !finished) {
+            sentSessions = kept;
+            watchdog.setSessions(kept); // A new watchdog receives them at its start.
+        }
+        return lastFound;
+    }
+
+    /** The sessions that are known to belong to the program. */
+    List<ProcessSession> sessions() {
+        return sessions.kept();
+    }
+
+    /**
+     * Whether an orphan was started by this program through {@code su}. It has the program's variables, or after {@code
+     * su -} at least its open lock file. All runs of a job have that file, so it counts only while the command runs.
+     */
+    private boolean descendsAsOtherUser(ProcessStat orphan) {
+        try {
+            if (!spec.runsAsOwnUser()
+                    || Files.getOwner(orphan.file("")).equals(Files.getOwner(Path.of("/proc/self")))) {
+                return false;
+            }
+            String environment = orphan.environment();
+            return environment.contains("\0COORDINATOR_POOL=")
+                    ? spec.isIdentifiedBy(environment)
+                    : !hasSearchedAfterExit && Files.isSameFile(orphan.file("fd/9"), lock);
+        } catch (IOException endedOrNotReadable) {
+            return false;
+        }
     }
 
     /** Whether the program itself was started. Before that, only the waiting shell exists. */
@@ -155,7 +245,7 @@ final class WatchedProcess {
         }
     }
 
-    /** Extends the deadlines, and replaces a dead watchdog. To be called periodically until {@link #stop}. */
+    /** Extends the deadlines, replaces a dead watchdog, and looks for new sessions. To be called periodically until {@link #stop}. */
     synchronized void extendDeadlines(StopDeadlines newStopDeadlines) {
         boolean later = newStopDeadlines.killAt() >= deadlines.killAt() + MIN_EXTENSION;
         deadlines = later ? newStopDeadlines : deadlines;
@@ -167,6 +257,11 @@ final class WatchedProcess {
             watchedUntil = started
                     ? Math.min(deadlines.stopAt(), uptimeClock.hundredths() + MAX_UNWATCHED)
                     : deadlines.stopAt();
+        }
+        long now = uptimeClock.hundredths();
+        if (started && now >= nextSearchAt) {
+            nextSearchAt = now + Math.min(MAX_SEARCH_INTERVAL, Math.max(MIN_SEARCH_INTERVAL, (now - createdAt) / 2));
+            search();
         }
     }
 
@@ -206,7 +301,7 @@ final class WatchedProcess {
         stopWith(orTerm(stopSignal.or(() -> preferredSignal)), kill);
     }
 
-    /** Kills all processes of the session now. */
+    /** Kills all processes of the program now. */
     void kill() {
         stopWith("KILL", 0);
     }
@@ -220,37 +315,88 @@ final class WatchedProcess {
         deadlines = new StopDeadlines(Math.min(deadlines.stopAt(), kill), kill);
         if (!started) {
             process.destroyForcibly();
-        } else if (!watchdog.stop(signal, kill) && !replaceWatchdog()) {
-            Watchdog.signalSession(process.pid(), signal);
+        } else if (!watchdog.stop(signal, kill) && !replaceWatchdog() && (!finished || signal.equals("KILL"))) {
+            Watchdog.signalAll(sessions, signal);
         }
     }
 
     void killWithoutWatchdog() {
         noteCutOff();
-        Watchdog.signalSession(process.pid(), "KILL");
+        Watchdog.signalAll(sessions, "KILL");
+    }
+
+    /** Whether the watchdog may have begun to stop it. */
+    synchronized boolean isPastDeadline() {
+        return deadlines.isTimeToStop(uptimeClock.hundredths());
+    }
+
+    /** When it is killed; empty until it was asked to stop. */
+    synchronized OptionalLong killDeadline() {
+        return sentStopSignal.isPresent() ? OptionalLong.of(deadlines.killAt()) : OptionalLong.empty();
+    }
+
+    /** Asks the processes to stop that the first one has left behind, once. Call it after that one has ended. */
+    synchronized void stopLeftovers() {
+        if (finished || !started) {
+            return;
+        }
+        boolean isEmpty = !hasLiveProcess();
+        finished = true;
+
+        backgroundCutOff = backgroundCutOff || !isEmpty;
+        if (!isEmpty && sentStopSignal.isEmpty()) {
+            long kill = Math.min(deadlines.killAt(), uptimeClock.hundredths() + StopTimeBudget.hundredths(toStop));
+            sentStopSignal = Optional.of("TERM");
+            deadlines = new StopDeadlines(Math.min(deadlines.stopAt(), kill), kill);
+        }
+        if (!watchdog.stopLeftovers(isEmpty) && !isEmpty) {
+            Watchdog.signalAll(sessions, "TERM");
+        }
     }
 
     /**
-     * Cleans up after the program has ended: ends the processes that it has left behind.
+     * Cleans up after the program has ended: ends the processes that it has left behind, and waits some seconds for that.
+     * To wait as long as it takes, first call {@link #stopLeftovers}, and wait until {@link #hasLiveProcess} is false.
      *
      * @return whether the watchdog stopped the program at a deadline, before this process did
      */
     boolean finish() {
+        if (finishResult.isEmpty()) {
+            finishResult = Optional.of(finishOnce());
+        }
+        return finishResult.get();
+    }
+
+    private boolean finishOnce() {
         if (!hasStarted()) {
             watchdog.kill();
             return false;
         }
-        Optional<Boolean> byClock = watchdog.finish(toStop.plus(KILL_TIMEOUT), time);
-        noteReport(byClock);
+        stopLeftovers();
+        Optional<EndedAtDeadline> report = watchdog.awaitEnd(toStop.plus(KILL_TIMEOUT), time);
+        noteReport(report);
+        boolean byClock = report.equals(Optional.of(EndedAtDeadline.FIRST_PROCESS));
         killLeftovers(); // The watchdog may have died, or missed a process that was created during its last look.
         // A process that has left the session may keep the pipe open.
         output.ifPresent(end -> time.awaitUninterruptibly(LAST_OUTPUT_TIMEOUT, end::await));
         try {
-            ProcessGroupRecord.clear(lock);
+            if (ProcessGroupRecord.read(lock).equals(Optional.of(record))) { // Otherwise it is that of a later run.
+                ProcessGroupRecord.clear(lock);
+            }
         } catch (IOException e) {
-            return byClock.orElse(false); // The next incarnation checks the processes, and finds none.
+            return byClock; // The next incarnation checks the processes, and finds none.
         }
-        return byClock.orElse(false);
+        return byClock;
+    }
+
+    /** Its live processes, which should have ended by now. A session that was found to be empty stays empty. */
+    List<ProcessStat> survivors() {
+        return !hasStarted() || sessions.kept().isEmpty() ? List.of() : sessions.findToStop();
+    }
+
+    /** Whether any of its processes still ran when it was told to stop. Call it after {@link #finish}. */
+    synchronized boolean wasBackgroundCutOff() {
+        return backgroundCutOff;
     }
 
     /** Whether the program still ran when it was told to stop. Call it after {@link #finish}. */
@@ -260,11 +406,15 @@ final class WatchedProcess {
 
     private synchronized void noteCutOff() {
         cutOff = cutOff || record.firstProcessRuns();
+        backgroundCutOff = backgroundCutOff || cutOff || hasLiveProcess();
     }
 
     /** A watchdog that has died without a report may have stopped the program first. */
-    private synchronized void noteReport(Optional<Boolean> byClock) {
-        cutOff = cutOff || byClock.orElseGet(() -> deadlines.isTimeToStop(uptimeClock.hundredths()));
+    private synchronized void noteReport(Optional<EndedAtDeadline> report) {
+        EndedAtDeadline ended =
+                report.orElseGet(() -> isPastDeadline() ? EndedAtDeadline.FIRST_PROCESS : EndedAtDeadline.NOTHING);
+        cutOff = cutOff || ended == EndedAtDeadline.FIRST_PROCESS;
+        backgroundCutOff = backgroundCutOff || ended != EndedAtDeadline.NOTHING;
     }
 
     /**
@@ -273,7 +423,7 @@ final class WatchedProcess {
      */
     private void killLeftovers() {
         long end = time.nanoTime() + KILL_TIMEOUT.toNanos();
-        while (!record.liveProcesses().isEmpty() && time.nanoTime() - end < 0) {
+        while (!survivors().isEmpty() && time.nanoTime() - end < 0) {
             killWithoutWatchdog();
             try {
                 time.sleep(KILL_INTERVAL);
@@ -289,8 +439,18 @@ final class WatchedProcess {
 
     private Watchdog newWatchdog() throws IOException {
         watchdogStarted = time.nanoTime();
+        sentSessions = sessions.kept();
         return Watchdog.start(
-                process.pid(), lock, orTerm(stopSignal), toStop, deadlines, this::startProgram, uptimeClock);
+                process.pid(),
+                started,
+                spec.runsAsOwnUser(),
+                sessions,
+                lock,
+                orTerm(stopSignal),
+                toStop,
+                deadlines,
+                this::startProgram,
+                uptimeClock);
     }
 
     /**
@@ -298,7 +458,7 @@ final class WatchedProcess {
      * #isUnwatched}.
      */
     private boolean replaceWatchdog() {
-        if (!process.isAlive() || time.nanoTime() - watchdogStarted < WATCHDOG_INTERVAL_NANOS) {
+        if (finished || time.nanoTime() - watchdogStarted < WATCHDOG_INTERVAL_NANOS || !hasLiveProcess()) {
             return false;
         }
         try {

@@ -7,8 +7,10 @@ import dev.coordinator.cli.CliRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +58,33 @@ final class CronCommandTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Account.parse("www", "", "0"))
                 .withMessage("this host has no user 'www'");
+    }
+
+    @Test
+    void checkNoticesAForgottenUserColumn() throws IOException {
+        for (String line : List.of("unknown-here /usr/local/bin/dump >>log", "unknown-here cd / && dump")) {
+            assertThat(cli.run("cron", "--check", file("@daily " + line)).err()).contains("line 1: ", "--user-column");
+        }
+        for (String line : List.of("nice /usr/bin/dump", "cd /usr/bin/", "unknown-here /var/backups")) {
+            assertThat(cli.run("cron", "--check", file("@daily " + line)).err()).isEmpty();
+        }
+    }
+
+    @Test
+    void checkTakesADirectoryAsCronDoes() throws IOException {
+        Path directory = Files.createDirectory(folder.resolve("cron.d"));
+        for (String name : List.of("shop", "mail", "old.disabled", ".placeholder")) {
+            Files.writeString(directory.resolve(name), "# name: daily\n@daily true");
+        }
+
+        CliRunner.Result result = cli.run("cron", "--check", directory.toString());
+        Files.setPosixFilePermissions(directory.resolve("mail"), PosixFilePermissions.fromString("rw-rw-rw-"));
+        CliRunner.Result exposed = cli.run("cron", "--check", directory.toString());
+
+        assertThat(result.out()).contains("cron/cron.d/mail/daily", "cron/cron.d/shop/daily", "Jobs: 2.");
+        assertThat(result.err()).contains("old.disabled is skipped").doesNotContain("placeholder");
+        assertThat(exposed.status()).isEqualTo(2);
+        assertThat(exposed.err()).contains("mail: other users may write it");
     }
 
     private String file(String text) throws IOException {

@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.entry;
 import com.google.common.hash.Hashing;
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -179,6 +182,11 @@ final class CrontabParserTest {
             @daily date +%F       | 1 | as in cron, % ends the command
             -@daily -n quiet      | 1 | -n has no effect
             '# name: two words'   | 0 | this comment names no job
+            '# name: /etc/cron.d/a' | 0 | this comment names no job
+            '# Name: José'        | 0 | this comment names no job
+            '# time-limit: soon'  | 0 | this comment sets no time limit
+            CRON_TZ=EST           | 0 | CRON_TZ EST has no daylight saving time
+            CRON_TZ=UTC+3         | 0 | as in cron, CRON_TZ UTC+3 counts hours west of Greenwich: it is UTC-03:00
             """)
     void whatHasNoEffectGetsAWarningWithItsLine(String line, int jobs, String warning) {
         Crontab crontab = parse("\n" + line);
@@ -199,7 +207,6 @@ final class CrontabParserTest {
             CRON_TZ=Berlin        | CRON_TZ 'Berlin' is unknown
             A="open               | must end with it
             export A=1            | without 'export'
-            `# name: a/b`         | the name of a job must be
             """)
     void anErrorNamesItsLineAndItsCause(String line, String cause) {
         assertThatIllegalArgumentException()
@@ -233,6 +240,74 @@ final class CrontabParserTest {
 
     private static List<CrontabEntry> jobs(String text) {
         return List.copyOf(parse(text).jobs().values());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            `#Ansible: invoices`                    | invoices
+            `#Ansible: check  dirs`                 | check-dirs
+            `# Puppet Name: logrotate~PATH=/bin`    | logrotate
+            `# Chef Name: db::backup`               | db::backup
+            `#Ansible: Größe prüfen`                | Gr-e-pr-fen-[0-9a-f]{8}
+            `#Ansible: None`                        | job-[0-9a-f]{8}
+            `# name: own~#Ansible: other`           | own
+            `#Ansible: other~# name: own`           | own
+            `#Ansible: off~#0 3 * * * disabled job` | job-[0-9a-f]{8}
+            """)
+    void theCommentsOfToolsNameAJob(String above, String name) {
+        assertThat(parse(above.replace('~', '\n') + "\n@daily job").jobs().keySet())
+                .singleElement()
+                .asString()
+                .matches(name);
+    }
+
+    @Test
+    void aFileStaysValidIfAToolGivesTwoJobsOneName() {
+        assertThat(parse("#Ansible: a b\n@daily one\n#Ansible: a-b\n@daily two").jobs())
+                .hasSize(2)
+                .containsKey("a-b");
+    }
+
+    @Test
+    void aTimeLimitAppliesToTheNextJobAndAnEmptyMailtoIsNoWarning() {
+        Crontab crontab = parse("MAILTO=\"\"\n# time-limit: 30m\n# name: a\n@daily one\n@daily two");
+
+        assertThat(crontab.jobs().values())
+                .map(CrontabEntry::timeLimit)
+                .containsExactly(Optional.of(Duration.ofMinutes(30)), Optional.empty());
+        assertThat(crontab.warnings()).isEmpty();
+    }
+
+    @Test
+    void aWrongLineCostsOnlyItselfAndAWrongZoneTheJobsInIt() {
+        Crontab crontab = CrontabParser.parseValidLines("""
+                # name: lost
+                0 24 * * * wrong
+                @daily first
+                A="open
+                CRON_TZ=Berlin
+                @daily second
+                CRON_TZ=Europe/Berlin
+                @daily third
+                """, PLAIN, name -> false);
+
+        assertThat(crontab.jobs().values()).map(CrontabEntry::command).containsExactly("first", "third");
+        assertThat(crontab.jobs()).doesNotContainKey("lost");
+        assertThat(crontab.rejections()).map(Crontab.RejectedLine::line).containsExactly(2, 4, 5, 6);
+    }
+
+    @Test
+    void aWrongLineWithTheSameCommandRenamesNoJob() {
+        String text = "0 3 * * * backup\n0 24 * * * backup";
+
+        for (String earlier : List.of("0 3 * * * backup", "0 3 * * * backup\n0 23 * * * backup")) {
+            Set<String> known = parse(earlier).jobs().keySet();
+            assertThat(CrontabParser.parseValidLines(text, PLAIN, known::contains)
+                            .jobs())
+                    .containsOnlyKeys(known.iterator().next());
+        }
+        assertThat(CrontabParser.parseValidLines(text, PLAIN, name -> false).jobs())
+                .isEmpty();
     }
 
     private static Crontab parse(String text) {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -99,8 +100,9 @@ final class JobSpecsTest {
                 Duration.ofHours(1),
                 false,
                 user -> new Account(user, "33", "33", "/var/www", true),
-                (name, line) -> {});
+                (name, line) -> {},
+                new JobSpecs.RunOptions(Optional.empty(), 0, false));
         Crontab crontab = CrontabParser.parse(text, new Dialect(false, hasUserColumn, ZoneOffset.UTC));
-        return specs.of(crontab).values().iterator().next();
+        return specs.of(crontab, Path.of("crontab")).specs().values().iterator().next();
     }
 }

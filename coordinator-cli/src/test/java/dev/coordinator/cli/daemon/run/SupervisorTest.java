@@ -269,7 +269,7 @@ class SupervisorTest {
                 budget,
                 lock(),
                 false);
-        return new Supervisor(runConfig, term::add, source);
+        return new Supervisor(runConfig, term::add, term::add, source);
     }
 
     private Path lock() {

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watchdogs and their programs, as real processes. */
 @Timeout(180)
@@ -164,6 +166,49 @@ class WatchdogTest {
         process.finish();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSessionThatAProcessWaitsForEndsWithTheProgram(boolean killsAtOnce) throws Exception {
+        Path work = Files.writeString(
+                directory.resolve("work"), "echo $$ >'" + directory.resolve("child") + "'; " + stubborn());
+        WatchedProcess process = start("setsid -w setsid -w sh '" + work + "'; exit", LONG);
+        long child = awaitChild();
+
+        if (killsAtOnce) {
+            process.kill();
+        } else {
+            process.stop(Optional.empty(), uptimeClock.hundredths() + 20);
+        }
+
+        await("the end of the other session").until(() -> !isAlive(child));
+        awaitEnd(process);
+        process.finish();
+        assertThat(process.survivors()).isEmpty();
+    }
+
+    @Test
+    void workInTheBackgroundBelongsToTheProgramAndADaemonDoesNot() throws Exception {
+        Path go = directory.resolve("go");
+        WatchedProcess process = start(
+                "setsid -f sh -c 'echo $$ >\"$0\"; exec sleep 600' '" + directory.resolve("child") + "'; "
+                        + "until [ -e '" + go + "' ]; do sleep 0.01; done & exit",
+                LONG);
+        long daemon = awaitChild();
+        try {
+            awaitEnd(process);
+            assertThat(process.hasLiveProcess()).isTrue();
+
+            Files.createFile(go);
+            await("the end of the work").until(() -> !process.hasLiveProcess());
+            process.finish();
+
+            assertThat(process.wasBackgroundCutOff()).isFalse();
+            assertThat(isAlive(daemon)).isTrue();
+        } finally {
+            ProcessHandle.of(daemon).ifPresent(ProcessHandle::destroyForcibly);
+        }
+    }
+
     /** As if coordctl were frozen from before the exit until after the deadlines. */
     @Test
     void aProgramThatHasExitedIsNotCutOffButItsOtherGroupsEndAtTheDeadline() throws Exception {
@@ -175,6 +220,7 @@ class WatchdogTest {
 
         assertThat(process.finish()).isFalse();
         assertThat(process.wasCutOff()).isFalse();
+        assertThat(process.wasBackgroundCutOff()).isTrue();
         assertThat(process.exitStatus()).isEqualTo(3);
     }
 

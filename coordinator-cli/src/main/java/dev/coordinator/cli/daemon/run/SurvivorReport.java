@@ -1,0 +1,77 @@
+package dev.coordinator.cli.daemon.run;
+
+import dev.coordinator.cli.daemon.run.ProcessTable.ProcessStat;
+import dev.coordinator.cli.text.SanitizedText;
+import dev.coordinator.client.Membership;
+import dev.coordinator.client.internal.job.JobChannel;
+import dev.coordinator.v1.HostProblem;
+import dev.coordinator.v1.HostProblemKind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Report of processes that KILL doesn't end, for the log and as a finding in the cluster. */
+final class SurvivorReport {
+
+    private final Membership membership;
+    private final Consumer<String> alerts;
+    private final Map<WatchedProcess, String> reported = new LinkedHashMap<>();
+
+    SurvivorReport(Membership membership, Consumer<String> alerts) {
+        this.membership = membership;
+        this.alerts = alerts;
+    }
+
+    boolean isEmpty() {
+        return reported.isEmpty();
+    }
+
+    /** Reports the processes of a program that should be dead by now, once. */
+    void add(WatchedProcess program) {
+        if (reported.containsKey(program)) {
+            return;
+        }
+        program.survivors().stream().findFirst().ifPresent(survivor -> {
+            String text = "process " + survivor.id() + " (" + SanitizedText.of(survivor.name()) + ") can't be stopped: "
+                    + reason(survivor);
+            reported.put(program, text);
+            publish();
+            alerts.accept("The " + text + ". The lease is not released until it has ended.");
+        });
+    }
+
+    /** Withdraws the report about a program whose processes have ended. */
+    void remove(WatchedProcess program) {
+        if (reported.remove(program) != null) {
+            publish();
+            alerts.accept("The processes that could not be stopped have ended.");
+        }
+    }
+
+    private static String reason(ProcessStat survivor) {
+        try {
+            UserPrincipal owner = Files.getOwner(survivor.file(""));
+            UserPrincipal self = Files.getOwner(Path.of("/proc/self"));
+            if (!owner.equals(self) && survivor.state() != 'D') {
+                return "it runs as " + owner.getName() + ", and coordctl as " + self.getName();
+            }
+        } catch (IOException ended) {
+            return "it has survived KILL";
+        }
+        return "it has survived KILL, and may wait for a disk or a network file system";
+    }
+
+    private void publish() {
+        JobChannel.of(membership)
+                .setProblems(reported.values().stream()
+                        .map(text -> HostProblem.newBuilder()
+                                .setKind(HostProblemKind.HOST_PROBLEM_KIND_PROCESS_SURVIVES)
+                                .setText(text)
+                                .build())
+                        .toList());
+    }
+}
