@@ -26,7 +26,9 @@ import java.util.stream.Stream;
  *
  * <p>It contains {@code identity} (the node and cluster that own it), {@code lock}, {@code begun} (exists once the
  * node has run here), {@code log}, {@code meta} (term, vote and last log position), {@code snapshot}, {@code roster}
- * (last known addresses of the other nodes), for a while {@code addresses} (see {@link AddressChangeFile}) and {@code native} (see {@link NativeLibraries}).
+ * (last known addresses of the other nodes), after a recovery {@code replaces} (id of the old cluster, see
+ * {@link Retirement}), for a while {@code addresses} (see {@link AddressChangeFile}) and {@code native} (see
+ * {@link NativeLibraries}).
  *
  * <p>A node that lost this directory has forgotten its vote and could vote twice in one term. So a node never runs on
  * an empty directory: only {@link #bootstrap} and {@link #join}, which an operator requests explicitly, create an
@@ -70,12 +72,19 @@ public final class DataDirectory implements Closeable {
     /**
      * Like {@link #bootstrap(Path, String, NodeId)}, with an initial snapshot, which {@code first} writes into the
      * directory it receives.
+     *
+     * @param replacedClusterId the cluster whose nodes this one tells to retire
      */
-    static void bootstrap(Path root, String clusterId, NodeId node, ContentWriter<Path> first) throws IOException {
-        create(
-                root,
-                new DirectoryIdentity(DirectoryIdentity.FORMAT, clusterId, node, StorageId.FIRST),
-                fresh -> fresh.writeFirstSnapshot(first));
+    static void bootstrap(
+            Path root, String clusterId, NodeId node, Optional<String> replacedClusterId, ContentWriter<Path> first)
+            throws IOException {
+        create(root, new DirectoryIdentity(DirectoryIdentity.FORMAT, clusterId, node, StorageId.FIRST), fresh -> {
+            fresh.writeFirstSnapshot(first);
+            if (replacedClusterId.isPresent()) {
+                DurableFiles.writeAtomically(
+                        fresh.replacesFile(), (replacedClusterId.get() + "\n").getBytes(StandardCharsets.UTF_8));
+            }
+        });
     }
 
     /** Writes content to a destination. */
@@ -176,6 +185,17 @@ public final class DataDirectory implements Closeable {
         return storageId;
     }
 
+    boolean hasRun() {
+        return Files.exists(startedMarker());
+    }
+
+    /** Id of the cluster that this one has replaced; empty if it has replaced none. */
+    Optional<String> replacedClusterId() throws IOException {
+        return Files.exists(replacesFile())
+                ? Optional.of(new String(Files.readAllBytes(replacesFile()), StandardCharsets.UTF_8).strip())
+                : Optional.empty();
+    }
+
     /** Records that the node has run here: from now on a missing log is an error. */
     void markStarted() throws IOException {
         if (!Files.exists(startedMarker())) {
@@ -195,6 +215,10 @@ public final class DataDirectory implements Closeable {
 
     private Path retiredMarker() {
         return root.resolve("retired");
+    }
+
+    private Path replacesFile() {
+        return root.resolve("replaces");
     }
 
     private Path identityFile() {

@@ -1,5 +1,6 @@
 package dev.coordinator.server.raft;
 
+import java.util.Optional;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
@@ -35,9 +36,14 @@ public record InitialSnapshot(long index, SnapshotSource source) {
      * @throws DataDirectoryException if the directory is not empty
      */
     public void bootstrap(RaftNodeConfig settings) throws IOException {
+        bootstrap(settings, Optional.empty());
+    }
+
+    /** Like {@link #bootstrap(RaftNodeConfig)}, for a node that tells the nodes of a replaced cluster to retire. */
+    public void bootstrap(RaftNodeConfig settings, Optional<String> replacedClusterId) throws IOException {
         JRaftProcessSetup.prepare(settings.group());
         DataDirectory.bootstrap(
-                settings.directory(), settings.clusterId(), settings.self(), folder -> write(folder, settings));
+                settings.directory(), settings.clusterId(), settings.self(), replacedClusterId, folder -> write(folder, settings));
     }
 
     private void write(Path folder, RaftNodeConfig settings) throws IOException {

@@ -1,5 +1,6 @@
 package dev.coordinator.server.raft;
 
+import dev.coordinator.server.raft.transport.ReplacementNotice;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.RaftServiceFactory;
@@ -72,6 +73,10 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 
     private static final Duration NODE_INFO_TIMEOUT = Duration.ofSeconds(2);
+
+    /** How long a starting node waits for silent peers. It is enough for a handshake between continents. */
+    private static final Duration REPLACEMENT_CHECK_TIMEOUT = Duration.ofSeconds(3);
+
     private static final Duration CONNECT_INTERVAL = Duration.ofSeconds(2);
 
     private final DataDirectory directory;
@@ -81,6 +86,7 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
     private final NodePlacement placement;
     private final PeerId self;
     private final FatalErrorLatch fatalErrorLatch;
+    private final Retirement retirement;
     private final PendingEntries pending;
     private final CurrentLeader currentLeader;
     private final ElectionTimeout electionTimeout;
@@ -135,6 +141,7 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
         placement = settings.placement();
         self = PeerAddressResolver.peerId(name, directory.storageId());
         fatalErrorLatch = new FatalErrorLatch(failStop);
+        retirement = new Retirement(directory, fatalErrorLatch);
         pending = new PendingEntries(fatalErrorLatch, time);
         slowVotes = new SlowVotes(settings.electionTimeout(), time);
         storage = new VerifyingStorageFactory(fatalErrorLatch, consumer, slowVotes, meter, time);
@@ -215,6 +222,7 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
             try {
                 starting.joinGroup(settings, diagnosis);
                 diagnosis.markStarted(directory.log().toString());
+                starting.retirement.markRunning();
                 return starting;
             } catch (IOException failed) {
                 starting.close();
@@ -484,6 +492,10 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
     private void joinGroup(RaftNodeConfig settings, StartDiagnosis diagnosis) throws IOException {
         requireFreePort(settings.bind());
         rosterFile.load();
+        peers.onReplacement(retirement::noticed);
+        CompletableFuture<Void> replacementCheck = directory.hasRun()
+                ? peers.askForReplacement(REPLACEMENT_CHECK_TIMEOUT)
+                : CompletableFuture.completedFuture(null);
         if (directory.storageId().equals(StorageId.FIRST)) {
             options.setInitialConf(
                     PeerAddressResolver.initialConfiguration(settings.members().keySet()));
@@ -509,6 +521,12 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
                 currentLeader::recordContact,
                 workarounds);
         peers.registerOn(server, reachability::recordRequest);
+        directory
+                .replacedClusterId()
+                .ifPresent(old -> server.announce(new ReplacementNotice(old, settings.clusterId())));
+        // Until it listens, this node neither votes nor stores entries, so it takes part in no grant.
+        replacementCheck.join();
+        retirement.requireNoNotice();
         listen(settings.bind());
         sampler.start();
         progressMonitor.start();

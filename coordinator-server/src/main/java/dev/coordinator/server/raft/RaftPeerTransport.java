@@ -1,5 +1,7 @@
 package dev.coordinator.server.raft;
 
+import java.util.function.BiConsumer;
+import dev.coordinator.server.raft.transport.ReplacementNotice;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcContext;
@@ -54,6 +56,7 @@ final class RaftPeerTransport implements PeerTransport {
     private final Time time;
     private final ThreadPoolExecutor executor = NonRejectingExecutors.withQueue("raft-peers", THREADS);
     private final AtomicReference<Optional<PeerRequestHandler>> service = new AtomicReference<>(Optional.empty());
+    private volatile BiConsumer<ReplacementNotice, Endpoint> noticeListener = (notice, source) -> {};
     private volatile boolean closed;
 
     /**
@@ -89,6 +92,35 @@ final class RaftPeerTransport implements PeerTransport {
         });
     }
 
+    /** Sets who learns that a response says that this cluster was replaced. It may block. */
+    void onReplacement(BiConsumer<ReplacementNotice, Endpoint> listener) {
+        noticeListener = listener;
+    }
+
+    /**
+     * Sends a request to each other node, only for the sake of a {@link ReplacementNotice}. Completes when all have
+     * responded or refused, or after the timeout.
+     */
+    CompletableFuture<Void> askForReplacement(Duration timeout) {
+        CompletableFuture<Void> all = CompletableFuture.allOf(peerAddressResolver.endpointsExcept(self).stream()
+                .map(peer -> askForReplacement(peer, timeout))
+                .toArray(CompletableFuture[]::new));
+        Future<?> timer = time.schedule(timeout, () -> all.complete(null));
+        return all.whenComplete((done, failure) -> timer.cancel(false));
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback reports the result.
+    private CompletableFuture<Void> askForReplacement(Endpoint peer, Duration timeout) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        PeerRpcRequest request = NodeInfoProtocol.request(clusterId, new byte[0]);
+        client.connect(peer)
+                .whenCompleteAsync(
+                        (done, failure) ->
+                                transmit(peer, request, timeout, new NodeInfoCallback(info -> ended.complete(null))),
+                        executor);
+        return ended;
+    }
+
     @Override
     public void serve(PeerRequestHandler newService) {
         if (service.getAndSet(Optional.of(newService)).isPresent()) {
@@ -121,22 +153,25 @@ final class RaftPeerTransport implements PeerTransport {
                 there,
                 NodeInfoProtocol.request(clusterId, peerAddressResolver.encodedRoster()),
                 timeout,
-                new PeerCallback() {
-                    @Override
-                    public void responded(byte[] response) {
-                        callback.accept(NodeInfoProtocol.parse(response));
-                    }
+                new NodeInfoCallback(callback));
+    }
 
-                    @Override
-                    public void notSent() {
-                        callback.accept(Optional.empty());
-                    }
+    private record NodeInfoCallback(Consumer<Optional<NodeInfo>> callback) implements PeerCallback {
 
-                    @Override
-                    public void outcomeUnknown() {
-                        callback.accept(Optional.empty());
-                    }
-                });
+        @Override
+        public void responded(byte[] response) {
+            callback.accept(NodeInfoProtocol.parse(response));
+        }
+
+        @Override
+        public void notSent() {
+            callback.accept(Optional.empty());
+        }
+
+        @Override
+        public void outcomeUnknown() {
+            callback.accept(Optional.empty());
+        }
     }
 
     private void send(Endpoint to, PeerRpcRequest message, Duration timeout, PeerCallback reply) {
@@ -195,8 +230,10 @@ final class RaftPeerTransport implements PeerTransport {
     }
 
     private void transmit(Endpoint to, PeerRpcRequest message, Duration timeout, PeerCallback reply) {
+        Consumer<PeerRpcResponse> onRejection = rejection ->
+                ReplacementNotice.in(rejection, clusterId).ifPresent(notice -> noticeListener.accept(notice, to));
         try {
-            client.invokeAsync(to, message, null, new ReplyCallback(reply, executor), Math.max(1, timeout.toMillis()));
+            client.invokeAsync(to, message, null, new ReplyCallback(reply, onRejection, executor), Math.max(1, timeout.toMillis()));
         } catch (RemotingException notSent) {
             reply.notSent();
         }
@@ -231,7 +268,7 @@ final class RaftPeerTransport implements PeerTransport {
         executor.shutdown();
     }
 
-    private record ReplyCallback(PeerCallback reply, Executor executor) implements InvokeCallback {
+    private record ReplyCallback(PeerCallback reply, Consumer<PeerRpcResponse> onRejection, Executor executor) implements InvokeCallback {
 
         @Override
         public void complete(@Nullable Object response, @Nullable Throwable failure) {
@@ -241,7 +278,10 @@ final class RaftPeerTransport implements PeerTransport {
             }
             switch (received.kind()) {
                 case HANDLED -> reply.responded(received.body());
-                case REJECTED -> reply.notSent();
+                case REJECTED -> {
+                    onRejection.accept(received);
+                    reply.notSent();
+                }
                 case FAILED -> reply.outcomeUnknown();
             }
         }

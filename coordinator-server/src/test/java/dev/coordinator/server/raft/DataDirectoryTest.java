@@ -1,5 +1,6 @@
 package dev.coordinator.server.raft;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -167,14 +168,14 @@ final class DataDirectoryTest {
     @Test
     void failedFirstSnapshotLeavesNoNodeAndCanBeRetried() throws IOException {
         assertThatExceptionOfType(IOException.class)
-                .isThrownBy(() -> DataDirectory.bootstrap(root, "c1", NODE, snapshots -> {
+                .isThrownBy(() -> DataDirectory.bootstrap(root, "c1", NODE, Optional.empty(), snapshots -> {
                     Files.writeString(snapshots.resolve("half"), "h");
                     throw new IOException("disk full");
                 }))
                 .withMessage("disk full");
         assertRejected(() -> DataDirectory.open(root, "c1", NODE), DirectoryProblem.EMPTY, "there is no data");
 
-        DataDirectory.bootstrap(root, "c1", NODE, snapshots -> Files.writeString(snapshots.resolve("whole"), "w"));
+        DataDirectory.bootstrap(root, "c1", NODE, Optional.empty(), snapshots -> Files.writeString(snapshots.resolve("whole"), "w"));
 
         try (DataDirectory held = DataDirectory.open(root, "c1", NODE)) {
             assertThat(held.snapshots()).isDirectoryContaining("glob:**whole");

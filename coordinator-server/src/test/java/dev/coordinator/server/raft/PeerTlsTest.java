@@ -1,5 +1,9 @@
 package dev.coordinator.server.raft;
 
+import dev.coordinator.server.raft.transport.ReplacementNotice;
+import com.alipay.sofa.jraft.rpc.RpcProcessor;
+import com.alipay.sofa.jraft.rpc.RpcContext;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -81,6 +85,58 @@ final class PeerTlsTest {
         HostPort there = serve(Optional.of(tls(authority.node("n1"), "n1")));
 
         assertReached(client(Optional.of(tls(authority.node("n2"), "n2"))), there);
+    }
+
+    @Test
+    void aNodeOfAReplacedClusterGetsTheNoticeAndNothingElse() throws Exception {
+        HostPort there = serve(Optional.of(tls(authority.node("n1"), "n1")));
+        ReplacementNotice notice = new ReplacementNotice("old", CLUSTER);
+        servers.get(0).announce(notice);
+        PeerClient stranger = client(Optional.of(ofAnotherHost()));
+        stranger.connect(PeerAddressResolver.endpoint(there)).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+
+        PeerRpcResponse response = (PeerRpcResponse) ask(stranger, there, new PeerRpcRequest("old", new byte[0]));
+
+        assertThat(ReplacementNotice.in(response, "old")).hasValue(notice);
+        assertThat(ReplacementNotice.in(response, "another")).isEmpty();
+        assertRejected(stranger, there);
+        assertThat(refused).hasValue(1);
+        assertReached(client(Optional.of(tls(authority.node("n2"), "n2"))), there);
+    }
+
+    @Test
+    void aStrangerGetsNoVoteFromANodeThatAnnouncesAReplacement() throws Exception {
+        HostPort there = serve(Optional.of(tls(authority.node("n1"), "n1")));
+        AtomicInteger votes = new AtomicInteger();
+        servers.get(0).announce(new ReplacementNotice("old", CLUSTER));
+        servers.get(0).registerProcessor(new RpcProcessor<RequestVoteRequest>() {
+            @Override
+            public void handleRequest(RpcContext context, RequestVoteRequest request) {
+                votes.incrementAndGet();
+                context.getConnection().close();
+            }
+
+            @Override
+            public String interest() {
+                return RequestVoteRequest.class.getName();
+            }
+        });
+        PeerClient stranger = client(Optional.of(ofAnotherHost()));
+        stranger.connect(PeerAddressResolver.endpoint(there)).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        RequestVoteRequest request = RequestVoteRequest.newBuilder()
+                .setGroupId(CLUSTER)
+                .setServerId("n9:1")
+                .setPeerId("n1:1")
+                .setTerm(9)
+                .setLastLogTerm(9)
+                .setLastLogIndex(9)
+                .setPreVote(false)
+                .build();
+
+        assertThatExceptionOfType(RemotingException.class).isThrownBy(() -> ask(stranger, there, request));
+
+        assertThat(votes).hasValue(0);
+        assertThat(refused).hasValue(1);
     }
 
     @Test
@@ -257,8 +313,11 @@ final class PeerTlsTest {
     }
 
     private static Object ask(PeerClient client, HostPort there) throws Exception {
+        return ask(client, there, new PeerRpcRequest(CLUSTER, new byte[] {1}));
+    }
+
+    private static Object ask(PeerClient client, HostPort there, Object request) throws Exception {
         CompletableFuture<Object> answer = new CompletableFuture<>();
-        PeerRpcRequest request = new PeerRpcRequest(CLUSTER, new byte[] {1});
         client.invokeAsync(
                 PeerAddressResolver.endpoint(there),
                 request,

@@ -136,6 +136,32 @@ final class FirstFormatIT {
         return get("/v1/pools/" + pool + "/history").body();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void aPolicyAppliesToOldPoolsOnceTheUpgradeIsFinalized(int release) throws Exception {
+        unpack(release);
+        Path configuration = configuration("first-format", "data", URI.create("http://127.0.0.1:1/"));
+        try (CoordinatorNode node = start(configuration)) {
+            assertThat(node.httpPort()).hasValue(ports.get(2));
+            assertThat(get("/v1/policy").body()).contains("\"restoreWaitMs\":\"10800000\"");
+            assertThat(send("/v1/policy:preferSite", "{'site': 'ams'}").body()).contains("UPGRADE_NOT_FINALIZED");
+            assertThat(send("/v1/policy:capLeaseTtl", "{'maxLeaseTtlMs': 10799000}")
+                            .body())
+                    .contains("UPGRADE_NOT_FINALIZED");
+
+            post("/v1/cluster:finalizeUpgrade", "{}");
+            post("/v1/policy:preferSite", "{'site': 'ams'}");
+
+            assertThat(send("/v1/policy:capLeaseTtl", "{'maxLeaseTtlMs': 1000}").body())
+                    .contains("OUT_OF_RANGE", "pool");
+        }
+        try (CoordinatorNode node = start(configuration)) {
+            assertThat(node.httpPort()).hasValue(ports.get(2));
+            assertThat(get("/v1/pools/held").body()).contains("\"preferredSite\":\"ams\"");
+            assertThat(get("/v1/policy").body()).contains("\"maxLeaseTtlMs\":\"10800000\"");
+        }
+    }
+
     /** Creates a pool, and reports that the process of its primary has died. */
     private String historyAfterDeath(String pool) throws Exception {
         String instance = "/v1/pools/" + pool + "/instances/a";
@@ -271,15 +297,19 @@ final class FirstFormatIT {
 
     /** Sends JSON that is written with single quotes; returns the body of the successful response. */
     private String post(String path, String json) throws IOException, InterruptedException {
-        HttpResponse<String> response = client.send(
+        HttpResponse<String> response = send(path, json);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return response.body();
+    }
+
+    private HttpResponse<String> send(String path, String json) throws IOException, InterruptedException {
+        return client.send(
                 HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(2) + path))
                         .timeout(PATIENCE)
                         .header("Content-Type", "application/json")
                         .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
-        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-        return response.body();
     }
 
     /**

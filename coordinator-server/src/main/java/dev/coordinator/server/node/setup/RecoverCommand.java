@@ -239,7 +239,9 @@ public final class RecoverCommand implements Callable<Integer> {
         out.println("  highest entry: recover --look shows them.");
         out.println("- The lost nodes must never start again. Together they would still be");
         out.println("  cluster " + loaded.cluster().id() + ",");
-        out.println("  and grant leases beside the new one.");
+        out.println("  and grant leases beside the new one. They retire when they find a node of the");
+        out.println("  new cluster at this node's raft address, so keep that address.");
+        out.println("- This is no drill: nodes that are only cut off retire in the same way.");
         out.println("- This node's data directory will be retired and can't be used again.");
         out.println();
     }

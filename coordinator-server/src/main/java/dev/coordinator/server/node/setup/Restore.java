@@ -1,5 +1,6 @@
 package dev.coordinator.server.node.setup;
 
+import org.jspecify.annotations.Nullable;
 import dev.coordinator.lease.CommandResult.Violation;
 import dev.coordinator.lease.Recovery;
 import dev.coordinator.lease.Requester;
@@ -84,6 +85,17 @@ public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClust
         return RestoredJobs.mark(((Recovery.RecoveryResult.Recovered) outcome).snapshot());
     }
 
+    /**
+     * The cluster whose nodes are told to retire. By default, only a backup from {@code recover} has one: its operator
+     * has confirmed that the cluster is lost, while any other backup may be restored for a test.
+     */
+    Optional<String> replacedClusterId() {
+        BackupMetadata metadata = stored.backup().metadata();
+        return options.retiresOldNodes().orElse(metadata.source() == BackupMetadata.BackupOrigin.SURVIVOR)
+                ? Optional.of(metadata.clusterId())
+                : Optional.empty();
+    }
+
     private static String sentence(Violation violation) {
         return switch (violation.field()) {
             case "wall_clock_ms" ->
@@ -143,9 +155,20 @@ public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClust
         @CommandLine.Option(
                 names = "--unsafe-now",
                 description =
-                        "Grant leases at once instead of after 3 h. Only if every instance of every pool has stopped:"
+                        "Grant leases at once instead of after the wait. Only if every instance of every pool has stopped:"
                                 + " otherwise two instances can act as primary. Use it for new-cluster-id and each restore.")
         private boolean unsafeNow;
+
+        @CommandLine.Option(
+                names = "--retire-old-nodes",
+                negatable = true,
+                description = "Whether nodes of the backup's cluster stop for good when they find this node at the"
+                        + " address of one of them. Default: only for a backup from `recover`. Never use it in a test.")
+        private @Nullable Boolean retiresOldNodes;
+
+        Optional<Boolean> retiresOldNodes() {
+            return Optional.ofNullable(retiresOldNodes);
+        }
 
         long epochFloor() {
             return epochFloor;
@@ -157,7 +180,10 @@ public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClust
 
         /** As on a command line, each after a space. */
         public String text() {
-            return (epochFloor == 0 ? "" : " --epoch-floor " + epochFloor) + (unsafeNow ? " --unsafe-now" : "");
+            return (epochFloor == 0 ? "" : " --epoch-floor " + epochFloor) + (unsafeNow ? " --unsafe-now" : "")
+                    + retiresOldNodes()
+                            .map(retires -> retires ? " --retire-old-nodes" : " --no-retire-old-nodes")
+                            .orElse("");
         }
     }
 }

@@ -38,8 +38,8 @@ import picocli.CommandLine;
             "Run it on every node before any of them starts, with the cluster.id that",
             "`coordinator-server new-cluster-id --restore BACKUP` printed. Refuses if there is",
             "data, or if the id was created for another file. Epochs continue above all old",
-            "ones. Nothing is granted for 3 h, because instances may still hold leases that",
-            "the backup doesn't contain."
+            "ones. Nothing is granted for 3 h, or for the cap of the TTL if the backup has",
+            "one, because instances may still hold leases that the backup doesn't contain."
         },
         footer = {
             "",
@@ -101,7 +101,7 @@ public final class RestoreCommand implements Callable<Integer> {
         long index = restore.stored().backup().metadata().logIndex();
         check.requireNew(loaded, index, time);
         NodeUser user = NodeUser.ofDataDirectory(loaded.node().dataDir());
-        new InitialSnapshot(index, to -> SnapshotCodec.write(state, to)).bootstrap(ConfigurationMapper.raft(loaded));
+        new InitialSnapshot(index, to -> SnapshotCodec.write(state, to)).bootstrap(ConfigurationMapper.raft(loaded), restore.replacedClusterId());
         printResult(out, loaded, restore, state);
         user.ownNewDataDirectory(loaded.node().dataDir(), out);
     }
@@ -122,6 +122,8 @@ public final class RestoreCommand implements Callable<Integer> {
                         : "Nothing is granted for "
                                 + DurationText.atMost(state.quietUntil().millisSince(state.time()))
                                 + " after the cluster has its first leader.");
+        restore.replacedClusterId()
+                .ifPresent(old -> out.printf("Nodes of cluster %s that reach this node will retire.%n", old));
         String others = loaded.cluster().nodes().stream()
                 .map(ClusterNode::id)
                 .filter(id -> !id.equals(self))

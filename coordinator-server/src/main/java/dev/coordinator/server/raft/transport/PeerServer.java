@@ -1,5 +1,6 @@
 package dev.coordinator.server.raft.transport;
 
+import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
@@ -73,11 +74,13 @@ public final class PeerServer implements RpcServer {
     private final EventLoops ioLoops = EventLoops.start("raft-in", THREADS);
     private final PeerHostVerifier hosts;
     private final Optional<PeerTls> tls;
+    private final Runnable meter;
 
     /** Certificates of connected peers, and whether each was ever that of a known node. */
     private final Map<X509Certificate, Boolean> admittedCertificates = new ConcurrentHashMap<>();
 
     private volatile @Nullable Channel listening;
+    private volatile Optional<ReplacementNotice> notice = Optional.empty();
 
     /**
      * Creates the server without opening the port.
@@ -90,7 +93,17 @@ public final class PeerServer implements RpcServer {
         this.address = new InetSocketAddress(bind.getIp(), bind.getPort());
         this.hosts = hosts;
         this.logLimiter = RateLimiter.ofLogLines(time);
-        this.tls = tls.map(ours -> PeerTls.forServer(ours, this::isAdmitted, meter, time));
+        this.meter = meter;
+        this.tls = tls.map(ours ->
+                PeerTls.forServer(ours, certificate -> isAdmitted(certificate) || notice.isPresent(), meter, time));
+    }
+
+    /**
+     * Answers the nodes of a replaced cluster with this notice; to be called before {@link #init}. They are no members,
+     * so any peer with the role of a node may now connect. If it is no member, it gets nothing but the notice.
+     */
+    public void announce(ReplacementNotice replacement) {
+        notice = Optional.of(replacement);
     }
 
     private boolean isAdmitted(X509Certificate certificate) {
@@ -202,6 +215,8 @@ public final class PeerServer implements RpcServer {
         private final Channel channel;
         private final ConcurrentMap<String, Object> attributes = new ConcurrentHashMap<>();
 
+        private boolean isMember;
+
         IncomingConnection(Channel channel) {
             this.channel = channel;
         }
@@ -220,7 +235,53 @@ public final class PeerServer implements RpcServer {
             if (processor == null) {
                 throw unknownRequest(kind);
             }
-            dispatch(processor, rpc.parseRequest(frame.nioBuffer()), new IncomingRequest(this, number));
+            IncomingRequest incoming = new IncomingRequest(this, number);
+            if (rpc != PeerRpc.MESSAGE && !isMember()) {
+                refuse();
+                return;
+            }
+            Object request = rpc.parseRequest(frame.nioBuffer());
+            Optional<ReplacementNotice> due =
+                    notice.filter(own -> request instanceof PeerRpcRequest message && own.concerns(message));
+            if (due.isPresent()) {
+                tellOldNode(due.get(), incoming);
+            } else if (isMember()) {
+                dispatch(processor, request, incoming);
+            } else {
+                refuse();
+            }
+        }
+
+        /** Without a notice, only members get through the handshake. */
+        private boolean isMember() {
+            if (!isMember) {
+                SslHandler handler = channel.pipeline().get(SslHandler.class);
+                isMember = tls.isEmpty()
+                        || notice.isEmpty()
+                        || (handler != null
+                                && PeerAuthHandler.peerCertificate(handler)
+                                        .filter(PeerServer.this::isAdmitted)
+                                        .isPresent());
+            }
+            return isMember;
+        }
+
+        private void tellOldNode(ReplacementNotice due, IncomingRequest incoming) {
+            if (logLimiter.tryAcquire()) {
+                LOG.warn("event=old-node-running remote={} cluster={}", channel.remoteAddress(), due.oldClusterId());
+            }
+            incoming.sendResponse(due.response());
+        }
+
+        private void refuse() {
+            meter.run();
+            if (logLimiter.tryAcquire()) {
+                LOG.warn(
+                        "event=peer-refused remote={} why=\"its certificate names no host where a node of this"
+                                + " cluster listens\"",
+                        channel.remoteAddress());
+            }
+            close();
         }
 
         private static InvalidProtocolBufferException unknownRequest(byte kind) {
