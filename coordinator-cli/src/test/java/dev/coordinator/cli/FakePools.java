@@ -9,9 +9,11 @@ import dev.coordinator.v1.GetHistoryResponse;
 import dev.coordinator.v1.GetPolicyResponse;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.GetPoolResponse;
+import dev.coordinator.v1.HoldJobsResponse;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Job;
 import dev.coordinator.v1.JobResult;
+import dev.coordinator.v1.JobServiceGrpc;
 import dev.coordinator.v1.ListInstancesResponse;
 import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.ListPoolsResponse;
@@ -100,6 +102,11 @@ final class FakePools {
         serve(node, PolicyServiceGrpc.getPreferSiteMethod(), request -> {
             record("prefer " + request.getSite() + " for " + request.getPrefix() + "*");
             return PreferSiteResponse.getDefaultInstance();
+        });
+        serve(node, JobServiceGrpc.getHoldJobsMethod(), request -> {
+            record(request.getPool() + ": hold jobs");
+            pool(request.getPool()).getJobsBuilderList().forEach(job -> job.setHeldForMs(20_000));
+            return HoldJobsResponse.getDefaultInstance();
         });
         serve(node, OverviewServiceGrpc.getListSitesMethod(), request -> sites.build());
         serve(node, PoolOperationsServiceGrpc.getCordonMethod(), request -> {

@@ -113,6 +113,21 @@ class SiteCommandsTest {
     }
 
     @Test
+    void theNextRunOfABusyJobIsHeldBackUntilTheHandover() {
+        pools.addInSites("queue", "fra1", "ams1");
+        Job.Builder job = pools.startJob("queue", "worker").setHoldable(true);
+        pools.beforeRead = pool -> {
+            if (job.getHeldForMs() > 0) {
+                job.setResult(JobResult.JOB_RESULT_OK);
+            }
+        };
+
+        assertThat(prefer("ams").status()).isZero();
+
+        assertThat(pools.operations).containsExactly("prefer ams for *", "queue: hold jobs", "queue: switch to ams1");
+    }
+
+    @Test
     void aJobThatDoesNotEndIsOnlyInterruptedOnRequest() {
         pools.addInSites("backup", "fra1", "ams1");
         pools.startJob("backup", "nightly");

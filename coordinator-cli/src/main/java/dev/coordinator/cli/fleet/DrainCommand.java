@@ -1,27 +1,23 @@
 package dev.coordinator.cli.fleet;
 
-import com.google.common.base.Suppliers;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.fleet.PoolStep.StepResult;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.v1.CordonRequest;
 import dev.coordinator.v1.DrainStep;
 import dev.coordinator.v1.DrainStepKind;
-import dev.coordinator.v1.HoldJobsRequest;
 import dev.coordinator.v1.Instance;
-import dev.coordinator.v1.JobServiceGrpc;
 import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.UncordonRequest;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -44,8 +40,6 @@ public final class DrainCommand extends FleetCommand {
     /** A switchover and the cordons, and both again for a pool that changes in the meantime. */
     private static final int MAX_ACTIONS = 5;
 
-    private static final Duration JOB_POLL = Duration.ofMillis(500);
-
     private static final String NO_CANDIDATE = "no other instance can be primary";
 
     private String key = "";
@@ -65,17 +59,8 @@ public final class DrainCommand extends FleetCommand {
             description = "Label of the instances, such as host=web-3 or zone=b.")
     private String given = "";
 
-    @Option(
-            names = "--wait-for-jobs",
-            order = 15,
-            paramLabel = "DURATION",
-            defaultValue = "10m",
-            description = "Wait at most this long for running jobs, in all pools together. Default: ${DEFAULT-VALUE}.")
-    private Duration jobPatience = Duration.ZERO;
-
-    /** Begins with the first wait for a job. */
-    private final Supplier<Long> jobWaitBeganNanos =
-            Suppliers.memoize(() -> context.time().nanoTime());
+    @Mixin
+    private final JobWait jobWait = new JobWait();
 
     /** From the latest plan for all pools. The plan for one pool doesn't see the cordons of the others. */
     private volatile String drainedLabels = "";
@@ -271,20 +256,14 @@ public final class DrainCommand extends FleetCommand {
 
     /** Holds back the job's next run, and pauses before the next look at it, unless the time for jobs is over. */
     private void waitFor(PatientClient client, DrainStep step, String job) {
-        if (context.time().since(jobWaitBeganNanos.get()).compareTo(jobPatience) >= 0) {
+        if (jobWait.isOver(context.time())) {
             throw new PoolLeftException("its job " + job + " is still running. Drain again later, or use "
                     + "--wait-for-jobs or --interrupt-jobs");
         }
         if (step.getHoldJobs()) {
-            client.write(
-                    JobServiceGrpc.getHoldJobsMethod(),
-                    HoldJobsRequest.newBuilder()
-                            .setPool(step.getPool())
-                            .setRequestedBy(requestedBy())
-                            .setComment(comment())
-                            .build());
+            holdJobs(client, step.getPool());
         }
-        client.sleep(JOB_POLL);
+        jobWait.pause(client);
     }
 
     /**

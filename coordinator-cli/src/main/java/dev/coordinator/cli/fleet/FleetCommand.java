@@ -8,7 +8,9 @@ import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.fleet.PoolStep.StepResult;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.common.text.SpellingSuggestion;
+import dev.coordinator.v1.HoldJobsRequest;
 import dev.coordinator.v1.Instance;
+import dev.coordinator.v1.JobServiceGrpc;
 import io.grpc.StatusRuntimeException;
 import java.util.Collection;
 import java.util.List;
@@ -128,6 +130,17 @@ abstract class FleetCommand extends CliCommand {
 
     final String comment() {
         return requester.comment().isEmpty() ? mark() : mark() + ": " + requester.comment();
+    }
+
+    /** Lets the primary start no run for a while, so that it can be moved between two runs. */
+    final void holdJobs(PatientClient client, String pool) {
+        client.write(
+                JobServiceGrpc.getHoldJobsMethod(),
+                HoldJobsRequest.newBuilder()
+                        .setPool(pool)
+                        .setRequestedBy(requestedBy())
+                        .setComment(comment())
+                        .build());
     }
 
     @Override

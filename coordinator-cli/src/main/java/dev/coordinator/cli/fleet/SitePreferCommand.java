@@ -38,6 +38,12 @@ import picocli.CommandLine.Parameters;
         })
 public final class SitePreferCommand extends FleetCommand {
 
+    /** A hold with less time left might end before the primary has learned of the handover. */
+    private static final long MIN_HOLD_MILLIS = 10_000;
+
+    /** One hold is enough for idle jobs, unless the primary changes or the requests are very slow. */
+    private static final int MAX_IDLE_LOOKS = 5;
+
     @Parameters(paramLabel = "SITE", description = "The site, as nodes and instances name it.")
     private String site = "";
 
@@ -185,8 +191,12 @@ public final class SitePreferCommand extends FleetCommand {
         Handovers handovers = new Handovers(client, planned.pool());
         Optional<PoolMembers> current = handovers.awaitEnd();
         Optional<PoolStep> step = current.flatMap(this::step);
-        while (isPlanned(step) && current.flatMap(this::awaitedJob).isPresent()) {
-            waitForJob(client, current.get());
+        int idleLooks = 0;
+        while (isPlanned(step) && mustWait(current.get())) {
+            if (current.get().runningJob().isEmpty() && ++idleLooks > MAX_IDLE_LOOKS) {
+                throw new PoolLeftException("its jobs can't be held back. Try again, or use --interrupt-jobs");
+            }
+            waitForJobs(client, current.get());
             current = handovers.awaitEnd();
             step = current.flatMap(this::step);
         }
@@ -205,11 +215,28 @@ public final class SitePreferCommand extends FleetCommand {
         return step.filter(each -> each.result() == StepResult.PLANNED).isPresent();
     }
 
-    private void waitForJob(PatientClient client, PoolMembers pool) {
-        if (jobWait.isOver(context.time())) {
-            throw new PoolLeftException("its job " + pool.runningJob().orElseThrow()
+    private boolean mustWait(PoolMembers pool) {
+        return awaitedJob(pool).isPresent() || needsHold(pool);
+    }
+
+    /** Without a hold, a busy job never pauses, and an idle one may start a run just before the handover. */
+    private boolean needsHold(PoolMembers pool) {
+        return !interruptsJobs()
+                && pool.pool().getJobsList().stream()
+                        .anyMatch(job -> job.getHoldable() && job.getHeldForMs() < MIN_HOLD_MILLIS);
+    }
+
+    private void waitForJobs(PatientClient client, PoolMembers pool) {
+        Optional<String> running = pool.runningJob();
+        if (running.isPresent() && jobWait.isOver(context.time())) {
+            throw new PoolLeftException("its job " + running.get()
                     + " is still running. Try again later, or use --wait-for-jobs or --interrupt-jobs");
         }
-        jobWait.pause(client);
+        if (needsHold(pool)) {
+            holdJobs(client, pool.name());
+        }
+        if (running.isPresent()) {
+            jobWait.pause(client);
+        }
     }
 }

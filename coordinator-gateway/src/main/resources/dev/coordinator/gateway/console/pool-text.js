@@ -58,7 +58,7 @@ export function settings(set) {
     ['lease-ttl', time(set.leaseTtlMs), 'A silent primary is replaced after this time.'],
     ['safety-margin', time(set.safetyMarginMs), 'The primary stops this much earlier, in case clocks differ.'],
     ['drain-timeout', time(set.drainTimeoutMs), 'Time for the primary to stop in a switchover.'],
-    ['failback', set.failback ? 'on' : 'off', 'Whether the lease returns to an instance of higher priority.'],
+    ['failback', set.failback ? 'on' : 'off', 'Whether the lease returns to the preferred site, or to a higher priority.'],
     ['hold-down', time(set.holdDownMs), 'How long that instance must have been healthy.'],
     ['flap-window', time(set.flapWindowMs), 'How long an instance ranks lower after it was lost.'],
     ['min-candidates', String(set.minCandidates), 'Instances that are needed before the first grant.'],

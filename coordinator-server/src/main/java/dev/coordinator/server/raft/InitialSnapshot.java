@@ -1,6 +1,5 @@
 package dev.coordinator.server.raft;
 
-import java.util.Optional;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
@@ -11,6 +10,7 @@ import dev.coordinator.server.raft.SnapshotFiles.SnapshotMetadata;
 import dev.coordinator.server.replication.ReplicatedStateMachine.SnapshotSource;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Snapshot that the nodes of a new cluster start from, as if the cluster's log had led to it.
@@ -43,7 +43,11 @@ public record InitialSnapshot(long index, SnapshotSource source) {
     public void bootstrap(RaftNodeConfig settings, Optional<String> replacedClusterId) throws IOException {
         JRaftProcessSetup.prepare(settings.group());
         DataDirectory.bootstrap(
-                settings.directory(), settings.clusterId(), settings.self(), replacedClusterId, folder -> write(folder, settings));
+                settings.directory(),
+                settings.clusterId(),
+                settings.self(),
+                replacedClusterId,
+                folder -> write(folder, settings));
     }
 
     private void write(Path folder, RaftNodeConfig settings) throws IOException {

@@ -1,6 +1,5 @@
 package dev.coordinator.server.raft;
 
-import dev.coordinator.server.raft.transport.ReplacementNotice;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.RaftServiceFactory;
@@ -34,6 +33,7 @@ import dev.coordinator.server.raft.JRaftConfig.JRaftNodeOptions;
 import dev.coordinator.server.raft.JRaftStateMachineAdapter.SnapshotTrigger;
 import dev.coordinator.server.raft.transport.PeerServer;
 import dev.coordinator.server.raft.transport.PeerServer.PeerHostVerifier;
+import dev.coordinator.server.raft.transport.ReplacementNotice;
 import dev.coordinator.server.replication.FailStop;
 import dev.coordinator.server.replication.LogChecksumHistory;
 import dev.coordinator.server.replication.LogMetrics;

@@ -1,7 +1,5 @@
 package dev.coordinator.server.raft;
 
-import java.util.function.BiConsumer;
-import dev.coordinator.server.raft.transport.ReplacementNotice;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcContext;
@@ -17,6 +15,7 @@ import dev.coordinator.server.raft.transport.PeerClient;
 import dev.coordinator.server.raft.transport.PeerRpcMessage;
 import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
 import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcResponse;
+import dev.coordinator.server.raft.transport.ReplacementNotice;
 import dev.coordinator.server.replication.PeerTransport;
 import dev.coordinator.server.replication.PeerTransport.PeerRequestHandler;
 import dev.coordinator.server.tls.ListenerTls;
@@ -30,6 +29,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -233,7 +233,12 @@ final class RaftPeerTransport implements PeerTransport {
         Consumer<PeerRpcResponse> onRejection = rejection ->
                 ReplacementNotice.in(rejection, clusterId).ifPresent(notice -> noticeListener.accept(notice, to));
         try {
-            client.invokeAsync(to, message, null, new ReplyCallback(reply, onRejection, executor), Math.max(1, timeout.toMillis()));
+            client.invokeAsync(
+                    to,
+                    message,
+                    null,
+                    new ReplyCallback(reply, onRejection, executor),
+                    Math.max(1, timeout.toMillis()));
         } catch (RemotingException notSent) {
             reply.notSent();
         }
@@ -268,7 +273,8 @@ final class RaftPeerTransport implements PeerTransport {
         executor.shutdown();
     }
 
-    private record ReplyCallback(PeerCallback reply, Consumer<PeerRpcResponse> onRejection, Executor executor) implements InvokeCallback {
+    private record ReplyCallback(PeerCallback reply, Consumer<PeerRpcResponse> onRejection, Executor executor)
+            implements InvokeCallback {
 
         @Override
         public void complete(@Nullable Object response, @Nullable Throwable failure) {

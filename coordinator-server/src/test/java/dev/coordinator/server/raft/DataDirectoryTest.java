@@ -1,6 +1,5 @@
 package dev.coordinator.server.raft;
 
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -12,6 +11,7 @@ import dev.coordinator.server.raft.DataDirectory.DirectoryIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -175,7 +175,8 @@ final class DataDirectoryTest {
                 .withMessage("disk full");
         assertRejected(() -> DataDirectory.open(root, "c1", NODE), DirectoryProblem.EMPTY, "there is no data");
 
-        DataDirectory.bootstrap(root, "c1", NODE, Optional.empty(), snapshots -> Files.writeString(snapshots.resolve("whole"), "w"));
+        DataDirectory.bootstrap(
+                root, "c1", NODE, Optional.empty(), snapshots -> Files.writeString(snapshots.resolve("whole"), "w"));
 
         try (DataDirectory held = DataDirectory.open(root, "c1", NODE)) {
             assertThat(held.snapshots()).isDirectoryContaining("glob:**whole");

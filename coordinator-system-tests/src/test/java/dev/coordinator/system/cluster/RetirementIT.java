@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.server.node.CommandRun;
 import dev.coordinator.server.node.command.ServerExitStatus;
+import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.system.harness.Backups;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.system.harness.ServerProcess;
-import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.v1.CapLeaseTtlRequest;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
@@ -107,10 +107,14 @@ final class RetirementIT {
 
     private void runningNodesRetire() throws Exception {
         for (int node : LOST) {
-            await("the end of node " + node).atMost(PATIENCE).until(() -> !old.node(node).isAlive());
+            await("the end of node " + node)
+                    .atMost(PATIENCE)
+                    .until(() -> !old.node(node).isAlive());
             assertThat(old.process(node).exitStatus()).isEqualTo(ServerExitStatus.FAIL_STOP);
             assertThat(old.node(node).output()).contains("event=cluster-replaced");
-            assertThat(old.node(node).data().resolve("retired")).content().contains("was replaced by cluster restored-");
+            assertThat(old.node(node).data().resolve("retired"))
+                    .content()
+                    .contains("was replaced by cluster restored-");
         }
     }
 
@@ -130,7 +134,8 @@ final class RetirementIT {
 
     /** Starts a cluster of one node, with the addresses and the certificate of the survivor. */
     private ServerProcess restoreAlone(String name, Path backup) throws Exception {
-        List<String> lines = new ArrayList<>(Files.readAllLines(old.node(SURVIVOR).configuration()));
+        List<String> lines =
+                new ArrayList<>(Files.readAllLines(old.node(SURVIVOR).configuration()));
         lines.removeIf(line -> line.contains("id: n0") || line.contains("id: n1"));
         Path configuration = Files.writeString(
                 old.node(SURVIVOR).configuration().resolveSibling(name + ".yaml"),

@@ -1,6 +1,5 @@
 package dev.coordinator.server.node.setup;
 
-import org.jspecify.annotations.Nullable;
 import dev.coordinator.lease.CommandResult.Violation;
 import dev.coordinator.lease.Recovery;
 import dev.coordinator.lease.Requester;
@@ -17,6 +16,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /**
@@ -180,7 +180,8 @@ public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClust
 
         /** As on a command line, each after a space. */
         public String text() {
-            return (epochFloor == 0 ? "" : " --epoch-floor " + epochFloor) + (unsafeNow ? " --unsafe-now" : "")
+            return (epochFloor == 0 ? "" : " --epoch-floor " + epochFloor)
+                    + (unsafeNow ? " --unsafe-now" : "")
                     + retiresOldNodes()
                             .map(retires -> retires ? " --retire-old-nodes" : " --no-retire-old-nodes")
                             .orElse("");

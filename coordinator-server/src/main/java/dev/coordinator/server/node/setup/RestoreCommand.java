@@ -101,7 +101,8 @@ public final class RestoreCommand implements Callable<Integer> {
         long index = restore.stored().backup().metadata().logIndex();
         check.requireNew(loaded, index, time);
         NodeUser user = NodeUser.ofDataDirectory(loaded.node().dataDir());
-        new InitialSnapshot(index, to -> SnapshotCodec.write(state, to)).bootstrap(ConfigurationMapper.raft(loaded), restore.replacedClusterId());
+        new InitialSnapshot(index, to -> SnapshotCodec.write(state, to))
+                .bootstrap(ConfigurationMapper.raft(loaded), restore.replacedClusterId());
         printResult(out, loaded, restore, state);
         user.ownNewDataDirectory(loaded.node().dataDir(), out);
     }

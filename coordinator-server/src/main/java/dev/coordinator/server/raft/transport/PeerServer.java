@@ -1,6 +1,5 @@
 package dev.coordinator.server.raft.transport;
 
-import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
@@ -11,6 +10,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.common.net.EventLoops;
 import dev.coordinator.common.net.RateLimiter;
+import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
 import dev.coordinator.server.raft.transport.PeerTls.PeerAuthHandler;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.server.tls.SubjectAlternativeNames;
