@@ -29,6 +29,9 @@ DOCS = ROOT / "docs"
 INDEX = DOCS / "README.md"
 DECISIONS = DOCS / "decisions" / "README.md"
 
+# The placeholder in names of a release's files, such as coordinator_VERSION_all.deb.
+FILE_VERSION = re.compile(r"(?:(?<=coordinator[_-])|(?<=coordinator-image-)|(?<=coordinator-manual-))VERSION")
+
 IMAGES = {".png", ".svg"}
 BUILD_OUTPUT = {"target", "build", "node_modules", "__pycache__", "dependency-reduced-pom.xml"}
 LINK_ATTRIBUTE = re.compile(r'(<(?:a|img|source)\b[^>]*? (?:href|src|srcset)=")([^"]*)"')
@@ -87,7 +90,12 @@ def on_page_content(content: str, page: Any, config: Any, files: Files) -> str:
         fragment = urlsplit(found[2]).fragment
         return f'{found[1]}{file.url_relative_to(page.file)}{"#" + fragment if fragment else ""}"'
 
-    return LINK_ATTRIBUTE.sub(site_link, rendered.html)
+    return LINK_ATTRIBUTE.sub(site_link, FILE_VERSION.sub(release_version(), rendered.html))
+
+
+def release_version() -> str:
+    """The version of the project, which is the first one in its pom."""
+    return re.findall(r"<version>([^<]+)</version>", (ROOT / "pom.xml").read_text(encoding="utf-8"))[0]
 
 
 def on_post_build(config: Any) -> None:

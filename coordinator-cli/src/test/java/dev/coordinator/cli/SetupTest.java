@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.cli.CliRunner.Result;
 import dev.coordinator.client.ConnectionFile;
 import dev.coordinator.common.text.NodeFile;
+import dev.coordinator.common.text.PemFile;
+import dev.coordinator.common.text.RevisionHistory;
 import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.PoolServiceGrpc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -175,6 +178,95 @@ class SetupTest {
         assertThat(file("y.connection")).content().contains("https://[fd00::1]:8402,");
     }
 
+    @Test
+    void sitesReachTheNodesAndEachApplicationGetsAFileForEach() throws IOException {
+        golden.check(0, setup("--node a=10.0.0.1@fra --node b=10.0.0.2@ams --node c=10.0.0.3@hel --witness c --app x"));
+
+        assertThat(node("c").layout().site()).contains("hel");
+        assertThat(node("c").layout().witness()).contains(true);
+        ConnectionFile inAms = ConnectionFile.read(file("x@ams.connection"));
+        assertThat(inAms.site()).contains("ams");
+        assertThat(inAms.nodeSites()).containsExactly("fra", "ams", "hel");
+        assertThat(ConnectionFile.read(file("x.connection")).site()).isEmpty();
+
+        Result changed = setup("--node b@fra --no-witness c");
+
+        assertThat(changed.err()).contains("would not survive the loss of fra");
+        assertThat(changed.out()).contains("install b.node", "install c.node").doesNotContain("install a.node");
+        assertThat(node("c").layout().witness()).contains(false);
+        assertThat(file("x@ams.connection")).doesNotExist();
+    }
+
+    @Test
+    void aFolderWithoutSitesHasNoKeysForThem() throws IOException {
+        setup(CLUSTER);
+
+        assertThat(allFiles().values()).noneMatch(text -> text.matches("(?s).*(site|witness|sites)(\"|:| =).*"));
+        assertThat(file("setup.json")).content().contains("\"format\": 1");
+    }
+
+    @Test
+    void aMovedNodeAndAnAliasGetIntoTheCertificates() throws Exception {
+        setup(CLUSTER + " --alias lb.example --alias n1=203.0.113.1");
+
+        golden.check(0, setup("--move n2=[fd00::2]:8400"));
+
+        assertThat(names("n1")).contains("10.0.0.1", "lb.example", "203.0.113.1");
+        assertThat(names("n2")).contains("fd00:0:0:0:0:0:0:2", "lb.example").doesNotContain("10.0.0.2", "203.0.113.1");
+        assertThat(node("n1").layout().formerAddresses()).isEqualTo("n2=10.0.0.2:7400");
+        assertThat(setup("--move n1=10.0.1.1,n3=10.0.1.3").out()).contains("install n2.node --readdress");
+        assertThat(setup("--remove lb.example").out()).contains("install n1.node");
+        assertThat(names("n1")).doesNotContain("lb.example");
+    }
+
+    private String names(String node) throws Exception {
+        return PemFile.certificates(node(node).certificate())
+                .get(0)
+                .getSubjectAlternativeNames()
+                .toString();
+    }
+
+    @Test
+    void aSecondNameInTheSyntaxOfCertsIsPointedOut() {
+        assertThat(setup("--node n1=10.0.0.1,lb.example").err()).contains("use --alias");
+    }
+
+    @Test
+    void aChangeByAnotherToolBecomesARevisionWithItsSteps() throws IOException {
+        setup(CLUSTER);
+        cli.run("certs", file("pki").toString(), "--renew");
+
+        assertThat(setup("").out()).contains("install n1.node");
+
+        assertThat(node("n1").history().entries()).hasSize(2);
+    }
+
+    @Test
+    void aFolderOfRelease110BeginsItsHistoryWithTheRulesThatTheNodesHave() throws IOException {
+        setup(CLUSTER);
+        String rules = node("n1").access();
+        Files.delete(file("revisions.txt"));
+
+        setup("--remove orders --app orders");
+
+        assertThat(node("n1").history().entries().get(0).rulesChecksum()).isEqualTo(RevisionHistory.checksum(rules));
+        assertThat(node("n1").revision()).isEqualTo(2);
+    }
+
+    @Test
+    void eachStepOfReplacingTheCaMayBeRepeated() throws IOException {
+        setup(CLUSTER);
+        String oldCa = node("n1").caCertificate();
+
+        for (String step : List.of("prepare", "switch", "finish")) {
+            golden.check(0, setup("--replace-ca " + step));
+            Map<Path, String> before = allFiles();
+            assertThat(setup("--replace-ca " + step).status()).isZero();
+            assertThat(allFiles()).isEqualTo(before);
+            assertThat(node("n1").caCertificate().contains(oldCa)).isEqualTo(!step.equals("finish"));
+        }
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --node n1=10.0.0.9            | n1 is at 10.0.0.1:7400
@@ -190,6 +282,18 @@ class SetupTest {
             --remove n1 --node n1=10.0.0.1 | both remove and add n1
             --remove admin                | No operator would remain
             --remove nobody               | no node or caller 'nobody'
+            --node 10.0.0.4@fra           | missing for n1, n2, n3
+            --node n1@a/b                 | a site must be
+            --node my_host                | TLS can't verify
+            --node 10.0.0.010             | 10.0.0.010
+            --node fe80::1                | address of one machine
+            --witness n1,n2,n3            | must not be a witness
+            --move n1=10.0.0.2            | is at 10.0.0.2:7400 already
+            --move n9=10.0.0.9            | no node 'n9'
+            --alias a/b                   | not a host name
+            --cluster-id a.b              | --cluster-id must be
+            --replace-ca switch           | the next step is --replace-ca prepare
+            --unsafe-now                  | needs --restore
             --renew --days 0              | --days
             """)
     void aMistakeIsNamedAndChangesNothing(String options, String message) throws IOException {

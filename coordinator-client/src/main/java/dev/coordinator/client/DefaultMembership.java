@@ -79,6 +79,8 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
     private final Set<String> loggedRejections = new HashSet<>();
 
     private final Set<String> loggedNotices = new HashSet<>();
+
+    private final EpochRegression epochRegression = new EpochRegression();
     private Optional<CheckInConnection> latestConnection = Optional.empty();
     private Optional<Future<?>> wake = Optional.empty();
     private boolean isLeaving;
@@ -178,6 +180,9 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
             LOG.log(Level.WARNING, "{0} the stated lease is not used: {1}", instanceIncarnation, notice);
         }
         jobChannel.responded(response);
+        epochRegression
+                .check(seq, response.getEpoch())
+                .ifPresent(warning -> LOG.log(Level.WARNING, "{0} {1}", instanceIncarnation, warning));
         boolean wasRegistered = snapshot.registered();
         apply(now -> {
             connectionManager.returnToFirstNode(now);

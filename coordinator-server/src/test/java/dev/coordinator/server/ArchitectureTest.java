@@ -51,6 +51,7 @@ final class ArchitectureTest {
             entry("replication", Set.of("cluster", "outbox", "signing")),
             entry("membership", Set.of("cluster", "replication")),
             entry("raft", Set.of("cluster", "replication", "membership", "tls")),
+            entry("revision", Set.of("cluster", "config", "auth", "tls", "replication")),
             entry("watch", Set.of()),
             entry("outbound", Set.of()),
             entry("webhook", Set.of("outbox", "config", "outbound")),
@@ -67,6 +68,7 @@ final class ArchitectureTest {
                             "webhook",
                             "tls",
                             "auth",
+                            "revision",
                             "signing")),
             entry("dns", Set.of("cluster", "replication", "auth", "config")),
             entry("config", Set.of("cluster")),
@@ -85,6 +87,7 @@ final class ArchitectureTest {
             "backup",
             "checkin",
             "access",
+            "setup",
             "call",
             "message",
             "drain",
@@ -124,6 +127,7 @@ final class ArchitectureTest {
             entry("io.netty.handler.codec.dns..", "dns"),
             entry("dev.coordinator.v1..", "api"),
             entry("dev.coordinator.journal.v1..", "replication.codec"),
+            entry("dev.coordinator.revision.v1..", "revision"),
             entry("io.prometheus..", "metrics"),
             entry("com.nimbusds..", "auth"));
 
@@ -331,6 +335,7 @@ final class ArchitectureTest {
         return new TreeSet<>(Set.of(
                 "cluster",
                 "outbox",
+                "revision",
                 "webhook",
                 "replication",
                 "membership",

@@ -45,6 +45,10 @@ public final class BackupRestoreCommand extends BackupFileCommand {
                 "It contains " + VerifiedBackup.summary(header) + ", saved "
                         + Formats.timestamp(header.getSavedTime(), context.zone()) + ". Later changes are lost.",
                 "",
+                "If the cluster was installed with `coordctl setup`, run this on its folder. It prints the steps:",
+                COMMAND + "coordctl setup DIR --restore " + file,
+                "",
+                "For a cluster that you have configured yourself:",
                 "1. Stop every node of cluster " + header.getClusterId()
                         + ", and make sure that none is started again.",
                 "2. Create the id of the new cluster, once. It is valid for this file and for 24h:",

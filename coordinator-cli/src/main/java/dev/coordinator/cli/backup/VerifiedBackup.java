@@ -25,7 +25,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /** Backup file whose records and checksums were verified. */
-record VerifiedBackup(Path file, BackupHeader header, long size) {
+public record VerifiedBackup(Path file, BackupHeader header, long size) {
 
     /**
      * Reads a file and verifies its checksums.
@@ -33,7 +33,7 @@ record VerifiedBackup(Path file, BackupHeader header, long size) {
      * @throws InvalidBackupException when it is not a backup, incomplete, or of a later format
      * @throws IOException when the file can't be read
      */
-    static VerifiedBackup verify(Path file) throws IOException {
+    public static VerifiedBackup verify(Path file) throws IOException {
         RecordValidator validator = new RecordValidator();
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
             RecordFraming.requireMagic(in);

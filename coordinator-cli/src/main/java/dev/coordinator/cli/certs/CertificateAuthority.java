@@ -83,7 +83,11 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
     }
 
     Issued issue(CertificateSubject certificateSubject, Instant now, Instant end) {
-        KeyPair keys = newKeys();
+        return issue(certificateSubject, newKeys(), now, end);
+    }
+
+    /** Certifies a key that exists. */
+    Issued issue(CertificateSubject certificateSubject, KeyPair keys, Instant now, Instant end) {
         try {
             X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
                     certificate,

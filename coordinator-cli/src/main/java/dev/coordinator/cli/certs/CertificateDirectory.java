@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
+import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.x509.GeneralName;
 
@@ -86,6 +88,19 @@ final class CertificateDirectory {
                             + " is not the private key of the first certificate in " + certificate(AUTHORITY)));
         } catch (IllegalArgumentException e) {
             throw new IOException(key(AUTHORITY) + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** The keys of a certificate; empty if a file is missing, or the two don't belong together. */
+    Optional<KeyPair> keys(String name) throws IOException {
+        if (!Files.exists(key(name)) || !Files.exists(certificate(name))) {
+            return Optional.empty();
+        }
+        try {
+            return PemFile.keyOf(TextFiles.read(key(name)), List.of(read(certificate(name))))
+                    .map(own -> new KeyPair(own.certificate().getPublicKey(), own.key()));
+        } catch (IllegalArgumentException damaged) {
+            return Optional.empty();
         }
     }
 

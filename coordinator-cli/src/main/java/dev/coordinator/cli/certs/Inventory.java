@@ -1,8 +1,10 @@
 package dev.coordinator.cli.certs;
 
+import com.google.common.net.InetAddresses;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParseException;
+import dev.coordinator.common.text.NodeFile.NodeLayout;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
@@ -10,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes and callers of a cluster, as {@code coordctl setup} remembers them in its folder. All files for machines
@@ -17,6 +20,8 @@ import java.util.stream.Stream;
  *
  * @param revision grows with each change
  * @param firstNodes the nodes that created the cluster, as {@code ID=HOST:PORT,...}; later ones join it
+ * @param aliases further names in certificates, each {@code HOST} or {@code NODE=HOST}; null: none
+ * @param formerTokens of operators, which nodes accept until they have the revision that has removed them; null: none
  */
 record Inventory(
         int format,
@@ -24,11 +29,18 @@ record Inventory(
         int revision,
         String firstNodes,
         List<InventoryNode> nodes,
-        List<InventoryCaller> callers) {
+        List<InventoryCaller> callers,
+        @Nullable List<String> aliases,
+        @Nullable List<String> formerTokens) {
 
     static final String FILE = "setup.json";
 
     private static final int FORMAT = 1;
+
+    /** Has sites, witnesses, moves or aliases, which release 1.1.0 would drop. */
+    private static final int FORMAT_WITH_LAYOUT = 2;
+
+    private static final int MAX_FORMER_TOKENS = 10;
     private static final int CLUSTER_ID_BYTES = 16;
     private static final Gson JSON =
             new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
@@ -44,12 +56,62 @@ record Inventory(
      * A node. Other nodes connect to the port after {@code port}, and HTTP clients to the one after that.
      *
      * @param joins whether it was added after the cluster was created
+     * @param site null if it never had one, so that {@code install} leaves a site alone that was configured by hand
+     * @param witness null if it never was one
+     * @param formerAddresses from which it has moved; null: none
      */
-    record InventoryNode(String name, String host, int port, boolean joins) {
+    record InventoryNode(
+            String name,
+            String host,
+            int port,
+            boolean joins,
+            @Nullable String site,
+            @Nullable Boolean witness,
+            @Nullable List<String> formerAddresses) {
 
         InventoryNode {
             Objects.requireNonNull(name);
             Objects.requireNonNull(host);
+        }
+
+        /** Empty if it has no site. */
+        String siteName() {
+            return site == null ? "" : site;
+        }
+
+        boolean isWitness() {
+            return Boolean.TRUE.equals(witness);
+        }
+
+        /** Compares IPv6 addresses by their value, because each has several spellings. */
+        boolean isAt(String other) {
+            return (InetAddresses.isInetAddress(host) && InetAddresses.isInetAddress(other))
+                    ? InetAddresses.forString(host).equals(InetAddresses.forString(other))
+                    : host.equalsIgnoreCase(other.replaceFirst("\\.$", ""));
+        }
+
+        InventoryNode withSite(String newSite) {
+            return new InventoryNode(name, host, port, joins, newSite, witness, formerAddresses);
+        }
+
+        InventoryNode withWitness(boolean is) {
+            return is == isWitness() ? this : new InventoryNode(name, host, port, joins, site, is, formerAddresses);
+        }
+
+        InventoryNode joining() {
+            return new InventoryNode(name, host, port, true, site, witness, formerAddresses);
+        }
+
+        InventoryNode movedTo(String newHost, int newPort) {
+            List<String> left =
+                    Stream.concat(leftAddresses(), Stream.of(api())).distinct().toList();
+            return isAt(newHost) && port == newPort
+                    ? this
+                    : new InventoryNode(name, newHost, newPort, joins, site, witness, left);
+        }
+
+        private Stream<String> leftAddresses() {
+            return formerAddresses == null ? Stream.empty() : formerAddresses.stream();
         }
 
         int httpPort() {
@@ -113,7 +175,7 @@ record Inventory(
     static Inventory empty() {
         byte[] id = new byte[CLUSTER_ID_BYTES];
         new SecureRandom().nextBytes(id);
-        return new Inventory(FORMAT, HexFormat.of().formatHex(id), 0, "", List.of(), List.of());
+        return new Inventory(FORMAT, HexFormat.of().formatHex(id), 0, "", List.of(), List.of(), null, null);
     }
 
     /** @throws IllegalArgumentException if the text is no inventory; the message continues the file's name */
@@ -126,7 +188,7 @@ record Inventory(
             String what = damaged instanceof JsonParseException ? "is not valid JSON" : "lacks a field";
             throw new IllegalArgumentException(what + ". Restore it from your backup of the folder", damaged);
         }
-        if (read.format() != FORMAT) {
+        if (read.format() != FORMAT && read.format() != FORMAT_WITH_LAYOUT) {
             throw new IllegalArgumentException("was written by a newer release. Use that release of coordctl");
         }
         return read;
@@ -149,9 +211,94 @@ record Inventory(
     }
 
     /** The same revision with other members. */
-    Inventory with(String id, List<InventoryNode> newNodes, List<InventoryCaller> newCallers) {
-        String first = isEmpty() ? withAddresses(newNodes) : firstNodes;
-        return new Inventory(format, id, revision, first, newNodes, newCallers);
+    Inventory with(String id, List<InventoryNode> newNodes, List<InventoryCaller> newCallers, List<String> newAliases) {
+        boolean hasLayout = !newAliases.isEmpty()
+                || newNodes.stream()
+                        .anyMatch(node ->
+                                node.site() != null || node.witness() != null || node.formerAddresses() != null);
+        List<String> former = Stream.concat(operatorTokens().stream(), formerOperatorTokens().stream())
+                .filter(token ->
+                        newCallers.stream().noneMatch(caller -> caller.token().equals(token)))
+                .limit(MAX_FORMER_TOKENS)
+                .toList();
+        return new Inventory(
+                hasLayout ? FORMAT_WITH_LAYOUT : FORMAT,
+                id,
+                revision,
+                isEmpty() ? withAddresses(newNodes) : firstNodesAt(newNodes),
+                newNodes,
+                newCallers,
+                newAliases.isEmpty() ? null : newAliases,
+                former.isEmpty() ? null : former);
+    }
+
+    /** The first nodes, with the addresses to which they have moved. */
+    private String firstNodesAt(List<InventoryNode> newNodes) {
+        return Stream.of(firstNodes.split(",", -1))
+                .map(first -> newNodes.stream()
+                        .filter(node -> !node.joins() && first.startsWith(node.name() + "="))
+                        .map(InventoryNode::withAddress)
+                        .findFirst()
+                        .orElse(first))
+                .collect(Collectors.joining(","));
+    }
+
+    List<String> allAliases() {
+        return aliases == null ? List.of() : aliases;
+    }
+
+    /** The names and addresses in a node's certificate, its own first. */
+    List<String> hostsOf(InventoryNode node) {
+        Stream<String> further = allAliases().stream()
+                .filter(alias -> !alias.contains("=") || alias.startsWith(node.name() + "="))
+                .map(alias -> alias.substring(alias.indexOf('=') + 1));
+        return Stream.concat(Stream.of(node.host()), further).distinct().toList();
+    }
+
+    List<String> operatorTokens() {
+        return callers.stream()
+                .filter(caller -> caller.kind() == CallerKind.OPERATOR)
+                .map(InventoryCaller::token)
+                .toList();
+    }
+
+    List<String> formerOperatorTokens() {
+        return formerTokens == null ? List.of() : formerTokens;
+    }
+
+    Inventory withoutFormerTokens() {
+        return new Inventory(format, clusterId, revision, firstNodes, nodes, callers, aliases, null);
+    }
+
+    /** Whether this inventory has the node, at the same address. */
+    boolean hasInPlace(InventoryNode node) {
+        return node(node.name()).filter(known -> known.api().equals(node.api())).isPresent();
+    }
+
+    /** What a node's file says about the other nodes and its site. */
+    NodeLayout layoutFor(InventoryNode node) {
+        String all = withAddresses(nodes);
+        return new NodeLayout(
+                all.equals(startingNodesOf(node)) ? "" : all,
+                nodes.stream()
+                        .flatMap(each -> each.leftAddresses().map(address -> each.name() + "=" + address))
+                        .collect(Collectors.joining(",")),
+                Optional.ofNullable(node.site()),
+                Optional.ofNullable(node.witness()));
+    }
+
+    /** The nodes with which this one starts. */
+    String startingNodesOf(InventoryNode node) {
+        return node.joins() ? node.withAddress() : firstNodes;
+    }
+
+    /** The sites for which a caller gets a connection file of their own. */
+    List<String> sitesOf(InventoryCaller caller) {
+        return nodes.stream()
+                .map(InventoryNode::siteName)
+                .filter(site -> !site.isEmpty() && caller.kind() == CallerKind.APPLICATION)
+                .distinct()
+                .toList();
     }
 
     /** Whether no node was added or removed since the cluster was planned. */
@@ -163,8 +310,14 @@ record Inventory(
         return nodes.stream().map(InventoryNode::withAddress).collect(Collectors.joining(","));
     }
 
-    Inventory nextRevision() {
-        return new Inventory(format, clusterId, revision + 1, firstNodes, nodes, callers);
+    Inventory withRevision(int number) {
+        return new Inventory(format, clusterId, number, firstNodes, nodes, callers, aliases, formerTokens);
+    }
+
+    /** Omits the tokens, which are secret. */
+    @Override
+    public String toString() {
+        return "Inventory[revision " + revision + "]";
     }
 
     /** The access file of the nodes. */
@@ -179,8 +332,13 @@ record Inventory(
                 + grants.collect(Collectors.joining("", "grants:\n", ""));
     }
 
-    /** The connection file of a caller. All clients read it: see {@code docs/reference/setup-files.md}. */
-    String connectionFile(InventoryCaller caller, String caCertificate) {
+    /**
+     * The connection file of a caller. All clients read it: see {@code docs/reference/setup-files.md}.
+     *
+     * @param site of the caller; may be empty
+     */
+    String connectionFile(InventoryCaller caller, String site, String caCertificate) {
+        String nodeSites = nodes.stream().map(InventoryNode::siteName).collect(Collectors.joining(","));
         return """
                 # Connection file of %s. It contains a token: keep it secret.
                 endpoints = %s
@@ -191,6 +349,8 @@ record Inventory(
                                 nodes.stream().map(InventoryNode::api).collect(Collectors.joining(",")),
                                 nodes.stream().map(InventoryNode::url).collect(Collectors.joining(",")),
                                 caller.token())
+                + (nodes.get(0).siteName().isEmpty() ? "" : "node_sites = " + nodeSites + "\n")
+                + (site.isEmpty() ? "" : "site = " + site + "\n")
                 + caCertificate;
     }
 }

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.certs;
 
+import dev.coordinator.cli.certs.CaReplacement.CaStep;
 import dev.coordinator.cli.certs.Inventory.CallerKind;
 import dev.coordinator.cli.certs.Inventory.InventoryCaller;
 import dev.coordinator.cli.certs.Inventory.InventoryNode;
@@ -9,6 +10,7 @@ import dev.coordinator.client.ConnectionFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** What the operator does after {@code coordctl setup}, as numbered steps with commands to copy. */
 final class SetupSteps {
@@ -20,23 +22,76 @@ final class SetupSteps {
     private final List<String> lines = new ArrayList<>();
     private int steps;
 
-    private SetupSteps(SetupFolder folder, Inventory before, Inventory after, TextLayout layout) {
+    SetupSteps(SetupFolder folder, Inventory before, Inventory after, TextLayout layout) {
         this.layout = layout;
         this.folder = folder;
         this.before = before;
         this.after = after;
     }
 
-    /** @param hasNewCertificates whether nodes that exist have got new certificates */
-    static List<String> of(
-            SetupFolder folder, Inventory before, Inventory after, boolean hasNewCertificates, TextLayout layout) {
-        SetupSteps next = new SetupSteps(folder, before, after, layout);
+    List<String> lines() {
+        return List.copyOf(lines);
+    }
+
+    /**
+     * Adds the steps for a new cluster, or for a change of a running one.
+     *
+     * @param recertified the nodes that have new certificates or CAs
+     * @param isPushed whether the running nodes have their access rules and certificates already
+     */
+    void change(List<InventoryNode> recertified, boolean isPushed, Optional<CaStep> caStep) {
         // First, because the later steps may need a token that the nodes don't know yet.
-        next.install(hasNewCertificates);
-        next.addNodes();
-        next.removeNodes();
-        next.connect();
-        return next.lines;
+        install(recertified, isPushed);
+        moveNodes();
+        addNodes();
+        removeNodes();
+        if (before.isEmpty()) {
+            checkCluster();
+        }
+        connect(caStep);
+        caStep.ifPresent(step -> continueCaReplacement(step, isPushed));
+    }
+
+    /** @param options for each {@code install} */
+    void restore(Path backup, String options) {
+        step("Stop all nodes of the old cluster, and make sure that they never start again. Otherwise a pool can have"
+                + " two primaries.");
+        installPackage();
+        step("Copy the backup and each node's file to its machine, and install it there:");
+        for (InventoryNode node : after.nodes()) {
+            String name = String.valueOf(backup.getFileName());
+            boolean isPlain = quoted(Path.of(name)).equals(name);
+            command("scp " + quoted(backup) + " " + scpHost(node) + (isPlain ? "" : "restore.backup"));
+            installCommands(node, " --restore " + (isPlain ? name : "restore.backup") + options);
+        }
+        checkCluster();
+        if (!before.isEmpty() && after.nodes().stream().allMatch(before::hasInPlace)) {
+            lines.add("");
+            lines.add("The connection files of the old cluster keep working.");
+        }
+        connect(Optional.empty());
+    }
+
+    void adoptRebuiltFolder(Optional<CaStep> caStep) {
+        step(
+                "Copy each node's file to its machine, and install it there. The nodes keep running. A caller that you have"
+                        + " not named is removed, and one whose connection file was missing gets a new token:");
+        after.nodes().forEach(node -> installCommands(node, " --overwrite"));
+        copyConnectionFiles(after.callers());
+        caStep.ifPresent(step -> continueCaReplacement(step, true));
+    }
+
+    private void continueCaReplacement(CaStep done, boolean isPushed) {
+        String push = isPushed ? " --push" : "";
+        if (done == CaStep.PREPARE) {
+            step("Only when every caller has its new connection file, give the nodes certificates of the new CA:");
+            command(setup() + " --replace-ca switch" + push);
+        } else if (done == CaStep.SWITCH) {
+            step("When all applications work, stop trusting the old CA:");
+            command(setup() + " --replace-ca finish" + push);
+        } else {
+            step("If a key was stolen, restart the nodes one by one. That ends connections that were opened with it.");
+        }
     }
 
     private void removeNodes() {
@@ -49,56 +104,131 @@ final class SetupSteps {
     }
 
     /** A new node alone doesn't concern the others: the running cluster has its own list of nodes. */
-    private void install(boolean hasNewCertificates) {
-        boolean concernsAll = hasNewCertificates || !before.callers().equals(after.callers());
+    private void install(List<InventoryNode> recertified, boolean isPushed) {
+        boolean hasNewCallers = !before.callers().equals(after.callers());
         List<InventoryNode> nodes = after.nodes().stream()
-                .filter(node -> concernsAll || !before.nodes().contains(node))
+                .filter(node -> isNew(node)
+                        || (before.hasInPlace(node)
+                                && (hasNewPlacement(node)
+                                        || (!isPushed && (hasNewCallers || recertified.contains(node))))))
                 .toList();
         if (nodes.isEmpty()) {
             return;
         }
-        if (!before.nodes().containsAll(nodes)) {
-            step("Install the package of Coordinator on each new machine. With the archive, unpack it in /opt instead,"
-                    + " and write /opt/coordinator-VERSION/bin/coordinator-server below.");
+        boolean hasNewNodes = nodes.stream().anyMatch(this::isNew);
+        boolean restarts = nodes.stream().anyMatch(this::hasNewPlacement);
+        if (hasNewNodes) {
+            installPackage();
         }
-        step(
-                before.nodes().containsAll(nodes)
-                        ? "Copy each node's file to its machine, and install it there. The nodes keep running:"
-                        : "Copy each node's file to its machine, and install it there:");
-        for (InventoryNode node : nodes) {
-            String host = node.host().contains(":") ? "[" + node.host() + "]" : node.host();
-            command("scp " + quoted(folder.nodeFile(node)) + " " + host + ":");
-            command("ssh -t " + node.host() + " sudo coordinator-server install " + node.name() + ".node");
+        step("Copy each node's file to its machine, and install it there"
+                + (restarts
+                        ? ". A node restarts for its new site or role, so do one after the other:"
+                        : hasNewNodes ? ":" : ". The nodes keep running:"));
+        nodes.forEach(node -> installCommands(node, ""));
+        if (!hasNewNodes && !restarts) {
+            lines.add("   Or do that from here:");
+            command(setup() + " --push");
+        }
+    }
+
+    private boolean isNew(InventoryNode node) {
+        return before.node(node.name()).isEmpty();
+    }
+
+    private boolean hasNewPlacement(InventoryNode node) {
+        return before.node(node.name())
+                .filter(old -> !old.siteName().equals(node.siteName()) || old.isWitness() != node.isWitness())
+                .isPresent();
+    }
+
+    private void installPackage() {
+        step("Install the package of Coordinator on each new machine. With the archive, unpack it in /opt instead,"
+                + " and write /opt/coordinator-VERSION/bin/coordinator-server below.");
+    }
+
+    private void installCommands(InventoryNode node, String options) {
+        command("scp " + quoted(folder.nodeFile(node)) + " " + scpHost(node));
+        command("ssh -t " + node.host() + " sudo coordinator-server install " + node.name() + ".node" + options);
+    }
+
+    private static String scpHost(InventoryNode node) {
+        return (node.host().contains(":") ? "[" + node.host() + "]" : node.host()) + ":";
+    }
+
+    /** With a leader, one node after the other. Without one, all at once. */
+    private void moveNodes() {
+        List<InventoryNode> moved = after.nodes().stream()
+                .filter(node -> !isNew(node) && !before.hasInPlace(node))
+                .toList();
+        String copyData = "If it moves to another machine, install the package there, and move its data directory,"
+                + " /var/lib/coordinator/%s, to that machine. Never start the old one again.";
+        if (moved.size() * 2 >= after.nodes().size()) {
+            step("Stop each node. " + copyData.formatted("NODE"));
+            step("Install each node with the new addresses:");
+            after.nodes().forEach(node -> installCommands(node, " --readdress"));
+            return;
+        }
+        for (InventoryNode node : moved) {
+            step("Stop " + node.name() + ". " + copyData.formatted(node.name()));
+            step("Give the cluster its new address, and install it there:");
+            command(coordctl() + " cluster move " + node.name() + " --api " + quoted(node.api()) + " --raft "
+                    + quoted(node.raft()) + " --no-wait");
+            installCommands(node, "");
         }
     }
 
     private void addNodes() {
         for (InventoryNode node : after.nodes()) {
-            if (node.joins() && !before.nodes().contains(node)) {
+            if (node.joins() && isNew(node)) {
                 step("Add " + node.name() + " to the running cluster:");
-                command(coordctl() + " cluster add " + node.name() + " --api " + node.api() + " --raft " + node.raft());
+                command(coordctl() + " cluster add " + node.name() + " --api " + quoted(node.api()) + " --raft "
+                        + quoted(node.raft()));
             }
         }
     }
 
-    private void connect() {
-        if (before.isEmpty()) {
-            step("Check the cluster:");
-            command(coordctl() + " status");
-        }
-        boolean hasOtherNodes = !before.nodes().equals(after.nodes());
-        List<InventoryCaller> callers = after.callers().stream()
+    private void checkCluster() {
+        step("Check the cluster:");
+        command(coordctl() + " status");
+    }
+
+    private void connect(Optional<CaStep> caStep) {
+        boolean concernsAll = !places(before).equals(places(after))
+                || caStep.filter(step -> step != CaStep.SWITCH).isPresent();
+        copyConnectionFiles(after.callers().stream()
                 .filter(caller -> !(before.isEmpty() && caller.equals(operator())))
-                .filter(caller -> hasOtherNodes
+                .filter(caller -> concernsAll
                         || before.caller(caller.name())
                                 .filter(old -> old.token().equals(caller.token()))
                                 .isEmpty())
+                .toList());
+    }
+
+    private static List<String> places(Inventory inventory) {
+        return inventory.nodes().stream()
+                .map(node -> node.api() + "@" + node.siteName())
                 .toList();
-        if (!callers.isEmpty()) {
-            step("Copy each connection file to the machines that use it, and set " + ConnectionFile.VARIABLE
-                    + " there to its path:");
-            callers.forEach(caller -> command(quoted(folder.connectionFile(caller))));
+    }
+
+    private void copyConnectionFiles(List<InventoryCaller> callers) {
+        if (callers.isEmpty()) {
+            return;
         }
+        boolean hasSites =
+                callers.stream().anyMatch(caller -> !after.sitesOf(caller).isEmpty());
+        step("Copy each connection file to the machines that use it, and set " + ConnectionFile.VARIABLE
+                + " there to its path" + (hasSites ? ". An application has one for each site:" : ":"));
+        for (InventoryCaller caller : callers) {
+            if (after.sitesOf(caller).isEmpty()) {
+                command(quoted(folder.connectionFile(caller)));
+            }
+            after.sitesOf(caller).forEach(site -> command(quoted(folder.connectionFile(caller, site))));
+        }
+    }
+
+    /** The command for this folder. */
+    String setup() {
+        return "coordctl setup " + quoted(folder.path());
     }
 
     private InventoryCaller operator() {
@@ -123,7 +253,10 @@ final class SetupSteps {
     }
 
     private static String quoted(Path file) {
-        String text = file.toString();
-        return text.matches("[\\w@%+=,./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+        return quoted(file.toString());
+    }
+
+    private static String quoted(String text) {
+        return text.matches("[\\w@%+=,.:/-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 }

@@ -150,6 +150,15 @@ public final class CommandContext {
         return resolved.token();
     }
 
+    /** The caller's token, for a command that also works without one. */
+    public Optional<String> tokenIfReadable() {
+        try {
+            return token().map(ClientToken::get);
+        } catch (UsageException unreadable) {
+            return Optional.empty();
+        }
+    }
+
     /** TLS for connections to nodes; empty: plain text. */
     public Optional<ClientTls> tls() {
         return resolved.tls();

@@ -69,7 +69,9 @@ final class NodeChecks {
 
     private static String remedy(String problem) {
         if (isAboutTls(problem)) {
-            return "check --ca, --cert and --key; on the node's machine run: openssl x509 -text on its certificate";
+            return AccessChecks.expiredCertificateRemedy(problem)
+                    .orElse(
+                            "check --ca, --cert and --key; on the node's machine run: openssl x509 -text on its certificate");
         }
         return switch (problem) {
             case "connection refused" -> "on its machine run: systemctl status coordinator-server";

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param hasOtherNodes whether nodes were added or removed since the cluster was planned. A first node then can't ask
  *     all nodes whether the cluster exists already
  * @param access the access rules, as YAML
+ * @param history ends with this revision; empty in a file of release 1.1.0
  */
 public record NodeFile(
         String node,
@@ -29,12 +30,39 @@ public record NodeFile(
         String caCertificate,
         String certificate,
         String key,
-        String access) {
+        String access,
+        RevisionHistory history,
+        NodeLayout layout) {
 
     private static final String FORMAT = "1";
 
     /** The last key, whose absence shows that a copy was cut off. */
     private static final String END = "end_of_file";
+
+    /**
+     * Where the nodes are. Release 1.1.0 ignores these keys.
+     *
+     * @param nodes all present nodes, as {@code ID=HOST:PORT,...}; empty: those of {@code cluster}
+     * @param formerAddresses from which nodes have moved, in the same form; may be empty
+     * @param site of this node; an empty text if it was removed; absent if the folder has never named one
+     * @param witness absent if the folder has never made this node a witness
+     */
+    public record NodeLayout(String nodes, String formerAddresses, Optional<String> site, Optional<Boolean> witness) {
+
+        public static final NodeLayout NONE = new NodeLayout("", "", Optional.empty(), Optional.empty());
+
+        private String text() {
+            return (nodes.isEmpty() ? "" : "nodes: \"" + nodes + "\"\n")
+                    + (formerAddresses.isEmpty() ? "" : "former_addresses: \"" + formerAddresses + "\"\n")
+                    + site.map(name -> "site: \"" + name + "\"\n").orElse("")
+                    + witness.map(is -> "witness: " + is + "\n").orElse("");
+        }
+    }
+
+    /** All nodes that the cluster has now, as {@code ID=HOST:PORT,...}. */
+    public String currentNodes() {
+        return layout.nodes().isEmpty() ? cluster : layout.nodes();
+    }
 
     /** The content of the file. */
     public String text() {
@@ -50,10 +78,12 @@ public record NodeFile(
                 has_other_nodes: %s
                 http_port: %s
                 """.formatted(node, node, FORMAT, node, clusterId, revision, cluster, joins, hasOtherNodes, httpPort)
+                + layout.text()
                 + block("ca_certificate", caCertificate)
                 + block("certificate", certificate)
                 + block("key", key)
                 + block("access", access)
+                + (history.entries().isEmpty() ? "" : block("history", history.text()))
                 + END + ": true\n";
     }
 
@@ -77,6 +107,10 @@ public record NodeFile(
             throw new IllegalArgumentException("was written by a newer release. Install that release first");
         }
         String unused = require(values, END);
+        RevisionHistory history = RevisionHistory.parse(values.getOrDefault("history", ""));
+        if (!history.entries().isEmpty() && history.number() != number(values, "revision")) {
+            throw new IllegalArgumentException("is damaged: 'history' doesn't end with its revision. Copy it again");
+        }
         return new NodeFile(
                 name(values, "node"),
                 require(values, "cluster_id"),
@@ -88,7 +122,13 @@ public record NodeFile(
                 require(values, "ca_certificate"),
                 require(values, "certificate"),
                 require(values, "key"),
-                require(values, "access"));
+                require(values, "access"),
+                history,
+                new NodeLayout(
+                        values.getOrDefault("nodes", ""),
+                        values.getOrDefault("former_addresses", ""),
+                        Optional.ofNullable(values.get("site")),
+                        Optional.ofNullable(values.get("witness")).map("true"::equals)));
     }
 
     private static Map<String, String> values(String text) {

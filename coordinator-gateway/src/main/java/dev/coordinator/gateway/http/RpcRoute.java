@@ -18,6 +18,7 @@ import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PolicyServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
+import dev.coordinator.v1.SetupServiceGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
@@ -53,6 +54,7 @@ record RpcRoute(
             PoolOperationsServiceGrpc.getServiceDescriptor(),
             CheckpointServiceGrpc.getServiceDescriptor(),
             PolicyServiceGrpc.getServiceDescriptor(),
+            SetupServiceGrpc.getServiceDescriptor(),
             JobServiceGrpc.getServiceDescriptor(),
             OverviewServiceGrpc.getServiceDescriptor(),
             EventServiceGrpc.getServiceDescriptor(),

@@ -47,6 +47,7 @@ import dev.coordinator.server.api.query.ChangePublisher;
 import dev.coordinator.server.api.query.OverviewEndpoint;
 import dev.coordinator.server.api.query.PoolEndpoint;
 import dev.coordinator.server.api.query.WatchManager;
+import dev.coordinator.server.api.setup.SetupEndpoint;
 import dev.coordinator.server.auth.AccessControl.PublicResource;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.RequiredPermission;
@@ -209,6 +210,7 @@ public final class ApiServer {
                         commands,
                         errors,
                         executors)),
+                authInterceptor.guard(new SetupEndpoint(security.revisions(), executors)),
                 authInterceptor.guard(backups));
         nodeHealth.setServices(own.stream()
                 .map(service -> service.getServiceDescriptor().getName())

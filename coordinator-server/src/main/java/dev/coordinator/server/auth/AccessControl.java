@@ -1,5 +1,7 @@
 package dev.coordinator.server.auth;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import dev.coordinator.common.net.RateLimiter;
 import dev.coordinator.server.auth.AccessPolicy.CredentialStatus;
 import dev.coordinator.server.auth.AccessPolicy.SignatureRateLimiter;
@@ -9,6 +11,7 @@ import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ReloadedFiles;
 import dev.coordinator.server.config.ReloadedFiles.ReloadStatus.Failure;
 import dev.coordinator.time.Time;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -16,6 +19,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +42,7 @@ public final class AccessControl {
     private final ReloadedFiles<AccessRules> rules;
     private final RemoteKeySets remoteKeySets;
     private volatile AccessPolicy policy;
+    private volatile RulesInForce inForce;
 
     private AccessControl(Path file, AccessMeter meter, Time time) throws ConfigurationException {
         this.file = file;
@@ -49,6 +55,7 @@ public final class AccessControl {
         this.remoteKeySets = new RemoteKeySets(this::renewPolicy, time);
         this.policy = new AccessPolicy(
                 rules.value(), remoteKeySets.retain(rules.value().issuers().values()), signatureLimiter);
+        this.inForce = RulesInForce.of(rules.texts());
         meter.fileChecked(true);
         logLoaded();
     }
@@ -75,6 +82,7 @@ public final class AccessControl {
         switch (rules.tick()) {
             case RELOADED -> {
                 renewPolicy();
+                inForce = RulesInForce.of(rules.texts());
                 logLoaded();
             }
             case REJECTED ->
@@ -116,6 +124,11 @@ public final class AccessControl {
     /** Returns which rules are in force. Never blocks. */
     public ReloadedFiles.ReloadStatus status() {
         return rules.status();
+    }
+
+    /** Never blocks. */
+    public RulesInForce inForce() {
+        return inForce;
     }
 
     /** Describes the grants whose claims can never match. */
@@ -194,6 +207,34 @@ public final class AccessControl {
 
     long nowMillis() {
         return time.millis();
+    }
+
+    /**
+     * What nodes compare to find out whether they have the same rules.
+     *
+     * @param digest of the access file and its key files, without comment lines, empty lines and spaces at the ends of
+     *     lines; empty: the node has no rules
+     * @param revision of {@code coordctl setup} from which the file was installed; 0: none
+     */
+    public record RulesInForce(String digest, int revision) {
+
+        public static final RulesInForce NONE = new RulesInForce("", 0);
+
+        private static final Pattern REVISION = Pattern.compile("# Installed from a node file: revision ([0-9]{1,9}),");
+        private static final int DIGITS = 12;
+
+        /** @param texts the access file first */
+        static RulesInForce of(List<String> texts) {
+            Hasher digest = Hashing.sha256().newHasher();
+            texts.stream()
+                    .flatMap(String::lines)
+                    .filter(line -> !line.isBlank() && !line.stripLeading().startsWith("#"))
+                    .forEach(line -> digest.putString(line.stripTrailing() + "\n", StandardCharsets.UTF_8));
+            Matcher heading = REVISION.matcher(texts.get(0));
+            return new RulesInForce(
+                    digest.hash().toString().substring(0, DIGITS),
+                    heading.lookingAt() ? Integer.parseInt(heading.group(1)) : 0);
+        }
     }
 
     /** Result of {@link AccessControl#authenticate}. */

@@ -115,7 +115,7 @@ final class AccessPolicy {
                                 + credentials.certificate().names());
     }
 
-    private CredentialStatus fromAuthorizationHeader(String header, String source, boolean wasValid) {
+    CredentialStatus fromAuthorizationHeader(String header, String source, boolean wasValid) {
         if (header.length() > MAX_TOKEN_CHARACTERS) {
             return CredentialStatus.invalid(
                     this,

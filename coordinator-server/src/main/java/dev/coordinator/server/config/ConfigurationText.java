@@ -36,6 +36,12 @@ public final class ConfigurationText {
         return text;
     }
 
+    public ConfigurationText copy() {
+        ConfigurationText copy = new ConfigurationText();
+        copy.settings.putAll(settings);
+        return copy;
+    }
+
     /** The value of a key, if it is set and not a list. */
     public Optional<String> find(String key) {
         return settings.get(known(key)) instanceof YamlNode.Scalar scalar

@@ -118,6 +118,11 @@ public final class ReloadedFiles<T> {
         return status;
     }
 
+    /** The content of the files in use, in the order in which they were first read. */
+    public synchronized List<String> texts() {
+        return loaded.values().stream().map(FileContent::text).toList();
+    }
+
     /** Returns a short hash of the files in use, by which the nodes of a cluster can be compared. */
     public synchronized String fingerprint() {
         Hasher hasher = Hashing.sha256().newHasher();
@@ -186,6 +191,15 @@ public final class ReloadedFiles<T> {
 
         private final Map<Path, FileContent> contents = new LinkedHashMap<>();
         private Map<Path, FileContent> settled = Map.of();
+
+        /** Returns a reader that takes these texts for the content of their files. */
+        public static FileReader with(Map<Path, String> texts) {
+            FileReader reader = new FileReader();
+            reader.settled = new LinkedHashMap<>();
+            texts.forEach(
+                    (file, text) -> reader.settled.put(file, new FileContent(StandardCharsets.UTF_8, true, text)));
+            return reader;
+        }
 
         /** As {@link BoundedTextFile#read}. */
         public String read(Path file, Charset unmarked) throws UnreadableException {

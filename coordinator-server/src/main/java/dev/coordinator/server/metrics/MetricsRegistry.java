@@ -129,6 +129,14 @@ public final class MetricsRegistry {
         registerStatusGauges(status);
     }
 
+    /** Registers the comparison of the nodes' access rules. The supplier must not block. */
+    public void registerDifferingAccessRules(LongSupplier nodes) {
+        metrics.gauge(
+                "coordinator_access_differing_nodes",
+                "Other nodes that respond, and whose access rules differ from those of this node.",
+                nodes::getAsLong);
+    }
+
     /** Registers the metrics of a node that is held up. Both suppliers must not block. */
     public void registerStalls(BooleanSupplier stalled, LongSupplier droppedLogLines) {
         metrics.gauge(

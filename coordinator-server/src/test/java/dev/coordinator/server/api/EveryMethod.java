@@ -13,6 +13,7 @@ import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PolicyServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
+import dev.coordinator.v1.SetupServiceGrpc;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.stream.Stream;
@@ -35,7 +36,8 @@ final class EveryMethod {
                         ClusterServiceGrpc.getServiceDescriptor(),
                         ClusterOperationsServiceGrpc.getServiceDescriptor(),
                         ClusterUpgradeServiceGrpc.getServiceDescriptor(),
-                        BackupServiceGrpc.getServiceDescriptor())
+                        BackupServiceGrpc.getServiceDescriptor(),
+                        SetupServiceGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
                 .<MethodDescriptor<byte[], byte[]>>map(
                         method -> MethodDescriptor.newBuilder(RawMarshaller.INSTANCE, RawMarshaller.INSTANCE)

@@ -16,6 +16,7 @@ import dev.coordinator.server.raft.transport.FramesTarget;
 import dev.coordinator.server.replication.codec.LogEntryTarget;
 import dev.coordinator.server.replication.codec.PeerMessageTarget;
 import dev.coordinator.server.replication.codec.SnapshotTarget;
+import dev.coordinator.server.revision.RevisionsTarget;
 import dev.coordinator.server.signing.FencingKeysTarget;
 import dev.coordinator.server.signing.FencingTokensTarget;
 import dev.coordinator.server.signing.SigningKeysTarget;
@@ -46,6 +47,7 @@ final class FuzzTargets {
             Map.entry("pem", PemTarget::new),
             Map.entry("raft-port", FramesTarget::new),
             Map.entry("requests", RequestsTarget::new),
+            Map.entry("revisions", RevisionsTarget::new),
             Map.entry("signing-keys", SigningKeysTarget::new),
             Map.entry("snapshot", SnapshotTarget::new),
             Map.entry("tokens", TokensTarget::new)));

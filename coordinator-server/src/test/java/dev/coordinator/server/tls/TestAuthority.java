@@ -1,5 +1,7 @@
 package dev.coordinator.server.tls;
 
+import dev.coordinator.common.text.PemFile;
+import dev.coordinator.common.text.RevisionSignature;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -69,8 +71,18 @@ public final class TestAuthority {
         return write(folder.resolve(file), certificate);
     }
 
-    String certificate() {
+    public String certificate() {
         return certificate;
+    }
+
+    /** Signs as the folder of {@code coordctl setup} does. */
+    public byte[] signRevision(byte[] revision) {
+        try {
+            return RevisionSignature.sign(
+                    revision, PemFile.certificates(certificate).get(0), keys.getPrivate());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /** Certificate for a node on this machine, with its host name and address. */

@@ -13,6 +13,8 @@ import dev.coordinator.system.harness.ServerProcess;
 import dev.coordinator.testing.FreePorts;
 import dev.coordinator.time.Time;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A node that {@code setup} and {@code install} have made, and clients that have only their connection file. */
+/** A node that {@code setup} and {@code install} have made, and clients that have only their connection file. They use IPv6 if this machine has it. */
 class ConnectionFileIT {
 
     @TempDir
@@ -35,8 +37,9 @@ class ConnectionFileIT {
 
     @BeforeAll
     static void start() throws IOException {
-        setUpAndInstall(
-                "--node", "127.0.0.1:" + FreePorts.drawConsecutive(3), "--app", "orders", "--reader", "monitor");
+        String host =
+                NetworkInterface.getByInetAddress(InetAddress.getAllByName("::1")[0]) == null ? "127.0.0.1" : "[::1]";
+        setUpAndInstall("--node", host + ":" + FreePorts.drawConsecutive(3), "--app", "orders", "--reader", "monitor");
         node = ServerProcess.start(folder.resolve("etc/coordinator.yaml"), folder.resolve("node.log"));
         await("the node serves").until(() -> coordctl("admin", "pools").status() == 0);
     }

@@ -26,6 +26,7 @@ import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.RequiredPermission;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.GetPoolRequest;
+import dev.coordinator.v1.PushRevisionRequest;
 import dev.coordinator.v1.UpdateCheckpointsRequest;
 import io.grpc.BindableService;
 import io.grpc.Context;
@@ -479,6 +480,7 @@ public final class AuthInterceptor {
         /** The printer escapes line ends within texts. */
         private static String onOneLine(Message message) {
             Message shown = message instanceof UpdateCheckpointsRequest update ? withoutValues(update) : message;
+            shown = message instanceof PushRevisionRequest push ? withoutSecrets(push) : shown;
             String printed = TextFormat.printer().printToString(shown).strip();
             String whole = LINE_END.matcher(printed).replaceAll(" ");
             return whole.length() <= MAX_CHARACTERS_OF_REQUEST
@@ -507,6 +509,16 @@ public final class AuthInterceptor {
     /** Returns the pool of a request that reads a pool. */
     private static String poolOf(Message message) {
         return message instanceof GetPoolRequest request ? request.getPool() : "";
+    }
+
+    /** The request as the audit log may contain it: without the key, the token and the files. */
+    private static PushRevisionRequest withoutSecrets(PushRevisionRequest request) {
+        return PushRevisionRequest.newBuilder()
+                .setNodeId(request.getNodeId())
+                .setRevision(request.getRevision())
+                .setDryRun(request.getDryRun())
+                .setRequestedBy(request.getRequestedBy())
+                .build();
     }
 
     /** The request as the audit log may contain it: each value is replaced by its size. */

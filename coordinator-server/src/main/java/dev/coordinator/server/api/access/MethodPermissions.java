@@ -16,6 +16,7 @@ import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PolicyServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
+import dev.coordinator.v1.SetupServiceGrpc;
 import io.grpc.MethodDescriptor;
 import java.util.HashMap;
 import java.util.Map;
@@ -144,6 +145,7 @@ final class MethodPermissions {
                 ClusterOperationsServiceGrpc.getRotateSigningKeysMethod(),
                 ClusterUpgradeServiceGrpc.getFinalizeUpgradeMethod(),
                 PolicyServiceGrpc.getCapLeaseTtlMethod(),
+                SetupServiceGrpc.getPushRevisionMethod(),
                 BackupServiceGrpc.getSaveBackupMethod());
     }
 

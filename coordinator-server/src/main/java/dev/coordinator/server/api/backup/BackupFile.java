@@ -1,6 +1,5 @@
 package dev.coordinator.server.api.backup;
 
-import com.google.common.hash.HashCode;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingInputStream;
@@ -278,19 +277,7 @@ public final class BackupFile {
      *
      * @param fingerprint SHA-256 of the whole file, in hexadecimal
      */
-    public record LoadedBackup(Backup backup, String fingerprint) {
-
-        private static final int MARK_DIGITS = 16;
-
-        /**
-         * Returns a confirmation code of 16 hexadecimal digits. Another file, or other {@code arguments}, yields the same
-         * code only with a probability of 2^-64.
-         */
-        public String confirmationCode(String arguments) {
-            HashCode hash = Hashing.sha256().hashString(fingerprint + " " + arguments, StandardCharsets.UTF_8);
-            return hash.toString().substring(0, MARK_DIGITS);
-        }
-    }
+    public record LoadedBackup(Backup backup, String fingerprint) {}
 
     /** Thrown when a file is not a backup that this release can read. The message says why; a retry is useless. */
     public static final class BackupException extends IOException {

@@ -97,6 +97,18 @@ public final class ApiErrors {
                 ReplicationErrors.NO_LEADER_MILLIS);
     }
 
+    /** No node should install a revision of {@code coordctl setup}. */
+    public static Status revisionRefused(String why) {
+        return error(Code.FAILED_PRECONDITION, why, "REVISION_REFUSED", Map.of())
+                .build();
+    }
+
+    /** This node can't install a revision, but others may. */
+    public static Status filesNotManaged(String why) {
+        return error(Code.FAILED_PRECONDITION, why, "FILES_NOT_MANAGED", Map.of())
+                .build();
+    }
+
     /** Internal error of this node; its log has the details. */
     public static Status internalError() {
         return error(Code.INTERNAL, "internal error; the log of this node has the details", "BROKEN", Map.of())

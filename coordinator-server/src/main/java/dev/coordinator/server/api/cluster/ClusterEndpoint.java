@@ -12,6 +12,7 @@ import dev.coordinator.server.api.call.StateAccess;
 import dev.coordinator.server.api.message.EnumProtoMapper;
 import dev.coordinator.server.api.text.NodeFindings;
 import dev.coordinator.server.api.text.OutboundFindings;
+import dev.coordinator.server.auth.AccessControl;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHistory;
 import dev.coordinator.server.cluster.RosterHolder;
@@ -180,7 +181,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
                 .setNewestRulesVersion(RulesVersion.latestNumber());
         response.addAllCertificates(
                 ClusterProtoMapper.certificatesToProto(nodes.self().certificates()));
-        security.access().ifPresent(rules -> response.setAccess(access(rules.status())));
+        security.access().ifPresent(rules -> response.setAccess(access(rules)));
         response.addAllNodes(ClusterProtoMapper.toProto(nodes, links, behind))
                 .setRosterVersion(nodes.rosterHolder().version());
         response.addAllLinks(ClusterProtoMapper.toProto(links));
@@ -204,9 +205,13 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
                 .build();
     }
 
-    private static AccessRules access(ReloadedFiles.ReloadStatus status) {
-        AccessRules.Builder rules =
-                AccessRules.newBuilder().setLoadedMs(status.loaded().toEpochMilli());
+    private static AccessRules access(AccessControl control) {
+        ReloadedFiles.ReloadStatus status = control.status();
+        AccessControl.RulesInForce inForce = control.inForce();
+        AccessRules.Builder rules = AccessRules.newBuilder()
+                .setLoadedMs(status.loaded().toEpochMilli())
+                .setDigest(inForce.digest())
+                .setSetupRevision(inForce.revision());
         status.failure()
                 .ifPresent(failure ->
                         rules.setReloadFailedMs(failure.at().toEpochMilli()).setReloadFailure(failure.why()));

@@ -235,8 +235,10 @@ public final class NodeFindings {
                 "its " + listener + " certificate",
                 certificate.getNotAfterMs(),
                 certificate.getWarnFromMs(),
-                "renew it with the tool that issued it, such as coordctl certs DIR --renew, then replace the files of "
-                        + certificate.getSubject());
+                SetupRemedies.renewal(status, certificate.getNotAfterMs())
+                        .orElse(
+                                "renew it with the tool that issued it, such as coordctl certs DIR --renew, then replace the files of "
+                                        + certificate.getSubject()));
         for (IssuerCertificate issuer : certificate.getIssuersList()) {
             checkExpiry(
                     issuer.getTrusted()
@@ -245,8 +247,10 @@ public final class NodeFindings {
                     issuer.getNotAfterMs(),
                     issuer.getWarnFromMs(),
                     issuer.getTrusted()
-                            ? "remove it if it is unused; otherwise create a new CA and trust both for a while: see"
-                                    + " docs/operate/tls.md"
+                            ? SetupRemedies.caReplacement(status)
+                                    .orElse(
+                                            "remove it if it is unused; otherwise create a new CA and trust both for a while: see"
+                                                    + " docs/operate/tls.md")
                             : "get a new chain from the issuer, and replace " + listener + ".tls.certificate");
         }
         if (certificate.getReloadFailedMs() > 0) {

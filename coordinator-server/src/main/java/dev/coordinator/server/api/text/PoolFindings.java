@@ -235,7 +235,7 @@ public final class PoolFindings {
                                 + " within the last day, which was not granted to it: there may have been two primaries",
                         "look for a cloned machine or a copied state file at "
                                 + (address.isEmpty() ? latest.instance().value() : address) + ": coordctl pool "
-                                + name);
+                                + name + ". If all nodes were installed again without their data, restore a backup");
             }
         }
         String duplicates = names(each -> each.duplicateId().isPresent());

@@ -8,6 +8,7 @@ import dev.coordinator.server.api.call.StateAccess;
 import dev.coordinator.server.api.call.StateAccess.SigningContext;
 import dev.coordinator.server.api.cluster.ClusterContext;
 import dev.coordinator.server.api.query.ChangePublisher;
+import dev.coordinator.server.api.setup.SetupEndpoint.RevisionTarget;
 import dev.coordinator.server.auth.AccessControl;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
@@ -30,6 +31,8 @@ import dev.coordinator.server.replication.Replica;
 import dev.coordinator.server.replication.ReplicaReader;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.Ticker;
+import dev.coordinator.server.revision.RevisionExchange;
+import dev.coordinator.server.revision.RevisionInstaller;
 import dev.coordinator.server.signing.KeyRing;
 import dev.coordinator.server.signing.PublicKeyHolder;
 import dev.coordinator.server.signing.SigningKeyStore;
@@ -113,6 +116,7 @@ public final class CoordinatorNode implements AutoCloseable {
         }
 
         CoordinatorNode start(DefaultLease defaultLease) throws IOException {
+            RevisionFactory.finishInterrupted(configuration, time);
             NodeTlsContexts tls = NodeTlsContexts.open(configuration, time);
             ApiServerConfig apiServerConfig =
                     ConfigurationMapper.apiServerConfig(configuration, tls.api(), defaultLease);
@@ -148,9 +152,20 @@ public final class CoordinatorNode implements AutoCloseable {
                     time);
             LocalNodeStatus.warnIfMoved(rosterHolder, apiServerConfig.self());
             try {
+                RevisionInstaller installer = RevisionFactory.installer(configuration, tls, apiSecurity, time);
+                RevisionExchange revisions = RevisionFactory.exchange(
+                        apiServerConfig.self(),
+                        rosterHolder,
+                        installer,
+                        apiSecurity,
+                        log.peers(),
+                        threads.files(),
+                        time);
+                metricsRegistry.registerDifferingAccessRules(revisions::differingNodes);
                 commandPipeline.connect(
                         log,
-                        ClusterProbe.answerProbes(log.peers(), node -> hasRun(node, log.status(), keys, rosterHolder)),
+                        ClusterProbe.answerProbes(
+                                revisions.otherRequests(), node -> hasRun(node, log.status(), keys, rosterHolder)),
                         changes);
                 log.monitorProgress(
                         List.of(threads.timer(), threads.completions()),
@@ -197,7 +212,7 @@ public final class CoordinatorNode implements AutoCloseable {
                 startDns(apiSecurity, reads, rosterHolder, metricsRegistry);
                 ApiServer api = ApiServer.start(
                         apiServerConfig,
-                        apiSecurity,
+                        apiSecurity.takingRevisions(new RevisionTarget(installer, threads.files())),
                         new StateAccess(nodeMetrics.measure(commandPipeline), reads, log::status, signingContext),
                         nodes,
                         changePublisher,
@@ -231,6 +246,7 @@ public final class CoordinatorNode implements AutoCloseable {
                                 }));
                 threads.everySecond(tls::reloadIfChanged);
                 threads.everySecond(api::report);
+                threads.everySecond(revisions::tick);
                 apiSecurity.access().ifPresent(access -> threads.everySecond(() -> runPeriodicChecks(access, api)));
                 return new CoordinatorNode(
                         threads, log, api, configuration.shutdown().grace());

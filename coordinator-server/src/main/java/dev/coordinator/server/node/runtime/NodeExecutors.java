@@ -111,6 +111,11 @@ final class NodeExecutors implements AutoCloseable {
         return timer;
     }
 
+    /** The thread of {@link #everySecond}. */
+    ExecutorService files() {
+        return files;
+    }
+
     ExecutorService completions() {
         return completions;
     }

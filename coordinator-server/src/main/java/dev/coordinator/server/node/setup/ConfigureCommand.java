@@ -1,7 +1,10 @@
 package dev.coordinator.server.node.setup;
 
+import dev.coordinator.common.text.QuotedText;
+import dev.coordinator.common.text.SiteName;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
+import dev.coordinator.server.node.command.CommandException;
 import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.node.command.ServerVersion;
 import dev.coordinator.server.node.setup.RecoverCommand.ClusterIdConfirmation;
@@ -10,6 +13,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -75,6 +79,15 @@ public final class ConfigureCommand implements Callable<Integer> {
     @CommandLine.Option(names = "--http-port", paramLabel = "PORT", description = "Like --http, on this port.")
     private @Nullable Integer httpPort;
 
+    @CommandLine.Option(names = "--site", paramLabel = "NAME", description = "Data centre or zone of this node.")
+    private @Nullable String site;
+
+    @CommandLine.Option(
+            names = "--witness",
+            negatable = true,
+            description = "This node votes, but leads only until another one can.")
+    private @Nullable Boolean isWitness;
+
     @CommandLine.Option(
             names = "--insecure",
             description = "Accept connections from other machines without TLS. Only for isolated networks.")
@@ -127,6 +140,10 @@ public final class ConfigureCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         LoggingSetup.applyToCommand();
+        if (site != null && !SiteName.isValid(site)) {
+            throw new CommandException(
+                    ServerExitStatus.USAGE, "--site must be " + SiteName.RULE + ", not " + QuotedText.of(site) + ".");
+        }
         NodeConfigurator configurator = new NodeConfigurator(node, cluster, file, spec)
                 .tls(tls)
                 .access(access)
@@ -135,6 +152,10 @@ public final class ConfigureCommand implements Callable<Integer> {
                 .join(join)
                 .restore(backup, restoreOptions, confirmation)
                 .data(data)
+                .settings(text -> {
+                    Optional.ofNullable(site).ifPresent(name -> text.set("node.site", name));
+                    Optional.ofNullable(isWitness).ifPresent(is -> text.set("node.witness", is));
+                })
                 .overwrite(overwrite);
         if (http || httpPort != null) {
             configurator.httpPort(httpPort == null ? ConfigurationLoader.DEFAULT_HTTP_PORT : httpPort);

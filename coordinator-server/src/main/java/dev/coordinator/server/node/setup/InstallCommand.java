@@ -3,7 +3,6 @@ package dev.coordinator.server.node.setup;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.common.text.NodeFile;
 import dev.coordinator.common.text.PemFile;
-import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.ConfigurationText;
 import dev.coordinator.server.config.LoggingSetup;
@@ -13,16 +12,21 @@ import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.node.command.ServerInvocation;
 import dev.coordinator.server.node.command.ServerVersion;
 import dev.coordinator.server.node.runtime.StartupChecks;
+import dev.coordinator.server.node.setup.RecoverCommand.ClusterIdConfirmation;
+import dev.coordinator.server.node.setup.Restore.RestoreOptions;
+import dev.coordinator.server.node.setup.Restore.RestoredClusterId;
 import dev.coordinator.server.raft.DataDirectory;
+import dev.coordinator.server.revision.InstalledAccessRules;
+import dev.coordinator.server.revision.ManagedFiles;
+import dev.coordinator.server.tls.TlsFiles;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
 import java.net.ServerSocket;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -32,7 +36,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -46,11 +49,16 @@ import picocli.CommandLine;
             "Install a node from its file of `coordctl setup`, and start it.",
             "",
             "The first time, this configures the node. From the archive, it also creates",
-            "the user and the systemd unit. Later it only replaces the certificates and",
-            "access rules, which the running node reloads. It refuses the file of another",
-            "node or cluster."
+            "the user and the systemd unit. Later it replaces the certificates and access",
+            "rules, which the running node reloads. It restarts the node only for a new",
+            "address or site. It refuses the file of another node or cluster, and one from",
+            "an outdated copy of the folder."
         },
-        footer = {"", "  sudo coordinator-server install n1.node"})
+        footer = {
+            "",
+            "  sudo coordinator-server install n1.node",
+            "  sudo coordinator-server install n1.node --restore monday.backup"
+        })
 public final class InstallCommand implements Callable<Integer> {
 
     private static final int MAX_FILE_BYTES = 1 << 20;
@@ -70,8 +78,33 @@ public final class InstallCommand implements Callable<Integer> {
     private boolean isNewCluster;
 
     @CommandLine.Option(
+            names = "--restore",
+            paramLabel = "BACKUP",
+            description = "Start with the data of this backup, after `coordctl setup DIR --restore BACKUP`.")
+    private @Nullable Path backup;
+
+    @CommandLine.Mixin
+    private RestoreOptions restoreOptions = new RestoreOptions();
+
+    @CommandLine.Mixin
+    private ClusterIdConfirmation confirmation = new ClusterIdConfirmation();
+
+    @CommandLine.Option(
+            names = "--listen",
+            paramLabel = "ADDRESS",
+            description = "Listen here instead of on the node's address, for example behind NAT. 0.0.0.0 means all"
+                    + " addresses, also those of IPv6.")
+    private @Nullable String listen;
+
+    @CommandLine.Option(
+            names = "--readdress",
+            description = "Half of the nodes or more have moved: also do the work of `readdress`.")
+    private boolean readdresses;
+
+    @CommandLine.Option(
             names = "--overwrite",
-            description = "Replace the access rules even if they were edited on this machine, or are newer than FILE.")
+            description = "Replace the access rules even if they were edited on this machine, or FILE doesn't descend"
+                    + " from them.")
     private boolean overwrite;
 
     @CommandLine.Option(
@@ -90,6 +123,7 @@ public final class InstallCommand implements Callable<Integer> {
     private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
     @Override
+    @SuppressWarnings("try") // The lock is only held.
     public Integer call() throws Exception {
         LoggingSetup.applyToCommand();
         PrintWriter out = spec.commandLine().getOut();
@@ -98,43 +132,117 @@ public final class InstallCommand implements Callable<Integer> {
         Optional<SystemService> service = config.equals(NodeConfigurator.DEFAULT_CONFIG_FILE)
                 ? Optional.of(SystemService.ofThisMachine(ServerInvocation.environmentOf(spec), out))
                 : Optional.empty();
+        NodeFileSettings settings = new NodeFileSettings(file, source.toString(), listen, InetAddress::getAllByName);
+        requireConsistentOptions(file);
         boolean isConfigured = Files.exists(config) && !NodeConfigurator.isAsInstalled(config);
-        if (isConfigured) {
-            requireSameNode(file);
-        } else {
-            requireOwnAddress(file);
-            requireNewCluster(file);
-        }
-        if (service.isPresent()) {
-            service.get().prepare();
-        }
-        boolean needsData =
-                !isConfigured || (join && !DataDirectory.hasData(load().node().dataDir()));
-        Path unpacked = Files.createTempDirectory("coordinator-install");
-        try {
-            unpack(file, unpacked);
-            if (needsData) {
-                configure(file, unpacked, isConfigured);
-            } else {
-                update(file, unpacked, out);
+        Optional<ManagedFiles> files = isConfigured ? Optional.of(requireSameNode(file)) : Optional.empty();
+        NextStep next;
+        try (Closeable unused = files.isPresent() ? files.get().lockIfEverLocked() : () -> {}) {
+            InstalledAccessRules rules =
+                    files.isPresent() ? files.get().rules() : InstalledAccessRules.read(config.resolveSibling(ACCESS));
+            if (isConfigured) {
+                requireSuccessor(file, rules);
             }
-        } finally {
-            DurableFiles.deleteRecursively(unpacked);
+            next = install(file, settings, rules, isConfigured, service);
+            if (files.isPresent()) {
+                files.get().discardPending(overwrite);
+            }
         }
+        settings.notes().forEach(out::println);
         NodeConfiguration loaded = load();
-        if (!needsData && isInUse(loaded.self().raft())) {
+        if (readdresses) {
+            ReaddressCommand.readdress(loaded, spec);
+        }
+        boolean isRunning = next != NextStep.START_AND_ADD && isRunning(loaded);
+        if (next == NextStep.RELOAD && isRunning) {
             out.println("The node is running, and reloads changed files within a few seconds.");
         } else if (service.isPresent()) {
             service.get().start();
         } else {
-            out.println("Start the node: coordinator-server --config " + config);
+            out.println((isRunning ? "Restart" : "Start") + " the node: coordinator-server --config " + config);
         }
-        if (needsData && (join || file.joins())) {
+        if (next == NextStep.START_AND_ADD) {
             out.println("Then, as an operator: "
                     + (join ? JoinCommand.replaceCommand(loaded) : JoinCommand.addCommand(loaded)));
         }
         out.println(source + " contains the node's private key, and is no longer needed here. Delete it.");
         return ServerExitStatus.OK;
+    }
+
+    /** What the node needs after its files are written. */
+    private enum NextStep {
+        RELOAD,
+        START,
+        START_AND_ADD
+    }
+
+    private NextStep install(
+            NodeFile file,
+            NodeFileSettings settings,
+            InstalledAccessRules rules,
+            boolean isConfigured,
+            Optional<SystemService> service)
+            throws IOException, InterruptedException {
+        boolean needsData = !isConfigured || needsNewData(file, load());
+        if (!isConfigured) {
+            settings.requireOwnAddress();
+            requireNewCluster(file, settings);
+        } else if (needsData && ConfigurationText.of(config).find("api.listen").isEmpty()) {
+            settings.requireOwnAddress();
+        }
+        if (service.isPresent()) {
+            service.get().prepare();
+        }
+        Path unpacked = Files.createTempDirectory("coordinator-install");
+        try {
+            unpack(file, rules, unpacked);
+            return needsData
+                    ? configure(file, settings, rules, unpacked, isConfigured)
+                    : update(file, settings, rules, unpacked);
+        } finally {
+            DurableFiles.deleteRecursively(unpacked);
+        }
+    }
+
+    private void requireConsistentOptions(NodeFile file) throws CommandException {
+        if (backup != null && (join || readdresses)) {
+            throw usage("--restore creates a new cluster, so it excludes --join and --readdress.");
+        }
+        if (backup == null && !restoreOptions.text().isEmpty()) {
+            throw usage(restoreOptions.text().strip() + " needs --restore BACKUP.");
+        }
+        if (backup != null && RestoredClusterId.parse(file.clusterId()).isEmpty()) {
+            throw usage(source + " is not the file of a restored cluster. On your own machine, run: coordctl setup DIR"
+                    + " --restore " + backup.getFileName() + restoreOptions.text() + ". Then copy the file again.");
+        }
+    }
+
+    /** For a node that is installed already. */
+    private boolean needsNewData(NodeFile file, NodeConfiguration installed) throws IOException {
+        boolean hasData = DataDirectory.hasData(installed.node().dataDir());
+        String id = installed.cluster().id();
+        if (backup == null) {
+            if (restoreTime(file.clusterId()) > restoreTime(id) && !(join && !hasData)) {
+                throw refusal(source + " is the file of the restored cluster " + file.clusterId() + ", and this node"
+                        + " belongs to " + id + ". Add --restore BACKUP. If the restored cluster runs already, empty"
+                        + " the data directory and use --join");
+            }
+            return join && !hasData;
+        }
+        if (hasData && id.equals(file.clusterId())) {
+            return false;
+        }
+        if (isRunning(installed)) {
+            throw refusal("the node of cluster " + id + " still runs. Stop all nodes of that cluster first");
+        }
+        return true;
+    }
+
+    /** 0 for a cluster that was not restored. */
+    private static long restoreTime(String clusterId) {
+        return RestoredClusterId.parse(clusterId)
+                .map(RestoredClusterId::createdMillis)
+                .orElse(0L);
     }
 
     private NodeFile read() throws IOException {
@@ -155,77 +263,88 @@ public final class InstallCommand implements Callable<Integer> {
         return ConfigurationLoader.load(config, ServerInvocation.environmentOf(spec), List.of());
     }
 
-    /** A cluster is recognized by its CA, because a restore gives it another id. */
-    private void requireSameNode(NodeFile file) throws IOException {
+    private ManagedFiles requireSameNode(NodeFile file) throws IOException {
         ConfigurationText existing = ConfigurationText.of(config);
         String node = existing.find("node.id").orElse("");
         if (!node.equals(file.node())) {
             throw refusal("this machine is node " + node + ", and " + source + " is the file of " + file.node());
         }
-        Path ca = config.resolveSibling("tls").resolve("ca.crt");
-        if (existing.find("raft.tls.ca").filter(ca.toString()::equals).isEmpty() || !Files.exists(ca)) {
-            throw refusal(config + " was not written by `install`: its raft.tls.ca is not " + ca);
+        if (existing.find("raft.tls.ca").filter(ca().toString()::equals).isEmpty() || !Files.exists(ca())) {
+            throw refusal(config + " was not written by `install`: its raft.tls.ca is not " + ca());
         }
+        NodeConfiguration installed = load();
+        return new ManagedFiles(
+                config.resolveSibling(ACCESS),
+                TlsFiles.of(installed.raft().tls()).orElseThrow(),
+                installed.node().dataDir());
+    }
+
+    private Path ca() {
+        return config.resolveSibling("tls").resolve("ca.crt");
+    }
+
+    /** A cluster is recognized by its history or its CA, because a restore gives it another id. */
+    private void requireSuccessor(NodeFile file, InstalledAccessRules rules) throws IOException {
         try {
-            if (Collections.disjoint(
-                    PemFile.certificates(Files.readString(ca)), PemFile.certificates(file.caCertificate()))) {
+            if (!rules.isIn(file.history())
+                    && Collections.disjoint(
+                            PemFile.certificates(Files.readString(ca())), PemFile.certificates(file.caCertificate()))) {
                 throw refusal(source + " belongs to another cluster than this node: their CAs differ");
             }
         } catch (IllegalArgumentException damaged) {
-            throw usage("the CA of " + source + " or " + ca + " " + damaged.getMessage() + ".");
+            throw usage("the CA of " + source + " or " + ca() + " " + damaged.getMessage() + ".");
         }
-        int installed = InstalledAccessRules.revision(config.resolveSibling(ACCESS));
-        if (file.revision() < installed && !overwrite) {
-            throw refusal(source + " is older than the file that this node has installed (revision " + file.revision()
-                    + ", not " + installed + "). Copy the current one, or use --overwrite");
+        Optional<String> objection = rules.objection(file.revision(), file.history(), file.access(), true);
+        if (objection.isPresent() && !overwrite) {
+            List<String> changes = rules.changesTo(file.access());
+            throw refusal(source + " " + objection.get() + ". With --overwrite, it is installed anyway"
+                    + (changes.isEmpty() ? "" : " (" + String.join(", ", changes) + ")"));
         }
-    }
-
-    /** The node listens on its address, so only the right machine can run it. */
-    private void requireOwnAddress(NodeFile file) throws IOException {
-        HostPort address = Stream.of(file.cluster().split(","))
-                .filter(each -> each.startsWith(file.node() + "="))
-                .flatMap(each -> HostPort.parse(each.substring(each.indexOf('=') + 1)).stream())
-                .findFirst()
-                .orElseThrow(() -> usage(source + " is damaged: 'cluster' has no address of " + file.node() + "."));
-        try {
-            for (InetAddress each : InetAddress.getAllByName(address.host())) {
-                if (each.isLoopbackAddress() || NetworkInterface.getByInetAddress(each) != null) {
-                    return;
-                }
-            }
-        } catch (UnknownHostException unknown) {
-            throw refusal(source + " is the file of " + address.host() + ", and this machine can't resolve that name");
-        }
-        throw refusal(source + " is the file of " + address.host() + ", which is not an address of this machine");
     }
 
     /**
      * A first node creates the cluster unless one of the other first nodes says that it exists. Those may all have been
-     * replaced, and the node would then create a second cluster with the same id, CA and tokens.
+     * replaced or moved, and the node would then create a second cluster with the same id, CA and tokens.
      */
-    private void requireNewCluster(NodeFile file) throws CommandException {
-        if (file.hasOtherNodes() && !file.joins() && !join && !isNewCluster) {
+    private void requireNewCluster(NodeFile file, NodeFileSettings settings) throws IOException {
+        Path directory = NodeConfigurator.newDataDirectory(file.node(), data);
+        if (file.joins() || join || backup != null || DataDirectory.hasData(directory)) {
+            return;
+        }
+        if (restoreTime(file.clusterId()) > 0) {
+            throw refusal(source + " is the file of a restored cluster. Add --restore BACKUP. If that cluster runs"
+                    + " already and this node has lost its data, use --join");
+        }
+        if (settings.hasMoved() && !isNewCluster) {
+            throw refusal(file.node() + " has moved, but there is no data in " + directory + ". Copy it from the old"
+                    + " machine. If it is lost, use --join. Only if no node has ever been started, use --new-cluster");
+        }
+        if (file.hasOtherNodes() && !isNewCluster) {
             throw refusal(file.node() + " is one of the first nodes of a cluster whose nodes have changed since. If it"
                     + " has lost its data, use --join. Only if no node has ever been started, use --new-cluster");
         }
     }
 
-    private static boolean isInUse(HostPort address) throws IOException {
-        try (ServerSocket probe = new ServerSocket()) {
-            probe.bind(new InetSocketAddress(address.host(), address.port()));
+    private static boolean isRunning(NodeConfiguration node) throws IOException {
+        InetSocketAddress address = new InetSocketAddress(
+                node.raft().listen().host(), node.raft().listen().port());
+        if (address.isUnresolved()) {
             return false;
-        } catch (BindException taken) {
-            return true;
+        }
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.bind(address);
+            return false;
+        } catch (BindException takenOrForeign) {
+            return address.getAddress().isAnyLocalAddress() || NodeFileSettings.isLocal(address.getAddress());
         }
     }
 
     /** Writes the files that {@code configure} takes, into a folder that only this user can read. */
-    private static void unpack(NodeFile file, Path folder) throws IOException {
+    private static void unpack(NodeFile file, InstalledAccessRules installed, Path folder) throws IOException {
         write(folder.resolve("ca.crt"), file.caCertificate());
         write(folder.resolve(file.node() + ".crt"), file.certificate());
         write(folder.resolve(file.node() + ".key"), file.key());
-        write(folder.resolve(ACCESS), InstalledAccessRules.text(file));
+        write(folder.resolve(ACCESS), installed.successor(file.revision(), file.history(), file.access()));
     }
 
     private static void write(Path file, String text) throws IOException {
@@ -233,46 +352,125 @@ public final class InstallCommand implements Callable<Integer> {
     }
 
     /** Makes the same checks as {@code configure}. A node that has lost its data keeps its cluster's id. */
-    private void configure(NodeFile file, Path unpacked, boolean isConfigured)
+    private NextStep configure(
+            NodeFile file, NodeFileSettings settings, InstalledAccessRules rules, Path unpacked, boolean isConfigured)
             throws IOException, InterruptedException {
-        new NodeConfigurator(file.node(), List.of(file.cluster().split(",")), config, spec)
+        boolean joins = backup == null && (join || file.joins());
+        String nodes = backup == null ? file.cluster() : file.currentNodes();
+        boolean keepsId = isConfigured
+                && backup == null
+                && restoreTime(file.clusterId()) <= restoreTime(load().cluster().id());
+        boolean hasNewData = new NodeConfigurator(file.node(), List.of(nodes.split(",")), config, spec)
                 .tls(unpacked)
-                .access(!isConfigured || replacesAccessRules(file) ? unpacked.resolve(ACCESS) : null)
+                .access(!isConfigured || replacesAccessRules(rules, unpacked) ? unpacked.resolve(ACCESS) : null)
                 .httpPort(file.httpPort())
-                .clusterId(isConfigured ? null : file.clusterId())
-                .join(join || file.joins())
-                .data(data)
+                .clusterId(keepsId ? null : file.clusterId())
+                .join(joins)
+                .restore(backup, restoreOptions, confirmation)
+                .data(isConfigured && backup != null ? restoredDataDirectory(file) : data)
                 .overwrite(isConfigured || overwrite)
-                .configure();
+                .settings(settings::applyToNew)
+                .configure()
+                .hasNewData();
+        return joins && hasNewData ? NextStep.START_AND_ADD : NextStep.START;
     }
 
-    /** Replaces certificates and access rules. The configuration stays exactly as it is. */
-    private void update(NodeFile file, Path unpacked, PrintWriter out) throws IOException {
-        Path directory = load().node().dataDir();
+    /** The data of the old cluster stays where it is. */
+    private Path restoredDataDirectory(NodeFile file) throws IOException {
+        Path directory = data == null ? load().node().dataDir() : data.toAbsolutePath();
+        return DataDirectory.hasData(directory)
+                ? directory.resolveSibling(file.node() + "-" + file.clusterId())
+                : directory;
+    }
+
+    /** Replaces certificates and access rules. The configuration changes only for a new address or site. */
+    private NextStep update(NodeFile file, NodeFileSettings settings, InstalledAccessRules rules, Path unpacked)
+            throws IOException {
+        PrintWriter out = spec.commandLine().getOut();
+        NodeConfiguration installed = load();
+        Path directory = installed.node().dataDir();
         if (!DataDirectory.hasData(directory)) {
             throw refusal("there is no data in " + directory + ". Check the mount. If the data is lost, use --join");
         }
+        ConfigurationText text = ConfigurationText.of(config);
+        String before = text.yaml();
+        boolean isRepaired = repair(text, settings);
+        boolean needsRestart =
+                settings.applyToInstalled(text, installed.cluster().nodes()) || isRepaired;
         ConfigurationFolder files = new ConfigurationFolder(config, true);
         files.addCertificates(unpacked, List.of("ca.crt", file.node() + ".crt", file.node() + ".key"));
-        ConfigurationText draft = ConfigurationText.of(config);
-        NodeConfigurator.setTls(draft, unpacked, file.node());
-        if (replacesAccessRules(file)) {
+        boolean replacesRules = replacesAccessRules(rules, unpacked);
+        if (replacesRules) {
             files.addAccessFile(unpacked.resolve(ACCESS), ServerInvocation.timeOf(spec));
         }
-        StartupChecks.requireFiles(
-                files.load(draft, ServerInvocation.environmentOf(spec)), ServerInvocation.timeOf(spec));
-        files.writeCopies(NodeUser.ofDataDirectory(directory), out);
-        out.println("Node " + file.node() + " has the files of revision " + file.revision() + ".");
+        ConfigurationText draft = text.copy();
+        NodeConfigurator.setTls(draft, unpacked, file.node());
+        if (replacesRules && usesInstalledRules(text)) {
+            draft.set("api.access", unpacked.resolve(ACCESS));
+        }
+        requireUsable(file, files.load(draft, ServerInvocation.environmentOf(spec)));
+        NodeUser user = NodeUser.ofDataDirectory(directory);
+        if (text.yaml().equals(before)) {
+            files.writeCopies(user, out);
+        } else {
+            files.write(text, true, user, out);
+            out.println("Changed " + config);
+        }
+        List<String> changes = replacesRules ? rules.changesTo(file.access()) : List.of();
+        out.println("Node " + file.node() + " has the files of revision " + file.revision()
+                + (changes.isEmpty() ? "." : ": " + String.join(", ", changes) + "."));
+        return needsRestart ? NextStep.START : NextStep.RELOAD;
+    }
+
+    private boolean usesInstalledRules(ConfigurationText text) {
+        return text.find("api.access")
+                .equals(Optional.of(config.resolveSibling(ACCESS).toString()));
+    }
+
+    /** Connection files need access rules and HTTP, which {@code configure} sets up only on request. */
+    private boolean repair(ConfigurationText text, NodeFileSettings settings) throws IOException {
+        NodeConfiguration installed = load();
+        if (installed.api().access().isPresent()) {
+            if (!usesInstalledRules(text)) {
+                spec.commandLine()
+                        .getErr()
+                        .println("Warning: api.access is "
+                                + installed.api().access().get()
+                                + ", so the callers of `coordctl setup` are NOT in force here. They are in "
+                                + config.resolveSibling(ACCESS) + ".");
+            }
+            return false;
+        }
+        if (!overwrite) {
+            throw refusal(config + " has no api.access, so no connection file would work. To set it, use --overwrite");
+        }
+        NodeConfigurator.setAccess(text, config.resolveSibling(ACCESS));
+        if (text.find("http.listen").isEmpty()) {
+            settings.setHttp(text);
+        }
+        return true;
+    }
+
+    private void requireUsable(NodeFile file, NodeConfiguration draft) throws IOException {
+        if (!StartupChecks.requireFiles(draft, ServerInvocation.timeOf(spec))
+                .missingNames(draft.self())
+                .isEmpty()) {
+            throw refusal("the certificate in " + source + " is not for "
+                    + draft.self().api().host()
+                    + ", the address of this node. If the node has moved, record that and copy the file again:"
+                    + " coordctl setup DIR --move " + file.node() + "="
+                    + draft.self().api());
+        }
     }
 
     /** Rules that the operator has edited here are kept, as a package manager keeps an edited configuration. */
-    private boolean replacesAccessRules(NodeFile file) throws IOException {
+    private boolean replacesAccessRules(InstalledAccessRules installed, Path unpacked) throws IOException {
         Path rules = config.resolveSibling(ACCESS);
-        if (overwrite || !InstalledAccessRules.isEdited(rules)) {
+        if (overwrite || !installed.isEdited()) {
             return true;
         }
         Path offered = config.resolveSibling(ACCESS + ".from-setup");
-        write(offered, InstalledAccessRules.text(file));
+        write(offered, Files.readString(unpacked.resolve(ACCESS)));
         spec.commandLine()
                 .getErr()
                 .println(

@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -72,6 +73,8 @@ final class NodeConfigurator {
     private @Nullable Path backup;
     private RestoreOptions restoreOptions = new RestoreOptions();
     private ClusterIdConfirmation confirmation = new ClusterIdConfirmation();
+
+    private Consumer<ConfigurationText> settings = text -> {};
 
     record Configured(NodeConfiguration configuration, boolean hasNewData) {}
 
@@ -137,6 +140,12 @@ final class NodeConfigurator {
         return this;
     }
 
+    /** @param further sets keys that have no setter here, after the nodes are set */
+    NodeConfigurator settings(Consumer<ConfigurationText> further) {
+        settings = further;
+        return this;
+    }
+
     /** Changes nothing if a check fails. */
     Configured configure() throws IOException, InterruptedException {
         requireConsistentOptions();
@@ -164,6 +173,7 @@ final class NodeConfigurator {
 
         // The check uses the given files, because their copies are written only if it passes.
         setNode(text, directory, ids.get(0), nodes);
+        settings.accept(text);
         given.ifPresent(folder -> setTls(text, folder, node));
         Optional.ofNullable(access).ifPresent(source -> setAccess(text, source.toAbsolutePath()));
         NodeConfiguration draft = files.load(text, environment);
@@ -178,8 +188,10 @@ final class NodeConfigurator {
                 && DataDirectory.hasData(INSTALLED_DATA)
                 && !directory.equals(INSTALLED_DATA)
                 && configFile.equals(DEFAULT_CONFIG_FILE)) {
-            out.println("This is a new cluster. The pools of the installed single node stay in " + INSTALLED_DATA
-                    + " and are not used. If applications use that node, stop them first: epochs begin again.");
+            boolean isEmptyCluster = isNew && !join && backup == null;
+            out.println((isEmptyCluster ? "This is a new cluster. " : "")
+                    + "The pools of the installed single node stay in " + INSTALLED_DATA + " and are not used."
+                    + (isEmptyCluster ? " If applications use that node, stop them first: epochs begin again." : ""));
         }
         out.println("Wrote " + configFile);
         if (moves) {
@@ -209,7 +221,7 @@ final class NodeConfigurator {
      * directory only on request: it would forget its vote, and alone it would grant its epochs again.
      */
     private Path dataDirectory(ConfigurationText existing) throws IOException {
-        Path fresh = (data == null ? Path.of("/var/lib/coordinator", node) : data).toAbsolutePath();
+        Path fresh = newDataDirectory(node, data);
         Optional<String> configured = existing.find("node.data_dir");
         if (configured.isEmpty()) {
             return fresh;
@@ -244,6 +256,11 @@ final class NodeConfigurator {
                     + " or a new --cluster-id");
         }
         return fresh;
+    }
+
+    /** @param given the option {@code --data} */
+    static Path newDataDirectory(String node, @Nullable Path given) {
+        return (given == null ? Path.of("/var/lib/coordinator", node) : given).toAbsolutePath();
     }
 
     private boolean isSameNode(ConfigurationText existing) {
@@ -283,7 +300,7 @@ final class NodeConfigurator {
         text.set("api.tls.client_auth", tokens ? "optional" : "required");
     }
 
-    private static void setAccess(ConfigurationText text, Path rules) {
+    static void setAccess(ConfigurationText text, Path rules) {
         text.set("api.access", rules);
         if (text.find("api.tls.client_ca").isPresent()) {
             text.set("api.tls.client_auth", "optional");

@@ -17,6 +17,7 @@ import dev.coordinator.server.node.runtime.StartupChecks;
 import dev.coordinator.server.raft.AddressChangeFile;
 import dev.coordinator.server.raft.ClusterProbe;
 import dev.coordinator.server.raft.RaftNodeConfig;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +55,19 @@ public final class ReaddressCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         LoggingSetup.applyToCommand();
-        NodeConfiguration loaded = configuration.load(spec);
+        readdress(configuration.load(spec));
+        return ServerExitStatus.OK;
+    }
+
+    /** Does the work of this command for another one. */
+    static void readdress(NodeConfiguration loaded, CommandLine.Model.CommandSpec caller)
+            throws IOException, InterruptedException {
+        ReaddressCommand command = new ReaddressCommand();
+        command.spec = caller;
+        command.readdress(loaded);
+    }
+
+    private void readdress(NodeConfiguration loaded) throws IOException, InterruptedException {
         NodeTlsContexts tls = StartupChecks.requireFiles(loaded, ServerInvocation.timeOf(spec));
         List<String> missing = tls.missingNames(loaded.self());
         if (!missing.isEmpty()) {
@@ -73,7 +86,6 @@ public final class ReaddressCommand implements Callable<Integer> {
                         changes.changes().isEmpty()
                                 ? "Nothing to change: this node uses the addresses in cluster.nodes."
                                 : "Do the same on the other nodes, and start them. Then update the endpoints of the clients.");
-        return ServerExitStatus.OK;
     }
 
     private AddressChanges decide(Roster known, Roster configured, RaftNodeConfig settings)

@@ -1,5 +1,6 @@
 package dev.coordinator.server.node.setup;
 
+import dev.coordinator.common.text.RestoreDigest;
 import dev.coordinator.lease.CommandResult.Violation;
 import dev.coordinator.lease.Recovery;
 import dev.coordinator.lease.Requester;
@@ -67,7 +68,7 @@ public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClust
     }
 
     private static String digest(LoadedBackup stored, RestoreOptions options, long createdMillis) {
-        return stored.confirmationCode(createdMillis + " " + options.epochFloor() + " " + options.unsafeNow());
+        return RestoreDigest.of(stored.fingerprint(), createdMillis, options.epochFloor(), options.unsafeNow());
     }
 
     /**

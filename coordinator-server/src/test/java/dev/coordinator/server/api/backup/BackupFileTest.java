@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.coordinator.common.text.RestoreDigest;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.Command.ReportedEpoch;
@@ -87,7 +88,9 @@ final class BackupFileTest {
         LoadedBackup stored = BackupFile.read(file);
         assertThat(BackupFile.read(copy).fingerprint()).isEqualTo(stored.fingerprint());
         assertThat(BackupFile.read(other).fingerprint()).isNotEqualTo(stored.fingerprint());
-        assertThat(stored.confirmationCode("a")).matches("[0-9a-f]{16}").isNotEqualTo(stored.confirmationCode("b"));
+        assertThat(RestoreDigest.of(stored.fingerprint(), 1, 0, false))
+                .matches("[0-9a-f]{16}")
+                .isNotEqualTo(RestoreDigest.of(stored.fingerprint(), 1, 0, true));
     }
 
     @Test

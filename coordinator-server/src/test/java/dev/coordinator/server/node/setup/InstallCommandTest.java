@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.common.text.NodeFile;
+import dev.coordinator.common.text.RevisionHistory;
 import dev.coordinator.server.config.ConfigurationLoader;
+import dev.coordinator.server.config.ConfigurationText;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.node.CommandRun;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.testing.FreePorts;
 import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -55,7 +58,9 @@ final class InstallCommandTest {
                 Files.readString(issuer.writeTo(scratch, "ca.crt")),
                 Files.readString(scratch.resolve(node + ".crt")),
                 Files.readString(scratch.resolve(node + ".key")),
-                access);
+                access,
+                RevisionHistory.NONE,
+                NodeFile.NodeLayout.NONE);
     }
 
     private NodeFile revision(int revision) throws IOException {
@@ -169,6 +174,90 @@ final class InstallCommandTest {
         assertRefused(file(authority, "n2", "127.0.0.1", 2).text(), 3, "this machine is node n1");
         assertRefused(file(new TestAuthority("staging"), "n1", "127.0.0.1", 3).text(), 3, "another cluster");
         assertRefused(revision(1).text(), 3, "is older");
+    }
+
+    private static String withKeys(NodeFile file, String lines) {
+        return file.text().replace("ca_certificate: |", lines + "\nca_certificate: |");
+    }
+
+    @Test
+    void aFileOfASecondCopyOfTheFolderIsRefusedWhateverItsNumber() throws IOException {
+        String first = "history: |\n  1 1111111111111111 1\n";
+        assertThat(install(withKeys(revision(2), first + "  2 aaaaaaaaaaaaaaaa 2"))
+                        .status())
+                .isZero();
+
+        assertRefused(withKeys(revision(2), first + "  2 bbbbbbbbbbbbbbbb 3"), 3, "Replace this copy of the folder");
+        assertRefused(
+                withKeys(revision(3), first + "  2 bbbbbbbbbbbbbbbb 3\n  3 cccccccccccccccc 4"), 3, "doesn't descend");
+
+        assertThat(install(withKeys(revision(3), first + "  2 aaaaaaaaaaaaaaaa 2\n  3 dddddddddddddddd 4"))
+                        .status())
+                .isZero();
+    }
+
+    @Test
+    void aSiteAndARecordedMoveChangeTheConfigurationButAnUnknownMoveIsRefused() throws IOException {
+        installed(revision(1));
+        NodeFile moved = file(authority, "n1", "localhost", 2);
+
+        CommandRun run =
+                install(withKeys(moved, "site: fra\nwitness: true\nformer_addresses: \"n1=127.0.0.1:" + port + "\""));
+
+        assertThat(run.status()).as(run.output()).isZero();
+        NodeConfiguration written = ConfigurationLoader.load(etc("coordinator.yaml"), Map.of(), List.of());
+        assertThat(written.self().api().host()).isEqualTo("localhost");
+        assertThat(written.node().placement().site()).hasToString("Optional[fra]");
+        assertThat(written.node().placement().witness()).isTrue();
+        Files.writeString(
+                etc("coordinator.yaml"),
+                Files.readString(etc("coordinator.yaml")).replace("localhost:", "127.0.0.2:"));
+        assertRefused(revision(3).text(), 3, "--move n1=127.0.0.2:" + port);
+    }
+
+    @Test
+    void aNodeWithoutAccessRulesIsRepairedOnRequest() throws IOException {
+        installed(revision(1));
+        ConfigurationText text = ConfigurationText.of(etc("coordinator.yaml"));
+        text.remove("api.access");
+        text.remove("http.listen");
+        text.set("api.tls.client_auth", "required");
+        Files.writeString(etc("coordinator.yaml"), text.yaml());
+
+        assertRefused(revision(2).text(), 3, "has no api.access");
+        installed(revision(2), "--overwrite");
+
+        assertThat(etc("coordinator.yaml")).content().contains("access.yaml", "optional", ":" + (port + 2));
+    }
+
+    @Test
+    void aNodeListensWhereOthersReachIt() throws Exception {
+        Map<String, String> hosts = Map.of("a.example", "127.0.1.1", "b.example", "233.252.0.2");
+        NodeFileSettings.Resolver resolver = host -> InetAddress.getAllByName(hosts.getOrDefault(host, host));
+        NodeFile debian = file(authority, "n1", "a.example:7400,n2=b.example", 1);
+        NodeFile cloud = file(authority, "n1", "b.example", 1);
+
+        for (NodeFileSettings settings : List.of(
+                new NodeFileSettings(debian, "n1.node", null, resolver),
+                new NodeFileSettings(cloud, "n1.node", "0.0.0.0", resolver))) {
+            ConfigurationText text = new ConfigurationText();
+            text.set("http.listen", "a.example:1");
+            settings.requireOwnAddress();
+            settings.applyToNew(text);
+            assertThat(List.of("api.listen", "raft.listen", "http.listen"))
+                    .allMatch(key -> text.find(key).orElseThrow().startsWith("0.0.0.0:"));
+        }
+    }
+
+    @Test
+    void theFileOfARestoredClusterStartsNothingWithoutItsBackup() throws IOException {
+        String restored = revision(2).text().replace("\"prod\"", "\"restored-1-0123456789abcdef\"");
+
+        assertRefused(restored, 3, "Add --restore BACKUP");
+        assertThat(install(revision(1).text(), "--restore", "monday.backup").err())
+                .contains("coordctl setup DIR --restore");
+        installed(revision(1));
+        assertRefused(restored, 3, "Add --restore BACKUP");
     }
 
     @Test

@@ -1,0 +1,77 @@
+package dev.coordinator.server.node.runtime;
+
+import dev.coordinator.server.api.access.ApiSecurity;
+import dev.coordinator.server.api.access.Audit;
+import dev.coordinator.server.auth.AccessControl;
+import dev.coordinator.server.auth.AccessControl.RulesInForce;
+import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.RosterHolder;
+import dev.coordinator.server.config.NodeConfiguration;
+import dev.coordinator.server.replication.PeerTransport;
+import dev.coordinator.server.revision.RevisionExchange;
+import dev.coordinator.server.revision.RevisionInstaller;
+import dev.coordinator.server.revision.RevisionInstaller.RevisionOutcome;
+import dev.coordinator.time.Time;
+import java.util.concurrent.Executor;
+
+/** Creates the parts by which a node takes revisions of {@code coordctl setup}. */
+final class RevisionFactory {
+
+    private RevisionFactory() {}
+
+    /** Completes the files of a revision that a crash has interrupted, before the node reads them. */
+    static void finishInterrupted(NodeConfiguration configuration, Time time) {
+        new RevisionInstaller(configuration, () -> {}, time).finishInterrupted();
+    }
+
+    static RevisionInstaller installer(
+            NodeConfiguration configuration, NodeTlsContexts tls, ApiSecurity security, Time time) {
+        Runnable check = () -> {
+            tls.reloadIfChanged();
+            security.access().ifPresent(AccessControl::tick);
+        };
+        // A change takes effect when two successive checks have found it.
+        return new RevisionInstaller(
+                configuration,
+                () -> {
+                    check.run();
+                    check.run();
+                },
+                time);
+    }
+
+    static RevisionExchange exchange(
+            NodeId self,
+            RosterHolder roster,
+            RevisionInstaller installer,
+            ApiSecurity security,
+            PeerTransport transport,
+            Executor files,
+            Time time) {
+        return new RevisionExchange(
+                self,
+                () -> roster.current().members().keySet(),
+                () -> security.access().map(AccessControl::inForce).orElse(RulesInForce.NONE),
+                installer,
+                (from, outcome) -> security.audit().record(auditEntry(from, outcome)),
+                transport,
+                files,
+                time);
+    }
+
+    private static Audit.AuditEntry auditEntry(NodeId from, RevisionOutcome outcome) {
+        return new Audit.AuditEntry(
+                Audit.AuditKind.OPERATION,
+                "-",
+                "signature",
+                from.value(),
+                "raft",
+                "PushRevision",
+                "administer",
+                "",
+                "",
+                "revision: " + outcome.revision() + " requested_by: " + outcome.author(),
+                "OK",
+                String.join(", ", outcome.changes()));
+    }
+}

@@ -1,0 +1,280 @@
+package dev.coordinator.server.revision;
+
+import com.google.common.primitives.Bytes;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.coordinator.revision.v1.RevisionReport;
+import dev.coordinator.server.auth.AccessControl.RulesInForce;
+import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.replication.PeerTransport;
+import dev.coordinator.server.revision.RevisionInstaller.RevisionOutcome;
+import dev.coordinator.time.Time;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Exchange by which nodes compare their access rules, and fetch a newer revision from each other.
+ *
+ * <p>A node reports its rules to every other one when it starts and when they change, until that one responds. The
+ * response has the signed revision if it is newer. A node that learns of a newer one from a request asks back. So an idle
+ * cluster sends almost nothing, and a node that returns is up to date within seconds.
+ */
+public final class RevisionExchange {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RevisionExchange.class);
+
+    /** No other request between nodes begins with a zero. Earlier releases reject this one. */
+    private static final byte[] PREFIX = "\0revision".getBytes(StandardCharsets.US_ASCII);
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Duration RETRY_AFTER_DISK_ERROR = Duration.ofSeconds(10);
+    private static final Duration REPEAT = Duration.ofMinutes(1);
+    private static final int MAX_REQUEST_BYTES = 1_024;
+
+    private final NodeId self;
+    private final Supplier<Set<NodeId>> members;
+    private final Supplier<RulesInForce> inForce;
+    private final RevisionInstaller installer;
+    private final BiConsumer<NodeId, RevisionOutcome> audit;
+    private final PeerTransport transport;
+    private final Executor files;
+    private final Time time;
+    private final Map<NodeId, OtherNode> others = new ConcurrentHashMap<>();
+    private volatile RevisionReport own = RevisionReport.getDefaultInstance();
+    private int knownWrites;
+
+    /** What this node knows of another one. */
+    private static final class OtherNode {
+
+        /** Empty if it didn't respond. */
+        volatile Optional<RevisionReport> report = Optional.empty();
+
+        volatile boolean hasNews = true;
+
+        /** These belong to the thread of the files. */
+        long dueNanos;
+
+        boolean isAwaited;
+        String loggedRefusal = "";
+    }
+
+    /**
+     * Creates the exchange of one node.
+     *
+     * @param audit receives each revision that was installed from another node
+     * @param files the thread that calls {@link #tick}; it may wait for a disk
+     */
+    public RevisionExchange(
+            NodeId self,
+            Supplier<Set<NodeId>> members,
+            Supplier<RulesInForce> inForce,
+            RevisionInstaller installer,
+            BiConsumer<NodeId, RevisionOutcome> audit,
+            PeerTransport transport,
+            Executor files,
+            Time time) {
+        this.self = self;
+        this.members = members;
+        this.inForce = inForce;
+        this.installer = installer;
+        this.audit = audit;
+        this.transport = transport;
+        this.files = files;
+        this.time = time;
+    }
+
+    /** Returns the transport for all other requests. Its service receives none of this exchange. */
+    public PeerTransport otherRequests() {
+        return new PeerTransport() {
+            @Override
+            public void send(NodeId to, byte[] request, Duration timeout, PeerCallback reply) {
+                transport.send(to, request, timeout, reply);
+            }
+
+            @Override
+            public void broadcast(byte[] message) {
+                transport.broadcast(message);
+            }
+
+            @Override
+            public void serve(PeerRequestHandler service) {
+                transport.serve((request, response) -> {
+                    if (hasPrefix(request)) {
+                        response.send(respondTo(request));
+                    } else {
+                        service.handle(request, response);
+                    }
+                });
+            }
+        };
+    }
+
+    /** The number of responding nodes whose access rules differ from those of this one. Never blocks. */
+    public long differingNodes() {
+        String digest = inForce.get().digest();
+        return others.values().stream()
+                .flatMap(other -> other.report.stream())
+                .filter(report -> !report.getAccessDigest().equals(digest))
+                .count();
+    }
+
+    /** Sends the reports that are due. Call it every second. */
+    public void tick() {
+        installer.finishInterrupted();
+        Set<NodeId> nodes = members.get();
+        others.keySet().retainAll(nodes);
+        boolean hasChanged = refreshOwnReport();
+        for (NodeId node : nodes) {
+            if (node.equals(self)) {
+                continue;
+            }
+            OtherNode other = others.computeIfAbsent(node, id -> new OtherNode());
+            if (hasChanged) {
+                other.hasNews = true;
+            }
+            if (!other.isAwaited && (other.hasNews || time.nanoTime() - other.dueNanos >= 0)) {
+                ask(node, other);
+            }
+        }
+    }
+
+    private boolean refreshOwnReport() {
+        RulesInForce rules = inForce.get();
+        if (!own.getNodeId().isEmpty()
+                && installer.writes() == knownWrites
+                && rules.revision() == own.getRevision()
+                && rules.digest().equals(own.getAccessDigest())) {
+            return false;
+        }
+        knownWrites = installer.writes();
+        RevisionReport.Builder report = RevisionReport.newBuilder()
+                .setNodeId(self.value())
+                .setAccessDigest(rules.digest())
+                .setRevision(rules.revision());
+        try {
+            report.setSignedRevision(installer.signedRevision());
+        } catch (IOException failed) {
+            LOG.error("event=revision-not-read why=\"{}\"", failed.toString());
+        }
+        own = report.build();
+        return true;
+    }
+
+    private void ask(NodeId node, OtherNode other) {
+        other.hasNews = false;
+        other.isAwaited = true;
+        byte[] request = encode(own.toBuilder().clearSignedRevision().build());
+        transport.send(node, request, TIMEOUT, new PeerTransport.PeerCallback() {
+            @Override
+            public void responded(byte[] response) {
+                Optional<RevisionReport> report = decode(response);
+                onFilesThread(() -> received(node, other, report, REPEAT));
+            }
+
+            @Override
+            public void notSent() {
+                onFilesThread(() -> received(node, other, Optional.empty(), RETRY));
+            }
+
+            @Override
+            public void outcomeUnknown() {
+                notSent();
+            }
+        });
+    }
+
+    private void onFilesThread(Runnable task) {
+        try {
+            files.execute(task);
+        } catch (RejectedExecutionException stopping) {
+            // The node asks again when it starts.
+        }
+    }
+
+    private void received(NodeId node, OtherNode other, Optional<RevisionReport> report, Duration pause) {
+        other.isAwaited = false;
+        other.dueNanos = time.nanoTime() + pause.toNanos();
+        other.report =
+                report.map(found -> found.toBuilder().clearSignedRevision().build());
+        ByteString offered = report.filter(
+                        found -> found.getRevision() > inForce.get().revision())
+                .map(RevisionReport::getSignedRevision)
+                .orElse(ByteString.EMPTY);
+        if (offered.isEmpty()) {
+            return;
+        }
+        try {
+            RevisionOutcome outcome = installer.installFromNode(offered);
+            if (outcome.isChange()) {
+                audit.accept(node, outcome);
+            }
+        } catch (RevisionRefusedException refused) {
+            logRefusal(node, other, String.valueOf(refused.getMessage()));
+        } catch (IOException failed) {
+            other.dueNanos = time.nanoTime() + RETRY_AFTER_DISK_ERROR.toNanos();
+            logRefusal(node, other, failed.toString());
+        }
+    }
+
+    private static void logRefusal(NodeId node, OtherNode other, String why) {
+        if (!why.equals(other.loggedRefusal)) {
+            other.loggedRefusal = why;
+            LOG.warn("event=revision-refused from={} why=\"{}\"", node, why.replace('"', '\''));
+        }
+    }
+
+    private byte[] respondTo(byte[] request) {
+        RevisionReport mine = own;
+        Optional<RevisionReport> theirs = request.length > MAX_REQUEST_BYTES ? Optional.empty() : decode(request);
+        theirs.ifPresent(this::note);
+        boolean isBehind = theirs.filter(
+                        report -> report.getRevision() > 0 && report.getRevision() < mine.getRevision())
+                .isPresent();
+        return encode(isBehind ? mine : mine.toBuilder().clearSignedRevision().build());
+    }
+
+    /** Asks back only after a change, so that two nodes that disagree don't keep each other busy. */
+    private void note(RevisionReport report) {
+        others.forEach((node, other) -> {
+            if (node.value().equals(report.getNodeId()) && !other.report.equals(Optional.of(report))) {
+                other.report = Optional.of(report);
+                other.hasNews = true;
+            }
+        });
+    }
+
+    private static boolean hasPrefix(byte[] message) {
+        return message.length >= PREFIX.length && Arrays.equals(message, 0, PREFIX.length, PREFIX, 0, PREFIX.length);
+    }
+
+    private static byte[] encode(RevisionReport report) {
+        return Bytes.concat(PREFIX, report.toByteArray());
+    }
+
+    /** Empty for the response of an earlier release, and of a node that is still starting. */
+    public static Optional<RevisionReport> decode(byte[] message) {
+        if (!hasPrefix(message)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(
+                            RevisionReport.parser().parseFrom(message, PREFIX.length, message.length - PREFIX.length))
+                    .filter(report -> !report.getNodeId().isEmpty());
+        } catch (InvalidProtocolBufferException damaged) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package dev.coordinator.server.revision;
+
+import static dev.coordinator.server.revision.RevisionFixture.OPERATOR;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.server.auth.AccessControl;
+import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.config.NodeConfiguration;
+import dev.coordinator.server.metrics.MetricsRegistry;
+import dev.coordinator.server.replication.PeerTransport;
+import dev.coordinator.server.revision.RevisionInstaller.OperatorPush;
+import dev.coordinator.server.tls.TestAuthority;
+import dev.coordinator.testing.ManualTime;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes with their files, on a network without delay. */
+final class RevisionExchangeTest {
+
+    @TempDir
+    private Path folder;
+
+    private final ManualTime time = new ManualTime();
+    private final TestAuthority authority = new TestAuthority("prod");
+    private final Map<NodeId, ExchangingNode> nodes = new TreeMap<>();
+    private final List<String> audited = new ArrayList<>();
+    private int requests;
+
+    private final class ExchangingNode implements PeerTransport {
+
+        final String name;
+        final Path files;
+        final AccessControl access;
+        final RevisionInstaller installer;
+        final RevisionExchange exchange;
+        PeerRequestHandler handler = (request, response) -> {};
+        boolean isCutOff;
+
+        ExchangingNode(String name) throws IOException {
+            this.name = name;
+            files = folder.resolve(name);
+            NodeConfiguration configuration = RevisionFixture.install(files, name, authority);
+            access = AccessControl.open(files.resolve("access.yaml"), new MetricsRegistry("test").access(), time);
+            installer = new RevisionInstaller(configuration, this::reload, time);
+            exchange = new RevisionExchange(
+                    new NodeId(name),
+                    nodes::keySet,
+                    access::inForce,
+                    installer,
+                    (from, outcome) -> audited.add(name + " " + outcome.revision()),
+                    this,
+                    Runnable::run,
+                    time);
+            exchange.otherRequests().serve((request, response) -> response.send(request));
+        }
+
+        void reload() {
+            access.tick();
+            access.tick();
+        }
+
+        void push(String... tokens) throws Exception {
+            installer.installFromOperator(new OperatorPush(
+                    name,
+                    tokens.length,
+                    RevisionFixture.signed(RevisionFixture.revision(files, name, tokens), authority),
+                    Files.readString(files.resolve("node.key")),
+                    OPERATOR,
+                    false));
+        }
+
+        @Override
+        public void send(NodeId to, byte[] request, Duration timeout, PeerCallback reply) {
+            requests++;
+            if (isCutOff || node(to.value()).isCutOff) {
+                reply.notSent();
+            } else {
+                node(to.value()).handler.handle(request, reply::responded);
+            }
+        }
+
+        @Override
+        public void broadcast(byte[] message) {
+            throw new AssertionError("the exchange sends no broadcast");
+        }
+
+        @Override
+        public void serve(PeerRequestHandler service) {
+            handler = service;
+        }
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        for (String name : List.of("n1", "n2", "n3")) {
+            nodes.put(new NodeId(name), new ExchangingNode(name));
+        }
+        run(3);
+    }
+
+    private ExchangingNode node(String name) {
+        return Objects.requireNonNull(nodes.get(new NodeId(name)));
+    }
+
+    private void run(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            time.advance(Duration.ofSeconds(1));
+            nodes.values().forEach(node -> node.exchange.tick());
+        }
+    }
+
+    @Test
+    void aNodeThatWasCutOffHasTheRevisionTwoSecondsAfterItsReturn() throws Exception {
+        node("n1").isCutOff = true;
+        node("n3").push("first", "second");
+        run(100);
+        assertThat(node("n1").access.inForce().revision()).isOne();
+
+        node("n1").isCutOff = false;
+        run(2);
+
+        assertThat(node("n1").access.inForce()).isEqualTo(node("n3").access.inForce());
+        assertThat(audited).containsExactly("n2 2", "n1 2");
+    }
+
+    @Test
+    void nodesThatDisagreeReportItAndStayQuiet() throws Exception {
+        node("n1").push("first", "second");
+        node("n2").push("first", "other", "third");
+        run(5);
+        requests = 0;
+
+        run(120);
+
+        assertThat(node("n1").access.inForce().revision()).isEqualTo(2);
+        assertThat(node("n2").exchange.differingNodes()).isPositive();
+        assertThat(requests).as("each pair twice, in both directions").isEqualTo(12);
+    }
+
+    @Test
+    void rulesThatWereEditedByHandDifferButCommentsDoNot() throws IOException {
+        Files.writeString(node("n2").files.resolve("access.yaml"), "\n# a note\n", StandardOpenOption.APPEND);
+        Files.writeString(node("n3").files.resolve("access.yaml"), "open: [health]\n", StandardOpenOption.APPEND);
+        nodes.values().forEach(ExchangingNode::reload);
+
+        run(1);
+
+        assertThat(nodes.values()).map(node -> node.exchange.differingNodes()).containsExactly(1L, 1L, 2L);
+    }
+}

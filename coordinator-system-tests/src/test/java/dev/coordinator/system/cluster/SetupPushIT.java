@@ -1,0 +1,217 @@
+package dev.coordinator.system.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.coordinator.cli.CliRunner;
+import dev.coordinator.client.ConnectionFile;
+import dev.coordinator.client.Endpoint;
+import dev.coordinator.client.internal.GrpcChannels;
+import dev.coordinator.server.node.CommandRun;
+import dev.coordinator.system.harness.ServerProcess;
+import dev.coordinator.testing.FreePorts;
+import dev.coordinator.time.Time;
+import dev.coordinator.v1.ClusterServiceGrpc;
+import dev.coordinator.v1.StatusRequest;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes of {@code coordctl setup} that are changed while they run. They use IPv6 if this machine has it. */
+class SetupPushIT {
+
+    private static final List<String> NODES = List.of("n1", "n2", "n3");
+
+    @TempDir
+    private Path folder;
+
+    private final Map<String, String> addresses = new TreeMap<>();
+    private final Map<String, ServerProcess> running = new TreeMap<>();
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        for (ServerProcess node : running.values()) {
+            node.kill();
+        }
+    }
+
+    @Test
+    void oneCommandChangesAllNodes() throws Exception {
+        String host =
+                NetworkInterface.getByInetAddress(InetAddress.getAllByName("::1")[0]) == null ? "127.0.0.1" : "[::1]";
+        NODES.forEach(node -> addresses.put(node, host + ":" + FreePorts.drawConsecutive(3)));
+        succeeds(setup("prod", "--node", String.join(",", addresses.values()), "--app", "orders"));
+        for (String node : NODES) {
+            install("prod", node, "--data=" + folder.resolve(node + "/data"));
+        }
+        for (String node : NODES) {
+            start(node);
+        }
+        copy("prod", "stale");
+        NODES.forEach(node -> await(node + " admits the token").until(() -> admits(node, "stale/orders")));
+        await("the nodes have a leader").until(() -> call("prod/admin", "pools").status() == 0);
+
+        replaceTokensWithoutAQuorum();
+        refuseTheStaleCopy();
+        replaceTheCa();
+        rebuildTheLostFolder();
+    }
+
+    private void replaceTokensWithoutAQuorum() throws Exception {
+        running.get("n2").kill();
+        running.get("n3").kill();
+
+        CliRunner.Result push =
+                setup("prod", "--remove=orders,admin", "--app=orders", "--operator=admin", "--renew", "--push");
+
+        assertThat(push.status()).as(push.err()).isEqualTo(4);
+        assertThat(push.out())
+                .contains("n1  confirmed: new token for admin, new token for orders, new certificate")
+                .contains("n3  NOT confirmed: connection refused");
+        assertThat(admits("n1", "stale/orders")).isFalse();
+        start("n2");
+        start("n3");
+        NODES.forEach(node -> await(node + " has the new token").until(() -> admits(node, "prod/orders")));
+        assertThat(NODES).noneMatch(node -> admits(node, "stale/orders"));
+        assertThat(succeeds(setup("prod", "--push")).out()).doesNotContain("new certificate");
+        await("the audit log has the push")
+                .untilAsserted(() -> assertThat(running.get("n1").output()).contains("call=PushRevision"));
+        assertThat(running.get("n1").output()).doesNotContain("PRIVATE KEY", "coord_");
+    }
+
+    private void refuseTheStaleCopy() throws IOException {
+        assertThat(setup("stale", "--app=billing", "--push").status()).isEqualTo(5);
+        copy("prod", "second");
+        succeeds(setup("prod", "--reader=monitor", "--push"));
+
+        CliRunner.Result push = setup("second", "--app=billing", "--push");
+
+        assertThat(push.status()).isEqualTo(5);
+        assertThat(push.out()).contains("doesn't descend", "Replace this copy of the folder");
+        assertThat(NODES).allMatch(node -> admits(node, "prod/monitor"));
+    }
+
+    private void replaceTheCa() throws IOException {
+        succeeds(setup("prod", "--replace-ca=prepare"));
+        assertThat(setup("prod", "--replace-ca=switch", "--push").err()).contains("the previous step: n1, n2, n3");
+        succeeds(setup("prod", "--push"));
+        copy("prod", "both");
+
+        succeeds(setup("prod", "--replace-ca=switch", "--push"));
+        succeeds(setup("prod", "--replace-ca=finish", "--push"));
+
+        assertThat(NODES).allMatch(node -> admits(node, "both/orders") && admits(node, "prod/orders"));
+        assertThat(admits("n1", "second/orders")).as("with only the old CA").isFalse();
+        succeeds(call("prod/admin", "pool", "set", "orders", "--failback"));
+    }
+
+    private void rebuildTheLostFolder() throws IOException {
+        String id = Files.readString(folder.resolve("prod/n1.node")).replaceAll("(?s).*cluster_id: \"(\\w+).*", "$1");
+        for (String node : NODES) {
+            copy(node + "/tls", "rebuilt/pki");
+        }
+        Files.copy(folder.resolve("prod/orders.connection"), folder.resolve("rebuilt/orders.connection"));
+        String nodes = String.join(",", addresses.values());
+        succeeds(setup(
+                "rebuilt",
+                "--rebuild",
+                "--cluster-id=" + id,
+                "--node=" + nodes,
+                "--app=orders",
+                "--replace-ca=prepare"));
+        for (String node : NODES) {
+            install("rebuilt", node, "--overwrite");
+        }
+        NODES.forEach(node -> await(node + " has the new folder's files").until(() -> admits(node, "rebuilt/admin")));
+        assertThat(NODES).allMatch(node -> admits(node, "prod/orders"));
+
+        succeeds(setup("rebuilt", "--replace-ca=switch", "--push"));
+
+        assertThat(NODES).allMatch(node -> admits(node, "rebuilt/orders"));
+    }
+
+    private void install(String from, String node, String option) throws IOException {
+        Path log = folder.resolve("install.log");
+        int status = CommandRun.logged(
+                log,
+                "install",
+                folder.resolve(from).resolve(node + ".node").toString(),
+                "--config=" + folder.resolve(node + "/coordinator.yaml"),
+                option);
+        assertThat(status).as(Files.readString(log)).isZero();
+    }
+
+    private void start(String node) throws IOException {
+        running.put(
+                node, ServerProcess.start(folder.resolve(node + "/coordinator.yaml"), folder.resolve(node + ".log")));
+    }
+
+    private void copy(String from, String to) throws IOException {
+        Files.createDirectories(folder.resolve(to));
+        try (Stream<Path> files = Files.list(folder.resolve(from))) {
+            for (Path file : files.toList()) {
+                String name = "/" + file.getFileName();
+                if (Files.isDirectory(file)) {
+                    copy(from + name, to + name);
+                } else {
+                    Files.copy(file, folder.resolve(to + name), StandardCopyOption.REPLACE_EXISTING);
+                }
+            }
+        }
+    }
+
+    /** Asks only this node, which needs no leader for it. */
+    private boolean admits(String node, String caller) {
+        ConnectionFile file = ConnectionFile.read(folder.resolve(caller + ".connection"));
+        ManagedChannel channel = GrpcChannels.builder(
+                        Endpoint.parse(addresses.get(node)),
+                        file.tls()::credentials,
+                        Optional.of(file.token().interceptor()))
+                .build();
+        try {
+            return ClusterServiceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(30, TimeUnit.SECONDS)
+                    .status(StatusRequest.getDefaultInstance())
+                    .getNodeId()
+                    .equals(node);
+        } catch (StatusRuntimeException refused) {
+            return false;
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private CliRunner.Result setup(String name, String... options) {
+        return run(Stream.concat(Stream.of("setup", folder.resolve(name).toString()), Stream.of(options)));
+    }
+
+    private CliRunner.Result call(String caller, String... arguments) {
+        return run(Stream.concat(
+                Stream.of("--connection=" + folder.resolve(caller + ".connection")), Stream.of(arguments)));
+    }
+
+    private static CliRunner.Result run(Stream<String> arguments) {
+        return new CliRunner()
+                .withTime(Time.system())
+                .run(Stream.concat(Stream.of("--timeout=30s"), arguments).toArray(String[]::new));
+    }
+
+    private static CliRunner.Result succeeds(CliRunner.Result result) {
+        assertThat(result.status()).as(result.out() + result.err()).isZero();
+        return result;
+    }
+}
