@@ -95,7 +95,7 @@ def on_page_content(content: str, page: Any, config: Any, files: Files) -> str:
 
 def release_version() -> str:
     """The version of the project, which is the first one in its pom."""
-    return re.findall(r"<version>([^<]+)</version>", (ROOT / "pom.xml").read_text(encoding="utf-8"))[0]
+    return str(re.findall(r"<version>([^<]+)</version>", (ROOT / "pom.xml").read_text(encoding="utf-8"))[0])
 
 
 def on_post_build(config: Any) -> None:

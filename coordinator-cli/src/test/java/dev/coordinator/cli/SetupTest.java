@@ -290,6 +290,7 @@ class SetupTest {
             --witness n1,n2,n3            | must not be a witness
             --move n1=10.0.0.2            | is at 10.0.0.2:7400 already
             --move n9=10.0.0.9            | no node 'n9'
+            --reader None                 | take it for yes or no
             --alias a/b                   | not a host name
             --cluster-id a.b              | --cluster-id must be
             --replace-ca switch           | the next step is --replace-ca prepare

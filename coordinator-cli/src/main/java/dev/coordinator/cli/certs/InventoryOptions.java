@@ -24,6 +24,7 @@ final class InventoryOptions {
 
     private static final int MAX_NODES = 9;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
+    private static final Pattern YAML_WORD = Pattern.compile("(?i)true|yes|on|false|no|off|none|null");
     private static final Pattern POOLS = Pattern.compile("[A-Za-z0-9._:/*-]{1,253}");
     private static final Splitter COMMAS = Splitter.on(',').trimResults().omitEmptyStrings();
     private static final List<String> ALL_POOLS = List.of("*");
@@ -171,6 +172,10 @@ final class InventoryOptions {
             Inventory before,
             Map<String, InventoryCaller> callers) {
         String name = name(option, given);
+        if (YAML_WORD.matcher(name).matches()) {
+            throw new UsageException(option + ": '" + name + "' can't be the name of a caller, because an access file"
+                    + " would take it for yes or no.");
+        }
         Optional<InventoryCaller> existing = Optional.ofNullable(callers.get(name));
         if (existing.filter(caller -> caller.kind() != kind).isPresent()) {
             throw new UsageException(option + " " + name + ": a caller of another kind has this name.");

@@ -140,6 +140,14 @@ final class NodeOptions {
                         + " already, and uses three ports.");
             });
         }
+        for (InventoryNode node : nodes) {
+            if (nodes.size() > 1
+                    && !IPAddress.isValid(node.host())
+                    && !TLS_NAME.matcher(node.host()).matches()) {
+                throw new UsageException("TLS can't verify the name '" + node.host() + "' between nodes. Each of its"
+                        + " parts may have 1 to 63 letters, digits and inner hyphens.");
+            }
+        }
         List<String> withoutSite = nodes.stream()
                 .filter(node -> node.siteName().isEmpty())
                 .map(InventoryNode::name)
@@ -211,14 +219,7 @@ final class NodeOptions {
     /** Returns the host as a certificate has it. */
     private static String certified(String option, String node, String host) {
         try {
-            String certified =
-                    new CertificateSubject(node, List.of(host), true).hosts().get(0);
-            if (!IPAddress.isValid(certified)
-                    && !TLS_NAME.matcher(certified.replaceFirst("^\\*\\.", "")).matches()) {
-                throw new IllegalArgumentException("TLS can't verify the name '" + host
-                        + "'. Each of its parts may have" + " 1 to 63 letters, digits and inner hyphens");
-            }
-            return certified;
+            return new CertificateSubject(node, List.of(host), true).hosts().get(0);
         } catch (IllegalArgumentException invalid) {
             throw new UsageException(option + ": " + invalid.getMessage() + ".");
         }
