@@ -67,6 +67,7 @@ class SetupPushIT {
 
         replaceTokensWithoutAQuorum();
         refuseTheStaleCopy();
+        reportANodeThatWasForgotten();
         replaceTheCa();
         rebuildTheLostFolder();
     }
@@ -103,6 +104,15 @@ class SetupPushIT {
         assertThat(push.status()).isEqualTo(5);
         assertThat(push.out()).contains("doesn't descend", "Replace this copy of the folder");
         assertThat(NODES).allMatch(node -> admits(node, "prod/monitor"));
+    }
+
+    private void reportANodeThatWasForgotten() throws IOException {
+        succeeds(setup("prod", "--remove=monitor", "--reader=monitor"));
+        install("prod", "n1", "--data=" + folder.resolve("n1/data"));
+        await("n1 has the new token").until(() -> admits("n1", "prod/monitor"));
+
+        assertThat(call("prod/admin", "doctor").out())
+                .contains("different access rules", "n1: revision 4", "n2, n3: revision 3", "setup DIR --push");
     }
 
     private void replaceTheCa() throws IOException {

@@ -22,6 +22,21 @@ final class NodeFindingsTest {
     private static final long DAY = Duration.ofDays(1).toMillis();
 
     @Test
+    void theRemedyForACertificateFitsANodeOfSetup() {
+        StatusResponse.Builder status = StatusResponse.newBuilder()
+                .setNodeId("n1")
+                .setWallTimeMs(10)
+                .setAccess(AccessRules.newBuilder().setSetupRevision(1))
+                .addCertificates(
+                        ListenerCertificate.newBuilder().setListener("api").setNotAfterMs(20));
+
+        assertThat(NodeFindings.of(status))
+                .anyMatch(found -> found.getRemedy().equals("coordctl setup DIR --renew --push"));
+        assertThat(NodeFindings.of(status.setWallTimeMs(30)))
+                .anyMatch(found -> found.getRemedy().endsWith("install n1.node"));
+    }
+
+    @Test
     void aHealthyNodeHasNone() {
         assertFindings(status());
     }
