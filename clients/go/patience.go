@@ -18,7 +18,14 @@ type nodePatience struct {
 	delays      []time.Duration
 }
 
-func (p *nodePatience) record(nextCheckIn time.Duration) {
+// record also counts the time of a long poll, because a node subtracts it from the delay.
+func (p *nodePatience) record(nextCheckIn, wait, elapsed time.Duration) {
+	if elapsed < wait {
+		wait = elapsed
+	}
+	if nextCheckIn < wait {
+		nextCheckIn = wait
+	}
 	if p.delays = append(p.delays, nextCheckIn); len(p.delays) > rememberedDelays {
 		p.delays = p.delays[1:]
 	}

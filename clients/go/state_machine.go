@@ -608,7 +608,7 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 	}
 	m.inFlight, m.failures, m.released = nil, 0, 0
 	m.due = now + a.nextCheckIn
-	m.patience.record(a.nextCheckIn)
+	m.patience.record(a.nextCheckIn, r.wait, now-r.sent)
 	news := a.primary.Epoch != m.last.primary.Epoch
 	m.last, m.failure, m.interval = a, "", m.due-r.sent
 	if r.wait > 0 && now-r.sent >= r.wait {

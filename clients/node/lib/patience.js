@@ -23,10 +23,11 @@ class Patience {
 
   /**
    * @param {number} nextCheckIn
+   * @param {number} waited the time of a long poll, which a node subtracts from the delay
    * @returns {void}
    */
-  record(nextCheckIn) {
-    this.#delays = [...this.#delays, nextCheckIn].slice(-REMEMBERED);
+  record(nextCheckIn, waited) {
+    this.#delays = [...this.#delays, Math.max(nextCheckIn, waited)].slice(-REMEMBERED);
   }
 
   /**

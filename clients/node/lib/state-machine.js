@@ -405,7 +405,7 @@ class MembershipStateMachine {
     this.inFlight = null;
     this.#failures = this.#released = 0;
     this.due = now + response.nextCheckIn;
-    this.#patience.record(response.nextCheckIn);
+    this.#patience.record(response.nextCheckIn, Math.min(request.wait, now - request.sent));
     const news = response.primary?.epoch !== this.#response?.primary?.epoch;
     this.#response = response;
     this.failure = null;

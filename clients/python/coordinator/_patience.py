@@ -20,8 +20,9 @@ class Patience:
         self._delays: Deque[float] = deque(maxlen=REMEMBERED)
         self._first = stated_lease / 4 or float("inf")
 
-    def record(self, next_check_in: float) -> None:
-        self._delays.append(next_check_in)
+    def record(self, next_check_in: float, waited: float) -> None:
+        """A node subtracts the time of a long poll from the delay, so that time counts too."""
+        self._delays.append(max(next_check_in, waited))
 
     def timeout(self, long_poll: bool, failures: int) -> float:
         """It grows with the failures in a row, because all nodes may be slow."""

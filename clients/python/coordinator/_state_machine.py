@@ -446,7 +446,7 @@ class MembershipStateMachine:
             self._role = response.role
         self.in_flight, self._failures, self._released = None, 0, 0
         self.due = now + response.next_check_in
-        self._patience.record(response.next_check_in)
+        self._patience.record(response.next_check_in, min(request.wait, now - request.sent))
         news = _epoch(response) != _epoch(self._response)
         self._response, self.failure, self._interval = response, None, self.due - request.sent
         if request.wait and now - request.sent >= request.wait:

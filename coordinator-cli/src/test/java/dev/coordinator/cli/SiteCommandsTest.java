@@ -128,6 +128,34 @@ class SiteCommandsTest {
     }
 
     @Test
+    void aLongJobDoesNotKeepABusyOneFromItsHold() {
+        pools.addInSites("backup", "fra1", "ams1");
+        pools.startJob("backup", "nightly");
+        pools.addInSites("queue", "fra1", "ams1");
+        Job.Builder worker = pools.startJob("queue", "worker").setHoldable(true);
+        pools.beforeRead = pool -> {
+            if (worker.getHeldForMs() > 0) {
+                worker.setResult(JobResult.JOB_RESULT_OK);
+            }
+        };
+
+        assertThat(prefer("ams --wait-for-jobs 5s").status()).isEqualTo(1);
+
+        assertThat(pools.primaries()).containsExactly("fra1", "ams1");
+    }
+
+    @Test
+    void aPreferenceIsNotReplacedWithoutTheConfirmationEvenIfNoPrimaryMoves() {
+        pools.addInSites("orders", "fra1", "ams1");
+        pools.sites.addSitesBuilder().setName("hel").addNodeIds("n3");
+        addPreference("", "fra");
+
+        cli.withTerminal(100, false).typing("no").run("site", "prefer", "hel");
+
+        assertThat(pools.operations).isEmpty();
+    }
+
+    @Test
     void aJobThatDoesNotEndIsOnlyInterruptedOnRequest() {
         pools.addInSites("backup", "fra1", "ams1");
         pools.startJob("backup", "nightly");

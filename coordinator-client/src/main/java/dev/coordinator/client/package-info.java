@@ -6,7 +6,7 @@
  * <pre>{@code
  * try (Coordinator coordinator = Coordinator.connect("n1:7400", "n2:7400", "n3:7400");
  *         Membership membership = coordinator.join(Member.of("billing", "billing-1"))) {
- *     membership.whilePrimary(epoch -> processPayments(epoch.number()));
+ *     membership.whilePrimaryThenHandOver(epoch -> processPayments(epoch.number()));
  *     awaitShutdown();
  * }
  * }</pre>

@@ -278,7 +278,7 @@ final class MembershipStateMachineTest {
     }
 
     @Test
-    void supersededRunsAreNamedUntilTheRunIsRegistered() {
+    void supersededIncarnationsAreNamedUntilThisOneIsRegistered() {
         CheckInResponse prove = standby().toBuilder()
                 .setReason(RoleReason.ROLE_REASON_PROVE_INCARNATION)
                 .setNonce(99)
@@ -296,7 +296,7 @@ final class MembershipStateMachineTest {
     }
 
     @Test
-    void mismatchedOrSupersededResponseDoesNotRegisterTheRun() {
+    void mismatchedOrSupersededResponseDoesNotRegisterTheIncarnation() {
         it.responseRepeating(1, 9, standby());
         assertThat(it.isRegistered()).isFalse();
 

@@ -40,14 +40,14 @@ final class StateFilesTest {
     @Test
     void runWaitsForAProcessThatIsStillExiting() throws Exception {
         StateStore store = store();
-        Incarnation killed = endedRun(store, root);
+        Incarnation killed = endedIncarnation(store, root);
         Path lock = root.resolve("billing.d/a@java.lock");
         HolderSocket exiting = HolderSocket.tryListen(
                         lock.resolveSibling("@java-" + Files.getAttribute(lock, "unix:ino") + ".sock"))
                 .orElseThrow();
 
         CompletableFuture<Incarnation> next =
-                CompletableFuture.supplyAsync(() -> endedRun(store, root), task -> new Thread(task).start());
+                CompletableFuture.supplyAsync(() -> endedIncarnation(store, root), task -> new Thread(task).start());
         time.awaitTimer(Duration.ofMillis(50));
         exiting.close();
         time.advance(Duration.ofMillis(50));
@@ -67,7 +67,7 @@ final class StateFilesTest {
         return RecordedIncarnation.begin(member, Incarnation.random(), store, Runnable::run);
     }
 
-    private static Incarnation endedRun(StateStore store, Path directory) {
+    private static Incarnation endedIncarnation(StateStore store, Path directory) {
         RecordedIncarnation incarnation = begin(store, directory);
         incarnation.end().join();
         return incarnation.incarnation();

@@ -95,8 +95,12 @@ final class JobProcessor {
     CommandResult hold() {
         return rejection().orElseGet(() -> {
             PoolJobState state = pool.jobState();
-            pool.setJobState(new PoolJobState(
-                    state.reporters(), context.now().plusMillis(HOLD_MILLIS), state.stops(), state.stopsUntil()));
+            ClusterTime end = context.now().plusMillis(HOLD_MILLIS);
+            pool.setJobState(new PoolJobState(state.reporters(), end, state.stops(), state.stopsUntil()));
+            // A failback would cut off the run for whose end the operator waits.
+            if (end.isAfter(pool.failbackNotBefore())) {
+                pool.setFailbackNotBefore(end);
+            }
             return accepted(OptionalLong.of(HOLD_MILLIS));
         });
     }

@@ -91,7 +91,8 @@ final class ArchitectureTest {
             "call",
             "message",
             "drain",
-            "text");
+            "text",
+            "jobreport");
 
     /** Packages of coordctl: the daemons, and then the operator's tool. Each may import only those after it. */
     private static final List<String> CLI_ORDER = List.of(

@@ -71,7 +71,7 @@ public final class CapTtlCommand extends ClusterOperation {
 
     private List<String> warning() {
         return List.of("No pool of this cluster can ever have a lease TTL above " + DurationText.exact(cap.toMillis())
-                + " again, not even after a restore. Leave room for the applications that you will add.");
+                + " again. Leave room for the applications that you will add.");
     }
 
     private static String outcome(GetPolicyResponse policy) {

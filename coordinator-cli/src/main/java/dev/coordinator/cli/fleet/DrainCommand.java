@@ -227,9 +227,8 @@ public final class DrainCommand extends FleetCommand {
             DrainStep step = next.get();
             Optional<String> job = awaitedJob(pool, step);
             if (job.isPresent()) {
-                waitFor(client, step, job.get());
-                current = handovers.awaitEnd();
-                continue;
+                holdBack(client, step, job.get());
+                throw new PoolWaitsException();
             }
             actions++;
             if (done.note().isEmpty()) {
@@ -254,8 +253,8 @@ public final class DrainCommand extends FleetCommand {
         return Optional.empty();
     }
 
-    /** Holds back the job's next run, and pauses before the next look at it, unless the time for jobs is over. */
-    private void waitFor(PatientClient client, DrainStep step, String job) {
+    /** Holds back the job's next run, unless the time for jobs is over. */
+    private void holdBack(PatientClient client, DrainStep step, String job) {
         if (jobWait.isOver(context.time())) {
             throw new PoolLeftException("its job " + job + " is still running. Drain again later, or use "
                     + "--wait-for-jobs or --interrupt-jobs");
@@ -263,7 +262,6 @@ public final class DrainCommand extends FleetCommand {
         if (step.getHoldJobs()) {
             holdJobs(client, step.getPool());
         }
-        jobWait.pause(client);
     }
 
     /**

@@ -91,8 +91,14 @@ abstract class FleetCommand extends CliCommand {
     /** Says what was asked for and doesn't exist; empty if it exists. */
     abstract Optional<String> missing(PoolWorkers workers, List<PoolMembers> pools);
 
-    /** Prints what the operator should know before the plan, also in a dry run. */
-    void warnBeforePlan(PoolWorkers workers) {}
+    /**
+     * Prints what the operator should know before the plan, also in a dry run.
+     *
+     * @return whether that needs a confirmation even if no step is planned
+     */
+    boolean warnBeforePlan(PoolWorkers workers) {
+        return false;
+    }
 
     /** Changes what concerns no single pool. It runs after the confirmation, even if no step is planned. */
     void beforeSteps(PoolWorkers workers) {}
@@ -100,7 +106,11 @@ abstract class FleetCommand extends CliCommand {
     /** @param failed pools that are not tried again */
     abstract List<PoolStep> plan(PoolWorkers workers, List<PoolMembers> pools, Set<String> failed);
 
-    /** Returns the outcome; empty if the pool has changed, so that the step no longer applies. */
+    /**
+     * Returns the outcome; empty if the pool has changed, so that the step no longer applies.
+     *
+     * @throws PoolWaitsException to be called again later
+     */
     abstract Optional<PoolStep> execute(PatientClient client, PoolStep step);
 
     /** Heading for the instances of the steps; empty if they have none. */
@@ -159,7 +169,7 @@ abstract class FleetCommand extends CliCommand {
             return ExitStatus.NOT_FOUND.code();
         }
         warnOfMissingLabels(pools);
-        warnBeforePlan(workers);
+        boolean hasWarned = warnBeforePlan(workers);
         List<PoolStep> plan = plan(workers, pools, Set.of());
         FleetReport report = new FleetReport(context, label(), instancesHeading(), pools);
         if (dryRun) {
@@ -167,7 +177,9 @@ abstract class FleetCommand extends CliCommand {
             return report.printPlan(plan).code();
         }
         boolean asks = !yes && context.layout().columns().isPresent() && !context.json();
-        if (asks && !only(StepResult.PLANNED, plan).isEmpty() && !context.confirm(report.preview(plan), "yes")) {
+        if (asks
+                && (hasWarned || !only(StepResult.PLANNED, plan).isEmpty())
+                && !context.confirm(report.preview(plan), "yes")) {
             return ExitStatus.FAILED.code();
         }
         beforeSteps(workers);
@@ -222,13 +234,19 @@ abstract class FleetCommand extends CliCommand {
 
     private void executeAll(PoolWorkers workers, List<PoolStep> steps) {
         int total = ended.get() + steps.size();
-        workers.forEach(steps, parallel, (client, step) -> {
-            Optional<PoolStep> outcome = attempt(client, step);
+        workers.repeatEach(steps, parallel, JobWait.POLL, (client, step) -> {
+            Optional<PoolStep> outcome;
+            try {
+                outcome = attempt(client, step);
+            } catch (PoolWaitsException waits) {
+                return false;
+            }
             outcome.ifPresent(result -> executed.put(step.pool(), result));
             synchronized (ended) {
                 context.printNotice("[" + ended.incrementAndGet() + "/" + total + "] " + step.pool() + ": "
                         + outcome.map(FleetReport::progress).orElse("has changed in the meantime"));
             }
+            return true;
         });
     }
 

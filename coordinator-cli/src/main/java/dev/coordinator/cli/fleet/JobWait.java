@@ -8,7 +8,8 @@ import picocli.CommandLine.Option;
 /** The time that a command waits for running jobs before it moves their primaries. All pools share it. */
 final class JobWait {
 
-    private static final Duration POLL = Duration.ofMillis(500);
+    /** Pause between two looks at a job. */
+    static final Duration POLL = Duration.ofMillis(500);
 
     @Option(
             names = "--wait-for-jobs",
@@ -26,10 +27,5 @@ final class JobWait {
             beganNanos = OptionalLong.of(time.nanoTime());
         }
         return time.since(beganNanos.getAsLong()).compareTo(limit) >= 0;
-    }
-
-    /** Pauses before the next look at a job. */
-    void pause(PatientClient client) {
-        client.sleep(POLL);
     }
 }

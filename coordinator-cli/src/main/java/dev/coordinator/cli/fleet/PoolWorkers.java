@@ -10,6 +10,7 @@ import dev.coordinator.cli.command.ProgressBar;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Pool;
@@ -25,6 +26,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -112,13 +114,35 @@ final class PoolWorkers {
      * @throws CancellationException after Ctrl-C
      */
     <T> void forEach(List<T> items, int parallel, BiConsumer<PatientClient, T> task) {
-        Queue<T> waiting = new ConcurrentLinkedQueue<>(items);
+        repeatEach(items, parallel, Duration.ZERO, (client, item) -> {
+            task.accept(client, item);
+            return true;
+        });
+    }
+
+    /** Item whose task may run from this time on. */
+    private record Turn<T>(T item, long notBeforeNanos) {}
+
+    /**
+     * As {@link #forEach}, for tasks that return whether they have finished. An unfinished one gives way to all others,
+     * and runs again after at least this pause.
+     */
+    <T> void repeatEach(List<T> items, int parallel, Duration pause, BiPredicate<PatientClient, T> task) {
+        Time time = context.time();
+        Queue<Turn<T>> waiting = new ConcurrentLinkedQueue<>();
+        items.forEach(item -> waiting.add(new Turn<>(item, time.nanoTime())));
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         Runnable work = () -> {
             try (ClusterClient cluster = connect()) {
                 PatientClient client = new PatientClient(cluster, stop);
-                for (T item = waiting.poll(); item != null && !stop.isCancelled(); item = waiting.poll()) {
-                    task.accept(client, item);
+                for (Turn<T> turn = waiting.poll(); turn != null && !stop.isCancelled(); turn = waiting.poll()) {
+                    long earlyNanos = turn.notBeforeNanos() - time.nanoTime();
+                    if (earlyNanos > 0) {
+                        client.sleep(Duration.ofNanos(earlyNanos));
+                    }
+                    if (!task.test(client, turn.item())) {
+                        waiting.add(new Turn<>(turn.item(), time.nanoTime() + pause.toNanos()));
+                    }
                 }
             } catch (RuntimeException | Error e) {
                 failure.compareAndSet(null, e);

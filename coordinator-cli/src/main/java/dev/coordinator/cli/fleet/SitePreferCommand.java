@@ -5,12 +5,14 @@ import dev.coordinator.cli.fleet.PoolStep.StepResult;
 import dev.coordinator.common.text.QuotedText;
 import dev.coordinator.common.text.SiteName;
 import dev.coordinator.v1.GetPolicyRequest;
+import dev.coordinator.v1.GetPolicyResponse;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.ListSitesRequest;
 import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PolicyServiceGrpc;
 import dev.coordinator.v1.PreferSiteRequest;
 import dev.coordinator.v1.Site;
+import dev.coordinator.v1.SitePreference;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
@@ -96,17 +98,16 @@ public final class SitePreferCommand extends FleetCommand {
     }
 
     @Override
-    void warnBeforePlan(PoolWorkers workers) {
-        workers
-                .call(client ->
-                        client.read(PolicyServiceGrpc.getGetPolicyMethod(), GetPolicyRequest.getDefaultInstance()))
-                .getSitePreferencesList()
-                .stream()
-                .filter(old -> old.getPrefix().startsWith(prefix())
-                        && !old.getPrefix().equals(prefix())
-                        && !old.getSite().equals(site))
-                .forEach(old -> context.printError("This replaces the preference of "
-                        + SiteCommand.scope(old.getPrefix()) + " for " + old.getSite() + "."));
+    boolean warnBeforePlan(PoolWorkers workers) {
+        GetPolicyResponse policy = workers.call(
+                client -> client.read(PolicyServiceGrpc.getGetPolicyMethod(), GetPolicyRequest.getDefaultInstance()));
+        List<SitePreference> replaced = policy.getSitePreferencesList().stream()
+                .filter(old ->
+                        old.getPrefix().startsWith(prefix()) && !old.getSite().equals(site))
+                .toList();
+        replaced.forEach(old -> context.printNotice("This replaces the preference of "
+                + SiteCommand.scope(old.getPrefix()) + " for " + old.getSite() + "."));
+        return !replaced.isEmpty();
     }
 
     /** The preference comes first, so that neither failback nor a failover undoes a move. */
@@ -185,7 +186,7 @@ public final class SitePreferCommand extends FleetCommand {
         return pool.runningJob().filter(job -> !interruptsJobs());
     }
 
-    /** Plans again after each pause for a job, because the pool may have changed. */
+    /** Plans again, because the pool may have changed while it waited for its job. */
     @Override
     Optional<PoolStep> execute(PatientClient client, PoolStep planned) {
         Handovers handovers = new Handovers(client, planned.pool());
@@ -236,7 +237,7 @@ public final class SitePreferCommand extends FleetCommand {
             holdJobs(client, pool.name());
         }
         if (running.isPresent()) {
-            jobWait.pause(client);
+            throw new PoolWaitsException();
         }
     }
 }

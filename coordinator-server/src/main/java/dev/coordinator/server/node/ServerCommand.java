@@ -182,9 +182,9 @@ public final class ServerCommand implements Callable<Integer>, ServerInvocation 
         }
 
         private String random() {
-            if (!options.text().isEmpty()) {
+            if (!options.allText().isEmpty()) {
                 throw new CommandLine.ParameterException(
-                        spec.commandLine(), options.text().strip() + " needs --restore BACKUP.");
+                        spec.commandLine(), options.allText().strip() + " needs --restore BACKUP.");
             }
             return ConfigurationLoader.newClusterId(new SecureRandom());
         }

@@ -230,8 +230,9 @@ final class RaftPeerTransport implements PeerTransport {
     }
 
     private void transmit(Endpoint to, PeerRpcRequest message, Duration timeout, PeerCallback reply) {
-        Consumer<PeerRpcResponse> onRejection = rejection ->
-                ReplacementNotice.in(rejection, clusterId).ifPresent(notice -> noticeListener.accept(notice, to));
+        Consumer<PeerRpcResponse> onRejection = rejection -> ReplacementNotice.in(rejection, clusterId)
+                .filter(notice -> isAddressOfVoter(to))
+                .ifPresent(notice -> noticeListener.accept(notice, to));
         try {
             client.invokeAsync(
                     to,
@@ -242,6 +243,12 @@ final class RaftPeerTransport implements PeerTransport {
         } catch (RemotingException notSent) {
             reply.notSent();
         }
+    }
+
+    /** Other addresses are asked too, for example that of a node that an operator wants to add. */
+    private boolean isAddressOfVoter(Endpoint address) {
+        return peerAddressResolver.votersExcept(self).stream()
+                .anyMatch(voter -> PeerAddressResolver.endpoint(voter.raft()).equals(address));
     }
 
     /**

@@ -100,6 +100,9 @@ final class PeerTlsTest {
         assertThat(ReplacementNotice.in(response, "old")).hasValue(notice);
         assertThat(ReplacementNotice.in(response, "another")).isEmpty();
         assertRejected(stranger, there);
+        PeerClient second = client(Optional.of(ofAnotherHost()));
+        second.connect(PeerAddressResolver.endpoint(there)).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        assertRejected(second, there);
         assertThat(refused).hasValue(1);
         assertReached(client(Optional.of(tls(authority.node("n2"), "n2"))), there);
     }

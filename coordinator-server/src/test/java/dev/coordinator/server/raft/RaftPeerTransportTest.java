@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.alipay.sofa.jraft.util.Endpoint;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.HostPort;
@@ -16,6 +17,7 @@ import dev.coordinator.server.membership.NodeInfo;
 import dev.coordinator.server.raft.transport.PeerRpcMessage;
 import dev.coordinator.server.raft.transport.PeerServer;
 import dev.coordinator.server.raft.transport.PeerServer.PeerHostVerifier;
+import dev.coordinator.server.raft.transport.ReplacementNotice;
 import dev.coordinator.server.replication.PeerTransport;
 import dev.coordinator.server.replication.PeerTransport.PeerCallback;
 import dev.coordinator.testing.FullTier;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -202,6 +205,30 @@ final class RaftPeerTransportTest {
         a.broadcast("news".getBytes(StandardCharsets.UTF_8));
 
         assertThat(received).succeedsWithin(PATIENCE).isEqualTo("news");
+    }
+
+    @Test
+    void aReplacementIsBelievedOnlyAtTheAddressOfAVoter() {
+        List<Endpoint> sources = new CopyOnWriteArrayList<>();
+        a.onReplacement((notice, source) -> sources.add(source));
+        HostPort spare = TestGroup.freeAddress();
+        PeerServer serverOfSpare = new PeerServer(
+                PeerAddressResolver.endpoint(spare), Optional.empty(), PeerHostVerifier.ANY, () -> {}, time);
+        b.registerOn(serverOfSpare, address -> {});
+        serverOfSpare.announce(new ReplacementNotice(CLUSTER, "new"));
+        serverOfSpare.init(null);
+        serverOfB.announce(new ReplacementNotice(CLUSTER, "new"));
+        try {
+            CompletableFuture<Optional<NodeInfo>> info = new CompletableFuture<>();
+            a.requestNodeInfo(spare, PATIENCE, info::complete);
+            assertThat(info).succeedsWithin(PATIENCE).isEqualTo(Optional.empty());
+
+            assertThat(a.askForReplacement(PATIENCE)).succeedsWithin(PATIENCE);
+
+            assertThat(sources).containsExactly(PeerAddressResolver.endpoint(addressOfB));
+        } finally {
+            serverOfSpare.shutdown();
+        }
     }
 
     private RaftPeerTransport newTransport(String clusterId, NodeId self) {

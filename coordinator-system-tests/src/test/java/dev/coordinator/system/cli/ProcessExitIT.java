@@ -103,7 +103,7 @@ class ProcessExitIT {
     }
 
     @Test
-    void aRunThatContinuesInAForkOutlivesItsFirstProcess() throws Exception {
+    void anIncarnationThatContinuesInAForkOutlivesItsFirstProcess() throws Exception {
         Program primary = primary("forked");
         primary.ask("fork");
         primary.ask("connect");

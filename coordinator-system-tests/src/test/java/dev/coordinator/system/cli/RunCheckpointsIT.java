@@ -58,7 +58,7 @@ final class RunCheckpointsIT {
 
     /** All runs have the same id, on different hosts. The lease lasts longer than the test waits. */
     @Test
-    void programWritesWhileItIsStoppedAndARunThatTakesItsIdFollowsAtOnce() throws Exception {
+    void programWritesWhileItIsStoppedAndAProcessThatTakesItsIdFollowsAtOnce() throws Exception {
         Process first = run("first", """
             c=$COORDINATOR_CHECKPOINT
             value=$'a\\\\n \\xc3\\xbc\\nb'

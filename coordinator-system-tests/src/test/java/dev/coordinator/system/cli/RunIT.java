@@ -78,7 +78,7 @@ class RunIT {
     }
 
     @Test
-    void aKilledCoordctlTakesItsProgramAlongAndItsNextRunFollowsAtOnce() throws Exception {
+    void aKilledCoordctlTakesItsProgramAlongAndItsNextProcessFollowsAtOnce() throws Exception {
         Process first = runStubborn();
         SupervisedProgram before = cluster.awaitProgram(pool, 0);
 
@@ -193,7 +193,7 @@ class RunIT {
     }
 
     @Test
-    void aSecondRunIsRejectedWhileAProgramOfTheFirstLives() throws Exception {
+    void aSecondCoordctlIsRejectedWhileAProgramOfTheFirstLives() throws Exception {
         Process coordctl = runStubborn();
         SupervisedProgram orphan = cluster.awaitProgram(pool, 0);
         String[] again = {

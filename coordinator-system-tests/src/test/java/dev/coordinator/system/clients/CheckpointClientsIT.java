@@ -47,7 +47,7 @@ final class CheckpointClientsIT {
 
     /** Each client replaces another one under the same id, and is replaced itself. */
     @Test
-    void eachClientContinuesAtTheCheckpointOfTheRunThatItReplaces() throws Exception {
+    void eachClientContinuesAtTheCheckpointOfTheProcessThatItReplaces() throws Exception {
         String go = InstalledTools.require("go").toString();
         String binary = folder.resolve("counter").toString();
         List<List<String>> programs = List.of(

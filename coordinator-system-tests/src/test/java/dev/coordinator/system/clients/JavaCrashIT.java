@@ -64,7 +64,7 @@ class JavaCrashIT {
     }
 
     @Test
-    void onlyTheOriginalStateDirectoryOfADeadRunEndsItsLease() throws Exception {
+    void onlyTheOriginalStateDirectoryOfADeadProcessEndsItsLease() throws Exception {
         String node = cluster.nodes().endpointList();
         Path state = folder.resolve("original");
         Path copy = folder.resolve("copy");

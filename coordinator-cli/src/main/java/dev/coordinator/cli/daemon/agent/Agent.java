@@ -44,6 +44,7 @@ final class Agent implements AutoCloseable {
             Time time,
             EventLoops loops,
             UpstreamConfig upstream,
+            HostSite site,
             ListenAddresses addresses,
             ProcessMonitor monitor,
             Consumer<String> reporter)
@@ -52,8 +53,8 @@ final class Agent implements AutoCloseable {
         loop = loops.group().next();
         EventLoopTimer timer = new EventLoopTimer(time, loop);
         upstreamConnection = new UpstreamConnection(timer, upstream, reporter);
-        nodeCalls =
-                new UpstreamCalls(time, upstreamConnection, upstream.timeout().plus(GRACE));
+        nodeCalls = new UpstreamCalls(
+                time, upstreamConnection, site, upstream.timeout().plus(GRACE));
         sessions = new LocalSessions(loop);
         LongPolls longPolls = new PoolWatches(timer, upstreamConnection).longPolls();
         session = new SharedSession(timer, upstreamConnection, sessionListener(sessions, longPolls));
@@ -63,7 +64,7 @@ final class Agent implements AutoCloseable {
                 time,
                 addresses,
                 loops.withUnixConnectionListener(processWatches::connected),
-                new CallRouter(lease, upstreamConnection, new ProcessWatchInterceptor(processWatches)),
+                new CallRouter(lease, upstreamConnection, site, new ProcessWatchInterceptor(processWatches)),
                 longPolls,
                 healthRoutes(upstreamConnection));
     }
@@ -91,13 +92,14 @@ final class Agent implements AutoCloseable {
     static Agent start(
             Time time,
             UpstreamConfig upstream,
+            HostSite site,
             ListenAddresses addresses,
             ProcessMonitor monitor,
             Consumer<String> reporter)
             throws IOException {
         EventLoops loops = EventLoops.start("api");
         try {
-            return new Agent(time, loops, upstream, addresses, monitor, reporter);
+            return new Agent(time, loops, upstream, site, addresses, monitor, reporter);
         } catch (IOException | RuntimeException e) {
             monitor.close();
             loops.stop(STOP_MILLIS);

@@ -131,6 +131,7 @@ public final class AgentCommand extends CliCommand {
                                 cluster::openAnonymousChannel,
                                 context.token(),
                                 cluster.timeout()),
+                        new HostSite(context.site()),
                         addresses,
                         processMonitor(),
                         this::report)) {

@@ -29,9 +29,12 @@ final class CallRouter extends HandlerRegistry {
 
     private final ServerServiceDefinition lease;
     private final UpstreamConnection upstream;
+    private final HostSite site;
     private final ProcessWatchInterceptor processWatches;
 
-    CallRouter(AgentLeaseService own, UpstreamConnection upstream, ProcessWatchInterceptor processWatches) {
+    CallRouter(
+            AgentLeaseService own, UpstreamConnection upstream, HostSite site, ProcessWatchInterceptor processWatches) {
+        this.site = site;
         this.processWatches = processWatches;
         this.lease = own.bindService();
         this.upstream = upstream;
@@ -60,7 +63,8 @@ final class CallRouter extends HandlerRegistry {
         ServerCallHandler<Q, A> routing = (call, headers) -> headers.containsKey(CallerHeaders.AUTHORIZATION)
                 ? forwarding.startCall(call, headers)
                 : CallerTimeout.startCall(call, headers, own.getServerCallHandler());
-        return own.withServerCallHandler((call, headers) -> processWatches.interceptCall(call, headers, routing));
+        ServerCallHandler<Q, A> labelling = (call, headers) -> site.interceptCall(call, headers, routing);
+        return own.withServerCallHandler((call, headers) -> processWatches.interceptCall(call, headers, labelling));
     }
 
     /** Returns a handler that forwards the calls of one method. */

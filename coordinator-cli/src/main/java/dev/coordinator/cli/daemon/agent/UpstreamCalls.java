@@ -3,6 +3,7 @@ package dev.coordinator.cli.daemon.agent;
 import dev.coordinator.cli.daemon.cycle.NodeCalls;
 import dev.coordinator.time.Time;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
@@ -18,13 +19,14 @@ import java.util.function.Function;
  *
  * @param connectTimeout longer than a round of all endpoints
  */
-record UpstreamCalls(Time time, UpstreamConnection upstream, Duration connectTimeout) implements NodeCalls {
+record UpstreamCalls(Time time, UpstreamConnection upstream, HostSite site, Duration connectTimeout)
+        implements NodeCalls {
 
     @Override
     public <T> T call(Function<Channel, T> call) {
         Channel node = connect();
         try {
-            T response = call.apply(node);
+            T response = call.apply(ClientInterceptors.intercept(node, site));
             upstream.recordResponse(node, true);
             return response;
         } catch (StatusRuntimeException failure) {

@@ -15,7 +15,7 @@ final class RestartPolicy {
     }
 
     /** Once a program has run this long, earlier failures no longer count. */
-    static final Duration STABLE_RUN = Duration.ofMinutes(1);
+    static final Duration STABLE_UPTIME = Duration.ofMinutes(1);
 
     private final Mode mode;
     private final Duration first;
@@ -40,7 +40,7 @@ final class RestartPolicy {
 
     /** Records an exit. Returns the delay until the restart; empty if there is none. */
     Optional<Duration> nextDelay(int status, Duration ranFor) {
-        if (ranFor.compareTo(STABLE_RUN) >= 0) {
+        if (ranFor.compareTo(STABLE_UPTIME) >= 0) {
             consecutiveRestarts = 0;
         }
         boolean wanted = mode == Mode.ALWAYS || (mode == Mode.ON_FAILURE && status != 0);

@@ -81,6 +81,8 @@ final class AgentTest {
     private final HttpClient http =
             HttpClient.newBuilder().proxy(HttpClient.Builder.NO_PROXY).build();
 
+    private Optional<String> site = Optional.empty();
+
     private final BlockingQueue<Runnable> exits = new LinkedBlockingQueue<>();
     private final List<Integer> watchedPids = new CopyOnWriteArrayList<>();
 
@@ -530,6 +532,36 @@ final class AgentTest {
     }
 
     @Test
+    void instancesWithoutASiteGetThatOfTheAgent() throws Exception {
+        FakeCluster cluster = opened(new FakeCluster());
+        cluster.node.answers(LeaseServiceGrpc.getCheckInMethod(), request -> CheckInResponse.getDefaultInstance());
+        site = Optional.of("ams");
+        Agent agent = agent(cluster.node.address());
+        BlockingQueue<SessionResponse> received = new LinkedBlockingQueue<>();
+
+        post(agent, "/v1/pools/billing/instances/http:checkIn");
+        session(received).onNext(FakeCluster.firstCheckIn(1, "session"));
+        received.take();
+        lease().checkIn(FakeCluster.checkIn("own", 1).toBuilder()
+                .putLabels("site", "fra")
+                .build());
+        http.send(
+                request(agent, "/v1/pools/billing/instances/forwarded:checkIn")
+                        .header("Authorization", "Bearer own")
+                        .POST(HttpRequest.BodyPublishers.noBody())
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+        agent.nodeCalls().call(node -> LeaseServiceGrpc.newBlockingStub(node).checkIn(FakeCluster.checkIn("cycle", 1)));
+
+        assertThat(cluster.sessionRequests)
+                .extracting(request -> request.getCheckIn().getLabelsOrDefault("site", ""))
+                .containsExactly("ams", "ams", "fra");
+        assertThat(cluster.node.requests(CheckInRequest.class))
+                .extracting(request -> request.getLabelsOrDefault("site", ""))
+                .containsExactly("ams", "ams");
+    }
+
+    @Test
     void aNudgeReachesTheStreamOfTheInstance() throws Exception {
         FakeCluster cluster = opened(new FakeCluster());
         agent(cluster.node.address());
@@ -623,6 +655,7 @@ final class AgentTest {
         return opened(Agent.start(
                 time,
                 new Agent.UpstreamConfig(endpoints, clusterClient::openAnonymousChannel, token, TIMEOUT),
+                new HostSite(site),
                 listenAddresses,
                 monitor,
                 messages::add));

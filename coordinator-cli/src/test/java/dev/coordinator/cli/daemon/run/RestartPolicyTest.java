@@ -56,14 +56,14 @@ class RestartPolicyTest {
     }
 
     @Test
-    void aHealthyRunResetsTheCount() {
+    void aStableProcessResetsTheCount() {
         RestartPolicy restartPolicy = restarts(RestartPolicy.Mode.ALWAYS, 1);
 
         assertThat(restartPolicy.nextDelay(1, BRIEF)).isPresent();
-        Optional<Duration> afterStableRun = restartPolicy.nextDelay(1, RestartPolicy.STABLE_RUN);
+        Optional<Duration> afterStableProcess = restartPolicy.nextDelay(1, RestartPolicy.STABLE_UPTIME);
 
-        assertThat(afterStableRun.orElseThrow()).isLessThanOrEqualTo(Duration.ofSeconds(1));
-        assertThat(restartPolicy.nextDelay(1, RestartPolicy.STABLE_RUN.minusMillis(1)))
+        assertThat(afterStableProcess.orElseThrow()).isLessThanOrEqualTo(Duration.ofSeconds(1));
+        assertThat(restartPolicy.nextDelay(1, RestartPolicy.STABLE_UPTIME.minusMillis(1)))
                 .isEmpty();
     }
 

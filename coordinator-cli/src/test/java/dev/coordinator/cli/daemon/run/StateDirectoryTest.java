@@ -116,14 +116,14 @@ class StateDirectoryTest {
     }
 
     @Test
-    void atMostTheFirstAndTheLatestRunsAreSuperseded() {
-        Incarnation answered = recordRegisteredRun();
+    void atMostTheFirstAndTheLatestIncarnationsAreSuperseded() {
+        Incarnation answered = recordRegisteredIncarnation();
         List<Long> unanswered = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            unanswered.add(recordUnregisteredRun().number());
+            unanswered.add(recordUnregisteredIncarnation().number());
         }
 
-        List<Long> named = recordUnregisteredRun().supersedes();
+        List<Long> named = recordUnregisteredIncarnation().supersedes();
 
         assertThat(named).hasSize(Incarnation.MAX_SUPERSEDED).startsWith(answered.number());
         assertThat(named.subList(1, 16)).isEqualTo(unanswered.subList(5, 20));
@@ -151,20 +151,20 @@ class StateDirectoryTest {
      */
     @Test
     void afterARollbackTheRecordIsReadableAndIgnored() throws IOException {
-        String run = Long.toUnsignedString(recordRegisteredRun().number());
+        String incarnation = Long.toUnsignedString(recordRegisteredIncarnation().number());
 
         String text = Files.readString(state());
 
         String body = text.substring(0, text.lastIndexOf("sum "));
         assertThat(body)
-                .matches("(?s)coordctl run, state 1\npool orders\ninstance app-1\nhost [^/\n]+\nruns " + run
+                .matches("(?s)coordctl run, state 1\npool orders\ninstance app-1\nhost [^/\n]+\nruns " + incarnation
                         + "\nlock .*");
         assertThat(text).isEqualTo(withChecksum(body));
     }
 
     @Test
     void aRecordOfAReleaseCountsOnlyIfItNamesThisBootAndLock() throws IOException {
-        recordRegisteredRun();
+        recordRegisteredIncarnation();
         String file = StateProof.fileId(root.resolve("orders.d/app-1.lock"));
         String boot = kernel.bootId().orElseThrow();
 
@@ -178,14 +178,14 @@ class StateDirectoryTest {
         Files.writeString(
                 state(),
                 withChecksum("coordctl run, state 1\npool orders\ninstance app-1\nhost db/4f1d\nruns 6 7\n" + lock));
-        return recordUnregisteredRun().supersedes();
+        return recordUnregisteredIncarnation().supersedes();
     }
 
     /** The program may outlive coordctl, and only that file would show it. */
     @ParameterizedTest
     @ValueSource(strings = {"removed", "copied", "", "torn", "x y z a b"})
     void nothingIsSupersededIfTheLockOfTheProgramWasChanged(String change) throws IOException {
-        recordRegisteredRun();
+        recordRegisteredIncarnation();
         Path program = root.resolve("orders.d/app-1.program");
         switch (change) {
             case "removed" -> Files.delete(program);
@@ -194,10 +194,10 @@ class StateDirectoryTest {
         }
 
         open("orders", "app-1").close(); // It has repaired the file, but was killed before it joined.
-        Incarnation second = recordUnregisteredRun();
+        Incarnation second = recordUnregisteredIncarnation();
 
         assertThat(second.supersedes()).isEmpty();
-        assertThat(recordUnregisteredRun().supersedes()).containsExactly(second.number());
+        assertThat(recordUnregisteredIncarnation().supersedes()).containsExactly(second.number());
         assertThat(messages).singleElement().asString().startsWith(program.toString());
     }
 
@@ -209,7 +209,7 @@ class StateDirectoryTest {
 
     @Test
     void aTruncatedStateFileIsIgnored() throws IOException {
-        recordRegisteredRun();
+        recordRegisteredIncarnation();
         String whole = Files.readString(state());
 
         for (int length = 0; length < whole.length(); length++) {
@@ -226,25 +226,25 @@ class StateDirectoryTest {
 
     @Test
     void aChangedDigitIsDetected() throws IOException {
-        Incarnation run = recordRegisteredRun();
-        String number = Long.toUnsignedString(run.number());
+        Incarnation incarnation = recordRegisteredIncarnation();
+        String number = Long.toUnsignedString(incarnation.number());
         String changed = number.substring(1) + number.charAt(0) + "1";
         Files.writeString(state(), Files.readString(state()).replace(number, changed));
 
-        assertThat(recordUnregisteredRun().supersedes()).isEmpty();
+        assertThat(recordUnregisteredIncarnation().supersedes()).isEmpty();
         assertThat(messages).hasSize(1);
     }
 
     @Test
     void foreignFilesAreMovedAsideAndSupersedeNothing() throws IOException {
-        recordRegisteredRun();
+        recordRegisteredIncarnation();
         String own = Files.readString(state());
         String another = withChecksum(own.substring(0, own.lastIndexOf("sum ")).replace("pool orders", "pool others"));
         List<String> foreign = List.of("precious\n", "coordctl run, state 2\n", another);
         for (String text : foreign) {
             Files.writeString(state(), text);
 
-            assertThat(recordUnregisteredRun().supersedes()).isEmpty();
+            assertThat(recordUnregisteredIncarnation().supersedes()).isEmpty();
         }
         List<String> kept = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(root.resolve("orders.d"), "*.ignored-*")) {
@@ -267,7 +267,7 @@ class StateDirectoryTest {
     @Test
     @FullTier("starts flock")
     void aDaemonThatInheritedTheLockDelaysOneStartAndIsNotDeclaredDead() throws Exception {
-        recordRegisteredRun();
+        recordRegisteredIncarnation();
         try (StateDirectory directory = open("orders", "app-1")) {
             Process program = new ProcessBuilder(
                             "sh",
@@ -298,7 +298,7 @@ class StateDirectoryTest {
     @Test
     @FullTier("starts flock")
     void aProgramThatClosedItsLockStillPreventsTheNextIncarnation() throws Exception {
-        recordRegisteredRun();
+        recordRegisteredIncarnation();
         try (StateDirectory directory = open("orders", "app-1")) {
             Process program = new ProcessBuilder("setsid", "sleep", "600").start();
             try {
@@ -322,8 +322,8 @@ class StateDirectoryTest {
 
     @Test
     @FullTier("starts flock")
-    void aRunWhoseProgramMayStillLiveIsNotSuperseded() throws Exception {
-        recordRegisteredRun();
+    void anIncarnationWhoseProgramMayStillLiveIsNotSuperseded() throws Exception {
+        recordRegisteredIncarnation();
         try (StateDirectory directory = open("orders", "app-1")) {
             ProcessGroupRecord own =
                     ProcessGroupRecord.of(ProcessHandle.current().pid());
@@ -340,17 +340,17 @@ class StateDirectoryTest {
         return root.resolve("orders.d/app-1.state");
     }
 
-    private Incarnation recordUnregisteredRun() {
+    private Incarnation recordUnregisteredIncarnation() {
         try (StateDirectory directory = open("orders", "app-1")) {
             return directory.recordNewIncarnation();
         }
     }
 
-    private Incarnation recordRegisteredRun() {
+    private Incarnation recordRegisteredIncarnation() {
         try (StateDirectory directory = open("orders", "app-1")) {
-            Incarnation run = directory.recordNewIncarnation();
-            directory.recordRegistration(run);
-            return run;
+            Incarnation incarnation = directory.recordNewIncarnation();
+            directory.recordRegistration(incarnation);
+            return incarnation;
         }
     }
 

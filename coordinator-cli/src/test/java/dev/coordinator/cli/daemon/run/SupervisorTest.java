@@ -168,7 +168,7 @@ class SupervisorTest {
     }
 
     @Test
-    void aRejectionByTheClusterEndsTheRun() {
+    void aRejectionByTheClusterEndsTheSupervisor() {
         Supervisor supervisor = supervisor("true", Duration.ofSeconds(1), time);
 
         CompletableFuture<Integer> run = supervise(supervisor, () -> Duration.ZERO);

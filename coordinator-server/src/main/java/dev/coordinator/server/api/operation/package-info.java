@@ -1,4 +1,4 @@
-/** Changes that an operator makes to a pool, such as a switchover, a pause or a new value of a checkpoint. */
+/** Changes that an operator makes to one pool or to all, such as a switchover, a pause or a preferred site. */
 @NullMarked
 package dev.coordinator.server.api.operation;
 

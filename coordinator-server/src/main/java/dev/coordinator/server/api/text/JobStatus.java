@@ -15,6 +15,7 @@ import dev.coordinator.lease.JobsView.InstanceReport;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.ReportedJobs.JobOrigin;
 import dev.coordinator.lease.ReportedJobs.ReportedJob;
+import dev.coordinator.server.api.jobreport.JobMessages;
 import dev.coordinator.v1.Job;
 import dev.coordinator.v1.JobOrBuilder;
 import dev.coordinator.v1.JobResult;

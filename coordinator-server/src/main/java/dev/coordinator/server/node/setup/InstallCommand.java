@@ -208,8 +208,8 @@ public final class InstallCommand implements Callable<Integer> {
         if (backup != null && (join || readdresses)) {
             throw usage("--restore creates a new cluster, so it excludes --join and --readdress.");
         }
-        if (backup == null && !restoreOptions.text().isEmpty()) {
-            throw usage(restoreOptions.text().strip() + " needs --restore BACKUP.");
+        if (backup == null && !restoreOptions.allText().isEmpty()) {
+            throw usage(restoreOptions.allText().strip() + " needs --restore BACKUP.");
         }
         if (backup != null && RestoredClusterId.parse(file.clusterId()).isEmpty()) {
             throw usage(source + " is not the file of a restored cluster. On your own machine, run: coordctl setup DIR"

@@ -211,8 +211,8 @@ final class NodeConfigurator {
         if (backup != null && join) {
             throw usage("--restore creates a new cluster, and --join enters a running one. Use one of them.");
         }
-        if (backup == null && !restoreOptions.text().isEmpty()) {
-            throw usage(restoreOptions.text().strip() + " needs --restore BACKUP.");
+        if (backup == null && !restoreOptions.allText().isEmpty()) {
+            throw usage(restoreOptions.allText().strip() + " needs --restore BACKUP.");
         }
     }
 

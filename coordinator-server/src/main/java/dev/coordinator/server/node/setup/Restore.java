@@ -179,13 +179,17 @@ public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClust
             return unsafeNow;
         }
 
-        /** As on a command line, each after a space. */
-        public String text() {
-            return (epochFloor == 0 ? "" : " --epoch-floor " + epochFloor)
-                    + (unsafeNow ? " --unsafe-now" : "")
+        /** All given options, as on a command line, each after a space. */
+        public String allText() {
+            return text()
                     + retiresOldNodes()
                             .map(retires -> retires ? " --retire-old-nodes" : " --no-retire-old-nodes")
                             .orElse("");
+        }
+
+        /** Like {@link #allText}, with only the options that the cluster id depends on. */
+        public String text() {
+            return (epochFloor == 0 ? "" : " --epoch-floor " + epochFloor) + (unsafeNow ? " --unsafe-now" : "");
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.coordinator.server.node.setup;
 
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.lease.StateSnapshot;
+import dev.coordinator.lease.TtlCap;
 import dev.coordinator.server.api.backup.Backup;
 import dev.coordinator.server.api.backup.BackupFile;
 import dev.coordinator.server.config.LoggingSetup;
@@ -123,6 +124,10 @@ public final class RestoreCommand implements Callable<Integer> {
                         : "Nothing is granted for "
                                 + DurationText.atMost(state.quietUntil().millisSince(state.time()))
                                 + " after the cluster has its first leader.");
+        if (!restore.options().unsafeNow() && state.policy().ttlCap().confirmedMillis() < TtlCap.NONE.millis()) {
+            out.println("That wait relies on the backup's cap of the TTL. If a cluster without this cap");
+            out.println("has run since, start the nodes only when all of its leases have ended.");
+        }
         restore.replacedClusterId()
                 .ifPresent(old -> out.printf("Nodes of cluster %s that reach this node will retire.%n", old));
         String others = loaded.cluster().nodes().stream()

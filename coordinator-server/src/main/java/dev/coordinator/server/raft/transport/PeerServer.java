@@ -65,6 +65,7 @@ public final class PeerServer implements RpcServer {
     private static final int MAX_IDLE_SECONDS = 4 * PeerClient.KEEPALIVE_SECONDS;
 
     private final RateLimiter logLimiter;
+    private final RateLimiter noticeLogLimiter;
 
     private final InetSocketAddress address;
     private final Map<PeerRpc, RpcProcessor<?>> processors = new EnumMap<>(PeerRpc.class);
@@ -93,6 +94,7 @@ public final class PeerServer implements RpcServer {
         this.address = new InetSocketAddress(bind.getIp(), bind.getPort());
         this.hosts = hosts;
         this.logLimiter = RateLimiter.ofLogLines(time);
+        this.noticeLogLimiter = RateLimiter.ofLogLines(time);
         this.meter = meter;
         this.tls = tls.map(ours ->
                 PeerTls.forServer(ours, certificate -> isAdmitted(certificate) || notice.isPresent(), meter, time));
@@ -226,6 +228,10 @@ public final class PeerServer implements RpcServer {
                 throws InvalidProtocolBufferException {
             byte kind = frame.readByte();
             int number = frame.readInt();
+            if (kind != PeerRpc.MESSAGE.number() && !isMember()) {
+                refuse();
+                return;
+            }
             if (kind == PeerFrameCodec.KEEPALIVE) {
                 send(PeerFrameCodec.encodeEmpty(context.alloc(), PeerFrameCodec.RESPONSE, number));
                 return;
@@ -236,10 +242,6 @@ public final class PeerServer implements RpcServer {
                 throw unknownRequest(kind);
             }
             IncomingRequest incoming = new IncomingRequest(this, number);
-            if (rpc != PeerRpc.MESSAGE && !isMember()) {
-                refuse();
-                return;
-            }
             Object request = rpc.parseRequest(frame.nioBuffer());
             Optional<ReplacementNotice> due =
                     notice.filter(own -> request instanceof PeerRpcRequest message && own.concerns(message));
@@ -267,10 +269,13 @@ public final class PeerServer implements RpcServer {
         }
 
         private void tellOldNode(ReplacementNotice due, IncomingRequest incoming) {
-            if (logLimiter.tryAcquire()) {
+            if (noticeLogLimiter.tryAcquire()) {
                 LOG.warn("event=old-node-running remote={} cluster={}", channel.remoteAddress(), due.oldClusterId());
             }
             incoming.sendResponse(due.response());
+            if (!isMember()) {
+                close();
+            }
         }
 
         private void refuse() {

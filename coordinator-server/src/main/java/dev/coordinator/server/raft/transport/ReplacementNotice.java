@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /**
  * What a node of a recovered cluster tells the nodes of the cluster that it has replaced.
  *
- * <p>The notice is never sent, only given as a response. So a node learns it only at an address in its own roster, from
+ * <p>The notice is never sent, only given as a response. A node believes it only at the address of a voter, from
  * a peer that has the certificate for that address, and a copy of the data on another machine can't stop a cluster. It
  * is the body of a rejection, which releases before 1.2 ignore.
  */

@@ -288,22 +288,22 @@ final class SessionTest {
     void oldIncarnationIsNudgedWhenItIsSuperseded() {
         Client old = new Client();
         old.checkIn(1, checkIn("orders", "a", 11, 1));
-        Client newRun = new Client();
+        Client newProcess = new Client();
 
-        newRun.checkIn(1, checkIn("orders", "a", 12, 1).addSupersedes(11));
+        newProcess.checkIn(1, checkIn("orders", "a", 12, 1).addSupersedes(11));
 
         old.nudged("orders", "a", NudgeReason.NUDGE_REASON_DEPOSED);
-        assertThat(newRun.observer.rest()).isEmpty();
+        assertThat(newProcess.observer.rest()).isEmpty();
     }
 
     @Test
     void rejectedNewIncarnationDoesNotReceiveTheNudges() {
         Client a = new Client();
         a.checkIn(1, checkIn("orders", "a", 11, 1));
-        Client unknownRun = new Client();
-        unknownRun.send(1, checkIn("orders", "a", 0, 0));
-        assertThat(info(unknownRun.response(1).getError()).getReason()).isEqualTo("INCARNATION_REQUIRED");
-        unknownRun.checkIn(2, checkIn("orders", "a", 77, 1));
+        Client unknownProcess = new Client();
+        unknownProcess.send(1, checkIn("orders", "a", 0, 0));
+        assertThat(info(unknownProcess.response(1).getError()).getReason()).isEqualTo("INCARNATION_REQUIRED");
+        unknownProcess.checkIn(2, checkIn("orders", "a", 77, 1));
 
         node.log.pass(120_000);
 

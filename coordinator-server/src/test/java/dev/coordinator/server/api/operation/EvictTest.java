@@ -50,7 +50,7 @@ final class EvictTest {
     }
 
     @Test
-    void evictedPrimaryIsAskedToStopAndItsRunIsSuperseded() {
+    void evictedPrimaryIsAskedToStopAndItsIncarnationIsSuperseded() {
         Outlook outlook = evict("a", A);
 
         assertThat(outlook.getPrimary()).isEqualTo("a");
@@ -79,7 +79,7 @@ final class EvictTest {
     }
 
     @Test
-    void repeatThatNamesTheRunEvictsNoOtherIncarnation() {
+    void repeatThatNamesTheIncarnationEvictsNoOther() {
         evict("b", B);
         assertThat(checksIn("b", B, CheckInRequest.newBuilder()).getReason()).isEqualTo(RoleReason.ROLE_REASON_EVICTED);
         assertThat(checksIn("b", B + 1, CheckInRequest.newBuilder()).getRole()).isEqualTo(Role.ROLE_STANDBY);

@@ -1,4 +1,4 @@
-package dev.coordinator.server.api.text;
+package dev.coordinator.server.api.jobreport;
 
 import com.google.protobuf.Timestamp;
 import dev.coordinator.lease.InstanceId;
@@ -42,7 +42,7 @@ public final class JobMessages {
         return message.build();
     }
 
-    static JobSource source(JobOrigin origin) {
+    public static JobSource source(JobOrigin origin) {
         return JobSource.newBuilder()
                 .setTitle(origin.title())
                 .setFile(origin.file())
@@ -50,7 +50,7 @@ public final class JobMessages {
                 .build();
     }
 
-    static BackgroundRuns background(Background background) {
+    public static BackgroundRuns background(Background background) {
         return BackgroundRuns.newBuilder()
                 .setEpoch(background.epoch())
                 .setCount(background.count())
