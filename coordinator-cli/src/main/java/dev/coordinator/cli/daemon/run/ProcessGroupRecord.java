@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -156,9 +157,14 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
                     : Optional.of(
                             "The program of an earlier coordctl process was started in another container, and may still run there");
         }
-        return ProcessTable.read()
-                .live()
-                .filter(entry -> entry.started() >= started && isStartedFor(entry, pool, instance))
+        ProcessTable table = ProcessTable.read();
+        // A daemon of an earlier program gives the same variables to its children.
+        Set<Long> olderSessions = table.live()
+                .filter(entry -> entry.started() < started)
+                .map(ProcessStat::session)
+                .collect(Collectors.toSet());
+        return table.live()
+                .filter(entry -> !olderSessions.contains(entry.session()) && isStartedFor(entry, pool, instance))
                 .findFirst()
                 .map(
                         entry -> "Process " + entry.id()

@@ -136,7 +136,7 @@ final class WatchedProcess {
                 lock.toString(),
                 startToken,
                 Long.toString(ProcessHandle.current().pid()),
-                InheritedProcessState.ignoredSignals(),
+                ignoredSignals(spec),
                 Integer.toString(lastArguments)));
         command.addAll(spec.command());
         ProcessBuilder builder = new ProcessBuilder(command)
@@ -157,6 +157,15 @@ final class WatchedProcess {
             process.destroyForcibly();
             throw e;
         }
+    }
+
+    /**
+     * A program ignores what coordctl's caller does. But a job of a crontab never ignores QUIT, as under cron: that is
+     * how {@link ProgramSessions} tells a command that was started with {@code &} from a daemon.
+     */
+    private static String ignoredSignals(ProcessSpec spec) {
+        String ignored = InheritedProcessState.ignoredSignals();
+        return spec.detachment().isPresent() ? ignored.replaceAll("\\b3\\b", "").strip() : ignored;
     }
 
     private static String orTerm(Optional<String> stopSignal) {
