@@ -7,7 +7,6 @@ import dev.coordinator.cli.daemon.run.JobHost;
 import dev.coordinator.cli.daemon.run.RunLog;
 import dev.coordinator.cli.daemon.run.SupervisedJob;
 import dev.coordinator.cli.daemon.run.SupervisedJob.JobSpec;
-import dev.coordinator.cli.join.MemberOptions;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.Membership;
@@ -102,7 +101,7 @@ final class CronDaemon {
                 comparison.observe(membership.member(), membership.primary());
             } else if (!hintPrinted && context.time().since(start).compareTo(context.timeout()) >= 0) {
                 hintPrinted = true;
-                MemberOptions.printNoResponseHint(context);
+                RunLog.printNoResponseHint(context);
             }
             String signal = nextSignal(readsAtOnce ? POLL_INTERVAL : RELOAD_INTERVAL);
             boolean isHangup = signal.equals("HUP");

@@ -3,7 +3,6 @@ package dev.coordinator.cli.daemon.run;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.join.MemberOptions;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Incarnation;
@@ -183,7 +182,7 @@ final class RunExecution {
             failures.observe(status.failure());
             if (!noticePrinted && role == MemberRole.UNKNOWN && time.nanoTime() - noteAt >= 0) {
                 noticePrinted = true;
-                MemberOptions.printNoResponseHint(context);
+                RunLog.printNoResponseHint(context);
             }
         }
 

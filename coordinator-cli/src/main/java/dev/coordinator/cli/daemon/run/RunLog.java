@@ -1,6 +1,7 @@
 package dev.coordinator.cli.daemon.run;
 
 import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.join.MemberOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +45,13 @@ public final class RunLog implements AutoCloseable {
         output.flush(ORDER_TIMEOUT);
         messages.writeWithoutWaiting((errorIsJournal ? "" : timeStamp()) + "coordctl: " + text);
         messages.flush(ORDER_TIMEOUT);
+    }
+
+    /** Explains that no node has responded yet. It doesn't wait for the log. */
+    public static void printNoResponseHint(CommandContext context) {
+        Thread writer = new Thread(() -> MemberOptions.printNoResponseHint(context), "log-hint");
+        writer.setDaemon(true);
+        writer.start();
     }
 
     /** Writes the remaining lines, if the log is being read. */
