@@ -194,7 +194,10 @@ function toneOfChange({ severity, planned, outageMs }) {
  *
  * @param {JobIncident | undefined} incident
  */
-export const errorOutput = (incident) => Boolean(incident?.errorOutput) && h('samp', { class: 'error-output' }, incident?.errorOutput);
+export function errorOutput(incident) {
+  const lines = incident?.errorOutput ? incident.errorOutput.split('\n') : [];
+  return lines.length > 0 && h('samp', { class: 'error-output' }, lines.map((line) => h('span', {}, line)));
+}
 
 /**
  * List of the changes of one pool.

@@ -106,6 +106,12 @@ final class ConsoleEventsIT {
         assertThat(browser.text(".latest")).containsOnlyOnce("crash loop").contains("Events may be missing");
         browser.awaitText("#tile-flapping strong", "1");
         browser.awaitText("#health", "Host app-04 is down.");
+        browser.resize(1280, 800);
+        assertThat(
+                        browser.holds(
+                                "[...document.querySelectorAll('.pools :is(.name, .holder)')].every((each) => each.scrollWidth <= each.clientWidth)"))
+                .as("no name is cut off")
+                .isTrue();
         browser.awaitText(".latest", "job manage.py backup (/etc/cron.d/shop:4)");
 
         browser.click(".latest a[href*='host=app-04'][href*='cause=silent']");
@@ -130,7 +136,8 @@ final class ConsoleEventsIT {
         browser.awaitText(".job-table", "failed on db-2 · 4.2s · exit status 3");
         assertThat(browser.text(".job-table"))
                 .contains("backup", "0 3 * * *", "Europe/Berlin", "ok on db-1 · 1m 1s")
-                .contains("manage.py backup", "/etc/cron.d/shop:4", "OSError: <b>disk</b> is full");
+                .contains("manage.py backup", "/etc/cron.d/shop:4", "OSError: <b>disk</b> is full")
+                .doesNotContain("Traceback?");
         assertThat(browser.holds("document.querySelector('.run-strip .bad + .good')"))
                 .isTrue();
     }
