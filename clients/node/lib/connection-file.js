@@ -16,6 +16,7 @@ const pipes = new Map();
  * contain the token, because they are logged.
  */
 class ConnectionFile {
+  /** @type {string} */
   #name;
   /** @type {string | undefined} */
   #content;
