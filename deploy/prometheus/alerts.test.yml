@@ -277,6 +277,51 @@ tests:
         exp_samples:
           - {labels: '{alertname="CoordinatorVoterUnheard"}', value: 1}
 
+  # In three sites, a link breaks and a pool loses its standby in the other site.
+  - interval: 1m
+    input_series:
+      - series: 'coordinator_site_nodes{job="coordinator", instance="n1", site_name="fra"}'
+        values: '1x60'
+      - series: 'coordinator_site_nodes{job="coordinator", instance="n1", site_name="ams"}'
+        values: '1x60'
+      - series: 'coordinator_site_nodes{job="coordinator", instance="n1", site_name="hel"}'
+        values: '1x60'
+      - series: 'coordinator_site_loss_keeps_quorum{job="coordinator", instance="n1", site_name="fra"}'
+        values: '1x10 0x50'
+      - series: 'coordinator_site_loss_pools_without_standby{job="coordinator", instance="n1", site_name="fra"}'
+        values: '0x10 1x50'
+      - series: 'coordinator_link_broken{job="coordinator", instance="n1", node="n3"}'
+        values: '0x10 1x50'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorLinkBroken"}', value: 1}
+          - {labels: '{alertname="CoordinatorSiteLossStopsCluster"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 45m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorLinkBroken"}', value: 1}
+          - {labels: '{alertname="CoordinatorSiteLossStopsCluster"}', value: 1}
+          - {labels: '{alertname="CoordinatorSiteLossStopsPools"}', value: 1}
+
+  # A cluster in one site is not meant to survive its loss.
+  - interval: 1m
+    input_series:
+      - series: 'coordinator_site_nodes{job="coordinator", instance="n1", site_name="fra"}'
+        values: '1x60'
+      - series: 'coordinator_site_loss_keeps_quorum{job="coordinator", instance="n1", site_name="fra"}'
+        values: '1x10 0x50'
+      - series: 'coordinator_site_loss_pools_without_standby{job="coordinator", instance="n1", site_name="fra"}'
+        values: '0x10 1x50'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 45m
+        exp_samples: []
+
   # Repeated elections. A single one causes no alert.
   - interval: 15s
     input_series:

@@ -34,6 +34,41 @@ groups:
           description: >-
             The node is down, or can't reach the leader's raft port. Check the network and the certificate of the node.
 
+      - alert: CoordinatorLinkBroken
+        expr: coordinator_link_broken == 1
+        for: 2m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} doesn't reach {{ $labels.node }}, although both run"
+          description: >-
+            The cluster may serve now, and stop when another node fails. Check routes and firewalls between the two nodes' raft
+            addresses. See docs/reference/links.md#broken-links.
+
+      - alert: CoordinatorSiteLossStopsCluster
+        # One site is always needed if the nodes are in fewer than three.
+        expr: >-
+          min by (job, site_name) (coordinator_site_loss_keeps_quorum) == 0
+          and on (job) count by (job) (max by (job, site_name) (coordinator_site_nodes) > 0) >= 3
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.job }} would not survive the loss of {{ $labels.site_name }}"
+          description: >-
+            The nodes outside that site might have no quorum. coordctl doctor says why. See
+            docs/reference/links.md#the-loss-of-a-site.
+
+      - alert: CoordinatorSiteLossStopsPools
+        expr: >-
+          max by (job, site_name) (coordinator_site_loss_pools_without_standby) > 0
+          and on (job) count by (job) (max by (job, site_name) (coordinator_site_nodes) > 0) >= 2
+        for: 30m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $value }} pools would have no primary without {{ $labels.site_name }}"
+          description: >-
+            They are paused, or have no eligible instance in another site. coordctl doctor names them. See
+            docs/reference/links.md#the-loss-of-a-site.
+
       - alert: CoordinatorElections
         expr: max by (job) (max_over_time(coordinator_raft_term[15m]) - min_over_time(coordinator_raft_term[15m])) > 3
         labels: {severity: ticket}

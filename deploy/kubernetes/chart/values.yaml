@@ -42,6 +42,14 @@ resources:
 spread: ScheduleAnyway
 zones: true
 
+# Sites of the nodes: see "Sites" in docs/operate/kubernetes.md. Set one of these two.
+# The site of each pod in the order of their numbers, for example [fra, ams, hel]. This doesn't place the pods.
+sites: []
+# Label of a pod that names its site, for example topology.kubernetes.io/zone.
+siteLabel: ""
+# The nodes in this site are witnesses: they vote, but lead only until another node can.
+witnessSite: ""
+
 # Port for DNS (docs/guide/dns.md) of the pods and the Service, above 1023; 0: no DNS.
 dnsPort: 0
 # An upgrade that sets or changes the DNS port needs --force. To confirm that, set this to the number in the message.

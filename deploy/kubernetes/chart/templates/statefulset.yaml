@@ -9,6 +9,26 @@
 {{- /* The only initial node would create a second cluster after the loss of its volume. */}}
 {{- fail (printf "To scale, nodes and replicas must be at least 3, not %v and %d." .Values.nodes $replicas) }}
 {{- end }}
+{{- $sites := .Values.sites | default list }}
+{{- if not (kindIs "slice" $sites) }}
+{{- fail (printf "sites must be a list such as [fra, ams, hel], not %v. With --set, write {fra,ams,hel}." $sites) }}
+{{- end }}
+{{- $sites = toStrings $sites }}
+{{- $witnessSite := .Values.witnessSite | default "" | toString }}
+{{- range compact (list $witnessSite) | concat $sites }}
+{{- if not (regexMatch "^[A-Za-z0-9._-]{1,63}$" .) }}
+{{- fail (printf "A site must be 1 to 63 characters of [A-Za-z0-9._-], not %q." .) }}
+{{- end }}
+{{- end }}
+{{- if and $sites .Values.siteLabel }}
+{{- fail "Set sites or siteLabel, not both." }}
+{{- end }}
+{{- if and $sites (lt (len $sites) $replicas) }}
+{{- fail (printf "sites must name the site of each of the %d pods, not of %d." $replicas (len $sites)) }}
+{{- end }}
+{{- if and $witnessSite (not .Values.siteLabel) (not (has $witnessSite $sites)) }}
+{{- fail (printf "witnessSite must be one of sites, or needs siteLabel: %s" $witnessSite) }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -36,6 +56,16 @@ spec:
             - |
               rm -f /tmp/http.sock # That of a killed node would fail the liveness probe during a long start.
               start=/opt/coordinator/deploy/container/entrypoint.sh
+              {{- if $sites }}
+              sites=({{ join " " $sites }})
+              export COORDINATOR_NODE_SITE=${sites[${COORDINATOR_NODE_ID##*-}]}
+              {{- else if .Values.siteLabel }}
+              # A pod without the label starts without a site, and coordctl doctor reports that.
+              [[ -z $SITE ]] || export COORDINATOR_NODE_SITE=$SITE
+              {{- end }}
+              {{- if $witnessSite }}
+              [[ ${COORDINATOR_NODE_SITE:-} != "{{ $witnessSite }}" ]] || export COORDINATOR_NODE_WITNESS=true
+              {{- end }}
               if ((${COORDINATOR_NODE_ID##*-} < {{ .Values.nodes }})); then
                 exec bash -p "$start"{{ if .Values.restore }} restore{{ end }}
               fi
@@ -48,6 +78,10 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: COORDINATOR_NODE_ID
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            {{- with .Values.siteLabel }}
+            - name: SITE
+              valueFrom: {fieldRef: {fieldPath: {{ printf "metadata.labels['%s']" . | quote }}}}
+            {{- end }}
             - name: COORDINATOR_CLUSTER_ID
               value: {{ include "coordinator.clusterId" . | quote }}
             - name: COORDINATOR_CLUSTER_NODES

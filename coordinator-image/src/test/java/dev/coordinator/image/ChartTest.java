@@ -143,6 +143,50 @@ final class ChartTest {
         assertThat(configuration(objects).webhooks()).hasSize(1);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        sites: [fra, 2, hel]                   | ha-0 | ''  | fra false
+        sites: [fra, 2, hel]                   | ha-1 | ''  | 2 false
+        sites: [fra, 2, hel]                   | ha-2 | ''  | hel true
+        siteLabel: topology.kubernetes.io/zone | ha-0 | hel | hel true
+        siteLabel: topology.kubernetes.io/zone | ha-2 | ''  | none false
+        """)
+    void eachPodGetsItsSite(String value, String pod, String label, String expected, @TempDir Path folder)
+            throws Exception {
+        StatefulSet set = first(StatefulSet.class, render(folder, "insecure: true\nwitnessSite: hel\n" + value));
+        String script = set.getSpec()
+                .getTemplate()
+                .getSpec()
+                .getContainers()
+                .get(0)
+                .getArgs()
+                .get(0);
+        String ofSites = script.substring(script.indexOf("start="), script.indexOf("if (("));
+        ProcessBuilder bash = new ProcessBuilder(
+                "bash",
+                "-c",
+                ofSites + "bash -c 'echo ${COORDINATOR_NODE_SITE-none} ${COORDINATOR_NODE_WITNESS-false}'");
+        bash.environment().putAll(Map.of("COORDINATOR_NODE_ID", pod, "SITE", label));
+
+        assertThat(bash.redirectErrorStream(true).start().inputReader().lines()).containsExactly(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        sites: [fra, ams]                          | each of the 3 pods, not of 2
+        sites: fra,ams,hel                         | must be a list
+        sites: [fra, new york, hel]                | not "new york"
+        {sites: [a, b, c], siteLabel: zone}        | not both
+        {sites: [a, b, c], witnessSite: d}         | must be one of sites
+        """)
+    void wrongSitesAreRejected(String values, String message, @TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("values.yaml"), values);
+
+        assertThatThrownBy(() ->
+                        template().set("insecure", true).withValuesFile(file).call())
+                .hasMessageContaining(message);
+    }
+
     @Test
     void coordctlInAPodUsesTheCertificateOfItsNode(@TempDir Path folder) throws IOException {
         Map<String, String> environment = environment(render(folder, "tls: {secret: pki}"));

@@ -55,6 +55,7 @@ public final class ConsoleFiles {
             "route.js",
             "session.js",
             "sign-in.js",
+            "site-cards.js",
             "source.js",
             "time-range.js",
             "timeline.js",

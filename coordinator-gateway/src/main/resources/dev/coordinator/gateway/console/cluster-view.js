@@ -1,7 +1,7 @@
-/** Page of the cluster: a picture of the nodes, their findings, and charts. */
+/** Page of the cluster: pictures of the sites and the nodes, their findings, and charts. */
 
 /** @import {Child} from './dom.js' */
-/** @import {Cluster, ClusterNode, Context, Finding, NodeChange, NodeReport, Page, Status, Tone} from './types.js' */
+/** @import {Cluster, ClusterNode, Context, Finding, NodeChange, NodeReport, Page, Site, Status, Tone} from './types.js' */
 
 import { get } from './api.js';
 import { activityCharts } from './charts.js';
@@ -10,6 +10,7 @@ import { micros, rough } from './durations.js';
 import { Feed } from './feed.js';
 import { bytes, localTime, words } from './format.js';
 import { badge, card, counted, empty, factList, findingList, icon, number } from './parts.js';
+import { hasSites, linkCard, siteCard } from './site-cards.js';
 
 const PAUSE_MS = 3_000;
 const DAY_MS = 86_400_000;
@@ -38,6 +39,7 @@ export class ClusterView {
   source;
   #context;
   #changes;
+  #sites;
 
   /** @param {Context} context */
   constructor(context) {
@@ -45,12 +47,25 @@ export class ClusterView {
     this.source = context.cluster.source;
     /** @type {Feed<{changes: NodeChange[]}>} */
     this.#changes = new Feed((_, signal) => get('cluster/changes', {}, { signal }), PAUSE_MS, context);
+    /** @type {Feed<{sites: Site[]}>} */
+    this.#sites = new Feed((_, signal) => this.#readSites(signal), PAUSE_MS, context);
+  }
+
+  /**
+   * The read visits all pools, so it is made only if nodes name sites. It is stale, because it matters most without a quorum.
+   *
+   * @param {AbortSignal} signal
+   */
+  async #readSites(signal) {
+    const status = this.#context.cluster.data?.status ?? (await get('cluster/status', {}, { signal }));
+    return hasSites(status) ? get('sites', { consistency: 'CONSISTENCY_STALE' }, { signal }) : { sites: [] };
   }
 
   /** @param {AbortSignal} signal */
   run(signal) {
     this.#context.cluster.poke();
     this.#changes.run(signal);
+    this.#sites.run(signal);
   }
 
   poolChanged() {
@@ -82,9 +97,11 @@ export class ClusterView {
         findings.filter((each) => each.nodeId === node.nodeId),
       );
     const followers = status.nodes.filter((node) => node !== leader);
+    const sites = this.#sites.data?.sites ?? [];
     return [
       h('p', { id: 'health', class: `health ${tone}` }, icon(tone), sentence),
       findingList(findings.filter((each) => !status.nodes.some((node) => node.nodeId === each.nodeId))),
+      sites.length > 0 && siteCard(status, sites),
       h(
         'section',
         { id: 'nodes', class: `nodes ${leader ? 'led' : ''}`, 'aria-label': 'Nodes' },
@@ -98,6 +115,7 @@ export class ClusterView {
             ),
           ),
       ),
+      linkCard(status),
       activityCharts(activity.periods),
       h('div', { id: 'columns', class: 'columns' }, nodeChanges(this.#changes.data?.changes ?? []), about(status)),
     ];
@@ -111,7 +129,8 @@ function quorum(status, findings) {
   }
   const voters = status.nodes.filter((node) => node.standing !== 'NODE_STANDING_JOINING');
   const up = voters.filter((node) => isReachable(node, status)).length;
-  const spare = up - (Math.floor(voters.length / 2) + 1);
+  const byLinks = status.criticalNodeIds.length > 0 ? status.criticalNodeIds.length - 1 : Infinity;
+  const spare = Math.min(byLinks, up - (Math.floor(voters.length / 2) + 1));
   const isBad = findings.some((each) => each.severity === 'SEVERITY_PROBLEM');
   return [
     isBad ? 'bad' : findings.length > 0 || up < voters.length ? 'doubtful' : 'good',
@@ -123,7 +142,8 @@ function quorum(status, findings) {
 /** @type {(node: ClusterNode, status: Status) => [Tone, string]} */
 function role(node, status) {
   if (!isReachable(node, status)) {
-    return ['bad', 'no response'];
+    const runs = status.links.some((link) => link.to === node.nodeId && link.broken);
+    return ['bad', runs ? 'broken link' : 'no response'];
   }
   if (node.standing !== 'NODE_STANDING_MEMBER') {
     return ['doubtful', words(node.standing, 'NODE_STANDING_')];
@@ -154,11 +174,12 @@ function nodeCard(node, status, report, findings) {
     ['Version', report ? report.version : '–'],
   ];
   const uptime = report ? ` · up ${rough(Number(report.uptimeMs))}` : '';
+  const place = [node.site && `Site ${node.site} · `, node.witness ? 'Witness · ' : ''].join('');
   return h(
     'div',
     { class: 'card node', 'data-node': node.nodeId },
     h('div', { class: 'card-head' }, h('h2', {}, node.nodeId, isSelf && h('small', {}, ' this node')), badge(...role(node, status))),
-    h('p', { class: 'note' }, `API ${node.apiAddress} · Raft ${node.raftAddress}${uptime}`),
+    h('p', { class: 'note' }, `${place}API ${node.apiAddress} · Raft ${node.raftAddress}${uptime}`),
     factList(figures),
     findingList(findings),
   );

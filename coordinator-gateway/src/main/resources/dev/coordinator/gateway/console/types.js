@@ -51,10 +51,13 @@
  * @typedef {{pool: string, kind: string, instanceIds: string[], text: string, withinMs: string}} DrainStep
  * @typedef {{steps: DrainStep[], truncated: boolean, comment: string, drainedLabels: string}} DrainPreview
  * @typedef {{nodeId: string, apiAddress: string, raftAddress: string, standing: string, withinReach?: boolean,
- *   behind?: string}} ClusterNode
+ *   behind?: string, site: string, witness: boolean, electionTimeoutMs: string,
+ *   electionTimeoutFixed: boolean}} ClusterNode
+ * @typedef {{from: string, to: string, reachable: boolean, roundTripUs: string, broken: boolean}} NodeLink
+ * @typedef {{name: string, nodeIds: string[], instances: number, primaries: number, verdict?: Finding}} Site
  * @typedef {{clusterId: string, clusterName: string, nodeId: string, role: string, term: string, leaderId: string,
  *   appliedIndex: string, committedIndex: string, instances: string, rulesVersion: string, wallTimeMs: string,
- *   nodes: ClusterNode[], findings: Finding[]}} Status
+ *   nodes: ClusterNode[], links: NodeLink[], criticalNodeIds: string[], findings: Finding[]}} Status
  * @typedef {{nodeId: string, version: string, uptimeMs: string, connections: number, diskFreeBytes: string,
  *   logWrites?: {count: string, p99Us: string}, certificateEndMs: string, findings: Finding[]}} NodeReport
  * @typedef {{endMs: string, lengthMs: number, checkIns: number, failovers: number, handovers: number,

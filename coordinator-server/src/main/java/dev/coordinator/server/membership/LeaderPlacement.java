@@ -40,6 +40,9 @@ public final class LeaderPlacement {
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
 
+    /** If no attempt was needed for this long after a pause, the next pause is the first again. */
+    private static final Duration CALM = Duration.ofMinutes(1);
+
     /** Time in which a new leader learns whether an operator has chosen it. */
     private static final Duration NEW_LEADER = Duration.ofSeconds(5);
 
@@ -61,6 +64,7 @@ public final class LeaderPlacement {
 
     private volatile Optional<PreferredSite> preference = Optional.empty();
     private Optional<OwnTerm> leadership = Optional.empty();
+    private Optional<PreferredSite> lastPreference = Optional.empty();
     private long drainAttemptAtNanos;
     private long attemptAtNanos;
     private Duration pause = FIRST_PAUSE;
@@ -144,6 +148,11 @@ public final class LeaderPlacement {
                 .filter(known -> known.term == log.term())
                 .orElseGet(() -> new OwnTerm(log.term(), now, preferred));
         leadership = Optional.of(current);
+        if (!preferred.equals(lastPreference)) {
+            lastPreference = preferred;
+            pause = FIRST_PAUSE;
+            attemptAtNanos = now;
+        }
         Optional<SiteName> site = preferred.map(PreferredSite::site);
         if (draining.getAsBoolean()) {
             if (now - drainAttemptAtNanos >= 0) {
@@ -188,7 +197,7 @@ public final class LeaderPlacement {
                         .thenComparing(peer -> -reached(peer.info().node(), links))
                         .thenComparing(peer -> peer.info().node()));
         if (successor.isPresent()) {
-            boolean wasCalm = now - attemptAtNanos > LONGEST_PAUSE.toNanos();
+            boolean wasCalm = now - attemptAtNanos > CALM.toNanos();
             pause = wasCalm ? FIRST_PAUSE : pause;
             attemptAtNanos = now + pause.toNanos();
             pause = Comparators.min(LONGEST_PAUSE, pause.multipliedBy(2));

@@ -24,7 +24,7 @@ public final class LinkMetrics {
 
     /** A site, and what its loss would mean. */
     public record SiteFigures(
-            String name, boolean keepsQuorum, int poolsWithoutStandby, int primaries, int instances) {}
+            String name, boolean keepsQuorum, int poolsWithoutStandby, int nodes, int primaries, int instances) {}
 
     LinkMetrics(MetricFactory metrics) {
         metrics.optionalGauge(
@@ -57,6 +57,11 @@ public final class LinkMetrics {
                 "coordinator_site_loss_pools_without_standby",
                 "On the leader: pools that would have no primary after the loss of that site.",
                 SiteFigures::poolsWithoutStandby);
+        bySite(
+                metrics,
+                "coordinator_site_nodes",
+                "On the leader: nodes in that site, whether or not they run.",
+                SiteFigures::nodes);
         bySite(metrics, "coordinator_site_primaries", "On the leader: primaries in that site.", SiteFigures::primaries);
         bySite(
                 metrics,

@@ -115,6 +115,19 @@ class LeaderPlacementTest {
     }
 
     @Test
+    void newPreferenceDoesNotWaitForThePauseAfterFailedAttempts() {
+        LinkedNodes nodes = new LinkedNodes("fra", "ams", "hel");
+        LeaderPlacement placement = place(nodes);
+        placement.prefer(site("ams", 1));
+        nodes.run(200);
+
+        placement.prefer(site("hel", 2));
+        nodes.run(1);
+
+        assertThat(successors).endsWith(id(3));
+    }
+
+    @Test
     void leaderFollowsThePreferredSiteOnceItHasBeenBackForAWhile() {
         LinkedNodes nodes = new LinkedNodes("fra", "ams", "hel*").stop(2);
         place(nodes).prefer(site("ams", 1));

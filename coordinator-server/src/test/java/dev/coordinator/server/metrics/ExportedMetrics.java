@@ -23,6 +23,7 @@ import dev.coordinator.server.metrics.MetricsRegistry.NodeStatus;
 import dev.coordinator.server.outbox.Outbox.WebhookName;
 import dev.coordinator.server.webhook.Webhooks.DeliveryMetrics.AttemptOutcome;
 import dev.coordinator.server.webhook.Webhooks.WebhookStatus;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +75,12 @@ final class ExportedMetrics {
                         List.of("w"),
                         () -> List.of(new WebhookStatus(new WebhookName("w"), 1, 1, true, Optional.empty())));
         metricsRegistry.webhooks().attemptEnded(new WebhookName("w"), AttemptOutcome.DELIVERED, 1);
+        metricsRegistry
+                .links()
+                .updateLinks(
+                        Duration.ofSeconds(1),
+                        List.of(new LinkMetrics.MeasuredLink("n2", true, false, Optional.of(Duration.ofMillis(1)))));
+        metricsRegistry.links().updateSites(List.of(new LinkMetrics.SiteFigures("fra", true, 1, 1, 1, 1)));
         metricsRegistry.registerStalls(() -> false, () -> 0);
         metricsRegistry.registerGauges(
                 () -> new LogPosition(true, true, 1, 1, 1, 1),

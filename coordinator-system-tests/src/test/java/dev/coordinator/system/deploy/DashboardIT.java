@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -58,6 +59,7 @@ final class DashboardIT {
                 .withSteadyLeader()
                 .withTls(new TestAuthority("An authority"))
                 .withRaft("snapshot_interval: 10s")
+                .withEnvironment(Map.of("COORDINATOR_NODE_SITE", "fra"))
                 .with("metrics: {max_pools: 5}\n")
                 .start(folder);
         load = new FailoverLoad(nodes.rawChannel(0));

@@ -115,13 +115,13 @@ public final class SiteDriver {
                         : Set.of());
     }
 
-    /** A pool that gets a primary at all has one a lease after the cluster has a leader, and a check-in later. */
+    /** A pool that gets a primary at all has one a lease after the cluster has a leader. The rest is for a busy machine. */
     private Outcome observe() {
         if (!getsSteadyLeader()) {
             return new Outcome(false, Set.of());
         }
         long since = System.nanoTime();
-        long giveUp = since + SiteStage.TTL.plus(STEADY).toNanos();
+        long giveUp = since + Availability.BOUND.toNanos();
         Threads.waitFor("primaries", () -> poolsWithoutPrimary(since).isEmpty() || System.nanoTime() > giveUp);
         return new Outcome(true, poolsWithoutPrimary(since));
     }

@@ -144,7 +144,7 @@ public final class SiteCensus implements PoolScanner.PoolVisitor {
     /** Creates what the metrics need of a site. */
     @FunctionalInterface
     public interface FiguresFactory<T> {
-        T of(String name, boolean keepsQuorum, int poolsWithoutStandby, int primaries, int instances);
+        T of(String name, boolean keepsQuorum, int poolsWithoutStandby, int nodes, int primaries, int instances);
     }
 
     public <T> List<T> figures(Optional<NodeId> leader, FiguresFactory<T> factory) {
@@ -153,6 +153,7 @@ public final class SiteCensus implements PoolScanner.PoolVisitor {
                         site.getName(),
                         site.getQuorum() == SiteQuorum.SITE_QUORUM_KEPT,
                         site.getPoolsWithoutStandby(),
+                        site.getNodeIdsCount(),
                         site.getPrimaries(),
                         site.getInstances()))
                 .toList();
