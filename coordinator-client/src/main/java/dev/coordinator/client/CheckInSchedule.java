@@ -10,7 +10,11 @@ final class CheckInSchedule {
     /** Used until the first response sets the interval. */
     private static final Duration FIRST_INTERVAL = Duration.ofSeconds(3);
 
+    /** A node on the same network responds sooner, even if it holds a request back for the next commit. */
+    private static final Duration SLOW_RESPONSE = Duration.ofMillis(500);
+
     private Duration interval = FIRST_INTERVAL;
+    private Duration slowResponse = Duration.ZERO;
     private ClockDeadline due = ClockDeadline.NEVER;
     private ClockDeadline timeout = ClockDeadline.NEVER;
     private ClockDeadline earliestNext = ClockDeadline.NEVER;
@@ -35,6 +39,22 @@ final class CheckInSchedule {
         interval = next.compareTo(half) > 0 ? next : half;
         failures = 0;
         finishRequest(now.after(next));
+    }
+
+    /** Records how long a response took, also a late one. Each further response takes a quarter off a slow one. */
+    void recordResponseTime(Duration took) {
+        Duration fading = slowResponse.minus(slowResponse.dividedBy(4));
+        Duration slowest = took.compareTo(fading) > 0 ? took : fading;
+        slowResponse = slowest.compareTo(SLOW_RESPONSE) > 0 ? slowest : Duration.ZERO;
+    }
+
+    /**
+     * The interval from which timeouts derive. After slow responses it is so long that a third of it is three times as
+     * long as they took: a distant node that loses a packet is still better than a new connection to the next one.
+     */
+    Duration intervalForTimeouts() {
+        Duration bySlowResponses = slowResponse.multipliedBy(9);
+        return bySlowResponses.compareTo(interval) > 0 ? bySlowResponses : interval;
     }
 
     void requestFailed(ClockDeadline retry) {

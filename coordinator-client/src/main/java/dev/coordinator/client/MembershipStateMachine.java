@@ -357,6 +357,8 @@ final class MembershipStateMachine {
 
     private void applyResponse(LeaseTime now, SentRequest attempt, CheckInResponse response) {
         storeResponse(attempt, response);
+        checkInSchedule.recordResponseTime(
+                Duration.ofNanos(now.earliestNanos() - attempt.startedAt().latestNanos()));
         if (inFlightRequests.isLatest(attempt.seq())) {
             checkInSchedule.responseReceived(now, ResponseValidator.checkInDelay(response));
         }
@@ -636,8 +638,10 @@ final class MembershipStateMachine {
     private Duration attemptTimeout(LeaseTime now) {
         return localLease instanceof HeldLease held
                 ? backoffPolicy.holderAttemptTimeout(
-                        checkInSchedule.failures(), checkInSchedule.interval(), now.remainingUntil(held.end()))
-                : backoffPolicy.attemptTimeout(checkInSchedule.failures(), checkInSchedule.interval());
+                        checkInSchedule.failures(),
+                        checkInSchedule.intervalForTimeouts(),
+                        now.remainingUntil(held.end()))
+                : backoffPolicy.attemptTimeout(checkInSchedule.failures(), checkInSchedule.intervalForTimeouts());
     }
 
     private List<Effect> takeEffects(LeaseTime now) {

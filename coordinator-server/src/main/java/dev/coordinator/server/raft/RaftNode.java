@@ -109,6 +109,7 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
     private final Time time;
     private volatile boolean draining;
     private volatile String report = "";
+    private volatile Duration slowestRoundTrip = Duration.ZERO;
     private volatile Set<NodeId> otherWitnesses = Set.of();
     private volatile Supplier<Optional<LinkReport>> links = Optional::empty;
     private volatile Supplier<Optional<LeaderChoice>> leaderChoice = Optional::empty;
@@ -304,6 +305,7 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
     @Override
     public void linksMeasured(Duration roundTrip, Set<NodeId> witnesses) {
         otherWitnesses = witnesses;
+        slowestRoundTrip = roundTrip;
         if (!stopping && electionTimeout.follow(roundTrip)) {
             LOG.info(
                     "event=election-timeout-changed timeout_ms={} round_trip_ms={}",
@@ -311,6 +313,11 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
                     roundTrip.toMillis());
             failureDetector.timeoutChanged();
         }
+    }
+
+    /** Of the links from this node; zero until they are measured. */
+    public Duration slowestRoundTrip() {
+        return slowestRoundTrip;
     }
 
     /** Sets what other nodes receive with the info of this node. The suppliers must not block. */

@@ -50,6 +50,14 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
      */
     static final int MAX_IN_FLIGHT_BATCHES = 1;
 
+    /**
+     * The same over slow links. With one batch, a check-in at a follower would wait for the previous forwarded batch, and
+     * then for the previous commit: up to five round trips instead of two.
+     */
+    static final int MAX_IN_FLIGHT_OVER_SLOW_LINKS = 4;
+
+    private static final Duration SLOW_LINK = Duration.ofMillis(100);
+
     /** Maximum number of changes of one entry that are announced to other nodes. They learn of more by the log. */
     static final int MAX_ANNOUNCED = 128;
 
@@ -75,6 +83,8 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
 
     /** Read without the lock, which the blocked thread may hold. */
     private volatile boolean stalled;
+
+    private volatile int window = MAX_IN_FLIGHT_BATCHES;
 
     /** The last batch with commands that this node has appended, until it is applied. */
     private @Nullable InFlightBatch lastWithCommands;
@@ -291,6 +301,11 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
         }
         queued.forEach(pendingCommand -> pendingCommand.failed(CommandFailure.NODE_STALLED));
         appended.forEach(batch -> batch.failed(CommandFailure.OUTCOME_UNKNOWN));
+    }
+
+    /** Sets the round trip of this node's slowest link, by which more batches may be in flight. */
+    public void followLinks(Duration roundTrip) {
+        window = roundTrip.compareTo(SLOW_LINK) < 0 ? MAX_IN_FLIGHT_BATCHES : MAX_IN_FLIGHT_OVER_SLOW_LINKS;
     }
 
     boolean isStalled() {
@@ -543,11 +558,11 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
             updateRoute();
         }
         if (leaderRoute instanceof LeaderRoute.Local local) {
-            while (log != null && commandQueue.isReady() && local.routeState().hasFewerThan(MAX_IN_FLIGHT_BATCHES)) {
+            while (log != null && commandQueue.isReady() && local.routeState().hasFewerThan(window)) {
                 appendNextBatch(local);
             }
         } else if (leaderRoute instanceof LeaderRoute.Remote remote) {
-            while (commandQueue.isReady() && remote.routeState().hasFewerThan(MAX_IN_FLIGHT_BATCHES)) {
+            while (commandQueue.isReady() && remote.routeState().hasFewerThan(window)) {
                 forward(remote);
             }
         } else if (commandQueue.isReady()) {

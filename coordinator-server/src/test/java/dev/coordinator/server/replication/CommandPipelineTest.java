@@ -82,6 +82,23 @@ final class CommandPipelineTest {
     }
 
     @Test
+    void overASlowLinkACommandDoesNotWaitForThePreviousCommit() {
+        PipelineFixture pipelineFixture = PipelineFixture.leading();
+        pipelineFixture.commandPipeline.followLinks(Duration.ofMillis(300));
+        List<RecordingCommandCallback> callbacks = new ArrayList<>();
+
+        for (int i = 0; i < CommandPipeline.MAX_IN_FLIGHT_OVER_SLOW_LINKS + 2; i++) {
+            callbacks.add(pipelineFixture.barrier());
+        }
+
+        assertThat(commands(pipelineFixture)).containsExactly(1, 1, 1, 1);
+        pipelineFixture.log.commit(pipelineFixture.replica);
+        assertThat(commands(pipelineFixture)).containsExactly(1, 1, 1, 2);
+        pipelineFixture.log.commitAll(pipelineFixture.replica);
+        callbacks.forEach(each -> assertThat(each.calls).containsExactly(CommandResult.BARRIER_PASSED));
+    }
+
+    @Test
     void nextBatchIsInFlightBeforeTheCallbacksOfThisOneRun() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
         List<Integer> inFlight = new ArrayList<>();

@@ -75,11 +75,16 @@ final class Probes {
         this.isTimed = isTimed;
     }
 
-    /** Creates all pools, and starts the probes. */
-    void start(List<String> steadyPools, Duration steadyInterval, Duration steadyTtl) {
-        steadyPools.forEach(pool -> create(pool, steadyInterval.toMillis(), steadyTtl.toMillis(), true));
-        create(CONTESTED, 1_000, 3_000, false);
-        create(MOVING, 1_000, 3_000, false);
+    /**
+     * Creates all pools, and starts the probes.
+     *
+     * @param interval of all pools of the clients
+     * @param sharedTtl of those that all clients share
+     */
+    void start(List<String> steadyPools, Duration interval, Duration steadyTtl, Duration sharedTtl) {
+        steadyPools.forEach(pool -> create(pool, interval.toMillis(), steadyTtl.toMillis(), true));
+        create(CONTESTED, interval.toMillis(), sharedTtl.toMillis(), false);
+        create(MOVING, interval.toMillis(), sharedTtl.toMillis(), false);
         create(EXPIRING, 250, 1_000, false);
         for (int node : all) {
             create(register(node), 1_000, 12_000, false);

@@ -51,6 +51,8 @@ final class Stage {
     /** Outlasts a restart on a loaded machine, so a lease that expires shows that a death was missed. */
     private static final Duration STEADY_TTL_WITH_AGENTS = Duration.ofSeconds(60);
 
+    private static final Duration SHARED_TTL = Duration.ofSeconds(3);
+
     static final int FAIL_STOP = 70;
     static final int KILLED = 137;
     static final int STOPPED = 143;
@@ -220,10 +222,13 @@ final class Stage {
         List<String> steadyPools =
                 clients.stream().map(RecordingClient::steadyPool).toList();
         if (plan.has(Option.DISTANT_SITES)) {
-            probes.start(steadyPools, SiteLoss.TTL.dividedBy(4), SiteLoss.TTL);
+            probes.start(steadyPools, SiteLoss.TTL.dividedBy(4), SiteLoss.TTL, SiteLoss.TTL);
         } else {
             probes.start(
-                    steadyPools, Duration.ofSeconds(1), plan.has(Option.AGENTS) ? STEADY_TTL_WITH_AGENTS : STEADY_TTL);
+                    steadyPools,
+                    Duration.ofSeconds(1),
+                    plan.has(Option.AGENTS) ? STEADY_TTL_WITH_AGENTS : STEADY_TTL,
+                    SHARED_TTL);
         }
         for (RecordingClient client : clients) {
             HostAgent agent = agents.get(client);

@@ -235,6 +235,7 @@ public final class CoordinatorNode implements AutoCloseable {
                                 peerStatusTracker::tick,
                                 new PreferredSiteReader(reads, peerStatusTracker, leaderPlacement)::tick,
                                 () -> {
+                                    commandPipeline.followLinks(log.slowestRoundTrip());
                                     if (log.status().leader().isEmpty()) {
                                         peerStatusTracker.refresh();
                                     }
