@@ -816,6 +816,22 @@ tests:
           - {labels: '{alertname="CoordinatorIssuerKeysLeftOut"}', value: 1}
           - {labels: '{alertname="CoordinatorWebhookFilesFailing"}', value: 1}
 
+  # Access rules: those of n1 keep differing; n2 differs only while a change is rolled out.
+  - interval: 1m
+    input_series:
+      - series: 'coordinator_access_differing_nodes{job="coordinator", instance="n1"}'
+        values: '2x20'
+      - series: 'coordinator_access_differing_nodes{job="coordinator", instance="n2"}'
+        values: '1x5 0x14'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorAccessRulesDiffer"}', value: 1}
+
   # A certificate of 24 hours: no alert until its renewal is late.
   - interval: 1m
     input_series:

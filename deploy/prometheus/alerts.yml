@@ -367,6 +367,16 @@ groups:
           description: >-
             The node continues with the old one, and would not start again. event=certificate-not-reloaded has the reason.
 
+      - alert: CoordinatorAccessRulesDiffer
+        expr: coordinator_access_differing_nodes > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} has other access rules than {{ $value }} of the other nodes"
+          description: >-
+            A revoked token may still work on some nodes, or a new one may fail there. coordctl doctor names the nodes and
+            the remedy.
+
       - alert: CoordinatorIssuerFailing
         expr: coordinator_issuers_failing > 0
         for: 15m
