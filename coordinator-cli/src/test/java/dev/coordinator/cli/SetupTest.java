@@ -219,6 +219,33 @@ class SetupTest {
         assertThat(names("n1")).doesNotContain("lb.example");
     }
 
+    @Test
+    void aRebuiltFolderKeepsTheAliasesOfTheCertificates() throws Exception {
+        setup(CLUSTER + " --alias lb.example --alias n1=203.0.113.1");
+        for (String lost : List.of("setup.json", "revisions.txt", "pki/ca.key")) {
+            Files.delete(file(lost));
+        }
+
+        assertThat(setup(CLUSTER + " --rebuild --cluster-id prod --replace-ca prepare")
+                        .status())
+                .isZero();
+        assertThat(setup("--replace-ca switch").status()).isZero();
+
+        assertThat(names("n1")).contains("lb.example", "203.0.113.1");
+        assertThat(names("n2")).contains("lb.example").doesNotContain("203.0.113.1", "10.0.0.1");
+    }
+
+    @Test
+    void onlyAFileThatRelease110WouldMisreadHasANewFormat() throws IOException {
+        setup(CLUSTER);
+
+        setup("--move n2=10.0.0.5 --witness n3");
+
+        assertThat(file("n1.node")).content().contains("node_file_format: 1");
+        assertThat(file("n2.node")).content().contains("node_file_format: 2");
+        assertThat(file("n3.node")).content().contains("node_file_format: 2");
+    }
+
     private String names(String node) throws Exception {
         return PemFile.certificates(node(node).certificate())
                 .get(0)
@@ -294,6 +321,8 @@ class SetupTest {
             --alias a/b                   | not a host name
             --cluster-id a.b              | --cluster-id must be
             --replace-ca switch           | the next step is --replace-ca prepare
+            --replace-ca finish           | the next step is --replace-ca prepare
+            --move n1=a,n2=b,n3=c --push  | would reach no node
             --unsafe-now                  | needs --restore
             --renew --days 0              | --days
             """)

@@ -27,6 +27,9 @@ import java.util.stream.Collectors;
  */
 final class CaReplacement {
 
+    /** The time of its creation follows. */
+    private static final String SUCCESSOR_NAME = "Coordinator CA ";
+
     private final CertificateDirectory pki;
     private final Path nextFolder;
     private final CertificateDirectory next;
@@ -70,6 +73,16 @@ final class CaReplacement {
         return Files.exists(previous) && prepared().isEmpty();
     }
 
+    /** Whether {@code switch} was interrupted. */
+    boolean isSwitching() {
+        return Files.exists(previous) && prepared().isPresent();
+    }
+
+    /** Whether the CA that issues is one that {@code prepare} has created. */
+    private boolean wasEverReplaced() throws IOException {
+        return pki.subjectOf(AUTHORITY).contains(SUCCESSOR_NAME);
+    }
+
     /** Whether this step is still to be done. */
     boolean isDue(CaStep step) {
         return switch (step) {
@@ -80,11 +93,11 @@ final class CaReplacement {
     }
 
     /** @throws UsageException if the step before this one is missing, or a later one was done */
-    void requireInOrder(CaStep step) {
+    void requireInOrder(CaStep step) throws IOException {
         String missing = switch (step) {
             case PREPARE -> Files.exists(previous) ? (hasSwitched() ? "finish" : "switch") : "";
             case SWITCH -> prepared().isEmpty() && !hasSwitched() ? "prepare" : "";
-            case FINISH -> prepared().isPresent() ? "switch" : "";
+            case FINISH -> prepared().isPresent() ? "switch" : hasSwitched() || wasEverReplaced() ? "" : "prepare";
         };
         if (!missing.isEmpty()) {
             throw new UsageException("--replace-ca " + step + ": the next step is --replace-ca " + missing + ".");
@@ -96,7 +109,7 @@ final class CaReplacement {
             next.create();
             // Another name than the old one, because some TLS libraries try only the first CA with a name.
             CertificateAuthority created =
-                    CertificateAuthority.create("Coordinator CA " + now.truncatedTo(ChronoUnit.MILLIS), now, lifetime);
+                    CertificateAuthority.create(SUCCESSOR_NAME + now.truncatedTo(ChronoUnit.MILLIS), now, lifetime);
             next.write(AUTHORITY, created.certificate(), created.key(), true);
         }
         trust(certificates(pki) + certificates(next));

@@ -114,6 +114,16 @@ final class CertificateDirectory {
         DurableFiles.regularTarget(certificate(name));
     }
 
+    /** The distinguished name of a certificate. */
+    String subjectOf(String name) throws IOException {
+        return read(certificate(name)).getSubjectX500Principal().getName();
+    }
+
+    /** The names and addresses for which a certificate is valid. */
+    List<String> hostsOf(String name) throws IOException {
+        return subject(name, read(certificate(name))).hosts();
+    }
+
     /** Subjects of all certificates except the authority, ordered by name. */
     List<CertificateSubject> subjects() throws IOException {
         List<CertificateSubject> subjects = new ArrayList<>();

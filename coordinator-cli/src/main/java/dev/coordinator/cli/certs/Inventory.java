@@ -98,8 +98,8 @@ record Inventory(
             return is == isWitness() ? this : new InventoryNode(name, host, port, joins, site, is, formerAddresses);
         }
 
-        InventoryNode joining() {
-            return new InventoryNode(name, host, port, true, site, witness, formerAddresses);
+        InventoryNode withJoins(boolean doesJoin) {
+            return new InventoryNode(name, host, port, doesJoin, site, witness, formerAddresses);
         }
 
         InventoryNode movedTo(String newHost, int newPort) {
@@ -230,6 +230,13 @@ record Inventory(
                 newCallers,
                 newAliases.isEmpty() ? null : newAliases,
                 former.isEmpty() ? null : former);
+    }
+
+    /** After a restore: all nodes create the new cluster together, also those that had joined the old one. */
+    Inventory withAllAsFirstNodes() {
+        List<InventoryNode> first =
+                nodes.stream().map(node -> node.withJoins(false)).toList();
+        return new Inventory(format, clusterId, revision, withAddresses(first), first, callers, aliases, formerTokens);
     }
 
     /** The first nodes, with the addresses to which they have moved. */

@@ -127,18 +127,32 @@ final class RevisionPush {
                 return Optional.of(names(PushVerdict.REFUSED) + " refused revision " + revision + ". "
                         + (hasReachedAny()
                                 ? "Only " + names(PushVerdict.CONFIRMED) + " installed it."
-                                : "No node was changed."));
+                                : "No node was changed.")
+                        + adviceIfOthersAccept(command));
             }
             if (!hasReachedAny()) {
                 return Optional.of((names(PushVerdict.UNCHANGED).isEmpty()
                                 ? "No node has confirmed revision " + revision + "."
-                                : "No node was changed, because this step of replacing the CA needs all of them.")
+                                : "No node was changed, because this step of replacing the CA needs all of them."
+                                        + " If a change can't wait for that, install the node files on the running nodes.")
                         + " To try again: " + command);
             }
             String missing = names(PushVerdict.MISSING);
             return Optional.of("Not all nodes have confirmed revision " + revision + "."
                     + (missing.isEmpty() ? "" : " The other nodes pass it on to " + missing + " as soon as they can.")
                     + " To check: " + command);
+        }
+
+        /** Only the operator knows which of two copies of the folder is right. */
+        private String adviceIfOthersAccept(String command) {
+            String accepting = names(PushVerdict.UNCHANGED);
+            return accepting.isEmpty() && !hasReachedAny()
+                    ? ""
+                    : (accepting.isEmpty() ? "" : " " + accepting + " would accept it.")
+                            + " If this copy of the folder is the right one, and another copy has changed "
+                            + names(PushVerdict.REFUSED)
+                            + ", keep this copy. Run there: sudo coordinator-server install"
+                            + " NODE.node --overwrite. Then: " + command;
         }
 
         List<Struct> json() {

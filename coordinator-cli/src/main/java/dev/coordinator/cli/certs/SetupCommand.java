@@ -117,14 +117,21 @@ public final class SetupCommand extends CliCommand {
         Optional<CaStep> step = Optional.ofNullable(caStep).map(CaStep::parse);
         Inventory stored = rebuilds ? Inventory.empty() : folder.read();
         requireConsistentOptions(stored);
-        step.ifPresent(folder.caReplacement()::requireInOrder);
+        if (step.isPresent()) {
+            folder.caReplacement().requireInOrder(step.get());
+        }
         Inventory planned =
                 changes.applyTo(stored, restore.newClusterId(context.time().millis()));
-        Inventory changed = rebuilds ? folder.rebuild(planned) : planned;
+        Inventory complete = rebuilds ? folder.rebuild(planned) : planned;
+        Inventory changed = restore.backup().isPresent() ? complete.withAllAsFirstNodes() : complete;
         Inventory before = rebuilds ? changed : stored;
         RevisionHistory history = rebuilds ? RevisionHistory.NONE : folder.history(stored);
         List<InventoryNode> running =
                 changed.nodes().stream().filter(before::hasInPlace).toList();
+        if (pushes && running.isEmpty()) {
+            throw new UsageException("--push would reach no node, because all are new or have moved. Leave it out, and"
+                    + " install the node files.");
+        }
         if (pushes && !isReadyToPush(folder, before, step)) {
             return ExitStatus.PRECONDITION;
         }
@@ -145,7 +152,7 @@ public final class SetupCommand extends CliCommand {
             steps.restore(restore.backup().get(), restore.installOptions());
         } else if (rebuilds) {
             steps.adoptRebuiltFolder(step);
-        } else if (pushed.isEmpty() || pushed.get().hasReachedAny() || running.isEmpty()) {
+        } else if (pushed.isEmpty() || pushed.get().hasReachedAny()) {
             steps.change(recertified, pushes, step);
         }
         print(written, expiry, summary(folder, before, after, written.files(), expiry), pushed, steps.lines());
@@ -174,6 +181,9 @@ public final class SetupCommand extends CliCommand {
     /** A step of replacing the CA would lock out a node that has missed the previous one. */
     private boolean isReadyToPush(SetupFolder folder, Inventory before, Optional<CaStep> step)
             throws IOException, GeneralSecurityException {
+        if (step.equals(Optional.of(CaStep.SWITCH)) && folder.caReplacement().isSwitching()) {
+            return true; // The folder's certificates are half replaced. The nodes still check the finished revision.
+        }
         CertificateAuthority unused = folder.signer(context.time().instant());
         if (step.filter(next -> next != CaStep.PREPARE && folder.caReplacement().isDue(next))
                 .isEmpty()) {

@@ -25,7 +25,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -139,10 +141,33 @@ final class SetupFolder {
         }
         return planned.with(
                         planned.clusterId(),
-                        planned.nodes().stream().map(InventoryNode::joining).toList(),
+                        planned.nodes().stream()
+                                .map(node -> node.withJoins(true))
+                                .toList(),
                         callers,
-                        planned.allAliases())
+                        withCertifiedAliases(planned))
                 .withoutFormerTokens();
+    }
+
+    /** Adds the further names in the nodes' certificates, so that the next ones have them too. */
+    private List<String> withCertifiedAliases(Inventory planned) throws IOException {
+        Map<String, List<String>> nodesByAlias = new LinkedHashMap<>();
+        for (InventoryNode node : planned.nodes()) {
+            for (String host : pki.hostsOf(node.name())) {
+                if (!node.isAt(host) && !planned.hostsOf(node).contains(host)) {
+                    nodesByAlias.computeIfAbsent(host, any -> new ArrayList<>()).add(node.name());
+                }
+            }
+        }
+        List<String> aliases = new ArrayList<>(planned.allAliases());
+        nodesByAlias.forEach((host, nodes) -> {
+            if (nodes.size() == planned.nodes().size()) {
+                aliases.add(host);
+            } else {
+                nodes.forEach(node -> aliases.add(node + "=" + host));
+            }
+        });
+        return aliases;
     }
 
     /** The nodes that have no certificate, or whose names have changed. */

@@ -161,7 +161,8 @@ final class SetupSteps {
                 .filter(node -> !isNew(node) && !before.hasInPlace(node))
                 .toList();
         String copyData = "If it moves to another machine, install the package there, and move its data directory,"
-                + " /var/lib/coordinator/%s, to that machine. Never start the old one again.";
+                + " which is node.data_dir in its configuration, to /var/lib/coordinator/%s on that machine. Never start the"
+                + " old one again.";
         if (moved.size() * 2 >= after.nodes().size()) {
             step("Stop each node. " + copyData.formatted("NODE"));
             step("Install each node with the new addresses:");

@@ -37,7 +37,8 @@ final class AccessChecks {
                 Finding.CLUSTER,
                 "the nodes have different access rules, so a revoked token may still work on some: " + details,
                 isFromSetup
-                        ? "coordctl setup DIR --push, with the newest copy of the folder"
+                        ? "coordctl setup DIR --push, with the newest copy of the folder; on each node that refuses it:"
+                                + " sudo coordinator-server install NODE.node --overwrite"
                         : "copy the right access file to every node; see docs/operate/access.md"));
     }
 

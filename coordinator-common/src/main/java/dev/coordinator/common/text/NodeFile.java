@@ -36,11 +36,14 @@ public record NodeFile(
 
     private static final String FORMAT = "1";
 
+    /** Has a site, a witness or a move of this node, which release 1.1.0 would ignore. */
+    private static final String FORMAT_WITH_LAYOUT = "2";
+
     /** The last key, whose absence shows that a copy was cut off. */
     private static final String END = "end_of_file";
 
     /**
-     * Where the nodes are. Release 1.1.0 ignores these keys.
+     * Where the nodes are.
      *
      * @param nodes all present nodes, as {@code ID=HOST:PORT,...}; empty: those of {@code cluster}
      * @param formerAddresses from which nodes have moved, in the same form; may be empty
@@ -77,7 +80,7 @@ public record NodeFile(
                 joins: %s
                 has_other_nodes: %s
                 http_port: %s
-                """.formatted(node, node, FORMAT, node, clusterId, revision, cluster, joins, hasOtherNodes, httpPort)
+                """.formatted(node, node, format(), node, clusterId, revision, cluster, joins, hasOtherNodes, httpPort)
                 + layout.text()
                 + block("ca_certificate", caCertificate)
                 + block("certificate", certificate)
@@ -85,6 +88,13 @@ public record NodeFile(
                 + block("access", access)
                 + (history.entries().isEmpty() ? "" : block("history", history.text()))
                 + END + ": true\n";
+    }
+
+    private String format() {
+        boolean needsLayout = !layout.site().orElse("").isEmpty()
+                || layout.witness().orElse(false)
+                || ("," + layout.formerAddresses()).contains("," + node + "=");
+        return needsLayout ? FORMAT_WITH_LAYOUT : FORMAT;
     }
 
     private static String block(String name, String text) {
@@ -103,7 +113,7 @@ public record NodeFile(
             throw new IllegalArgumentException(
                     "is not a node file. Copy NODE.node from the folder of `coordctl setup`");
         }
-        if (!FORMAT.equals(values.get("node_file_format"))) {
+        if (!List.of(FORMAT, FORMAT_WITH_LAYOUT).contains(values.get("node_file_format"))) {
             throw new IllegalArgumentException("was written by a newer release. Install that release first");
         }
         String unused = require(values, END);

@@ -78,6 +78,13 @@ public record RevisionHistory(List<RevisionEntry> entries) {
         return last().map(RevisionEntry::number).orElse(0);
     }
 
+    /** Whether the last revision of another history is missing here. False if this one doesn't reach back so far. */
+    public boolean hasMissed(RevisionHistory other) {
+        return !entries.isEmpty()
+                && other.number() >= entries.get(0).number()
+                && !entries.contains(other.last().orElseThrow());
+    }
+
     public RevisionHistory followedBy(RevisionEntry next) {
         List<RevisionEntry> all = new ArrayList<>(entries);
         all.add(next);

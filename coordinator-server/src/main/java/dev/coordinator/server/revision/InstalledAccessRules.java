@@ -106,22 +106,52 @@ public record InstalledAccessRules(
             return Optional.of("is older than what this node has installed (revision " + number + ", not " + revision
                     + "). " + UPDATE_THE_COPY);
         }
-        if (!Collections.disjoint(revoked, tokens(newRules))) {
+        if (hasRevoked(newRules)) {
             return Optional.of("would bring back a token that was revoked. " + UPDATE_THE_COPY);
         }
         if (revision == 0 || isAncestorOf(history)) {
             return Optional.empty();
         }
-        boolean cannotTell = history.entries().isEmpty()
-                || (id.isEmpty() && revision < history.entries().get(0).number());
+        boolean cannotTell = cannotTell(history);
+        if (cannotTell && id.isPresent() && !hasRules(newRules)) {
+            return Optional.of("was written by release 1.1.0, so it can't be compared with revision " + revision
+                    + " of this node. Run `coordctl setup DIR` of this release, and copy the file again");
+        }
         if (cannotTell && !trustsNumber) {
             return Optional.of("can't be compared with revision " + revision + " of this node, which is older than the"
                     + " folder's history. Install the node's file once: coordinator-server install NODE.node");
         }
-        return cannotTell && (number > revision || checksum.equals(RevisionHistory.checksum(newRules)))
+        return cannotTell && (number > revision || hasRules(newRules))
                 ? Optional.empty()
                 : Optional.of("doesn't descend from revision " + revision + " of this node: another copy of the folder"
                         + " has changed the cluster. " + UPDATE_THE_COPY);
+    }
+
+    /** Whether other rules would replace these although only their number shows that they are newer. */
+    public boolean isComparedByNumber(RevisionHistory history, String newRules) {
+        return revision > 0 && !isAncestorOf(history) && cannotTell(history) && !hasRules(newRules);
+    }
+
+    private boolean cannotTell(RevisionHistory history) {
+        return history.entries().isEmpty()
+                || (id.isEmpty() && revision < history.entries().get(0).number());
+    }
+
+    private boolean hasRules(String other) {
+        return checksum.equals(RevisionHistory.checksum(other));
+    }
+
+    /** Whether other rules have a token that was revoked here. */
+    public boolean hasRevoked(String newRules) {
+        return !Collections.disjoint(revoked, tokens(newRules));
+    }
+
+    /** The callers of other rules whose tokens were revoked here. */
+    public List<String> revokedCallers(String newRules) {
+        return byName(PRINCIPAL, newRules).entrySet().stream()
+                .filter(caller -> hasRevoked(caller.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private boolean isAncestorOf(RevisionHistory history) {

@@ -1,8 +1,12 @@
 package dev.coordinator.server.revision;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.common.io.DurableFiles;
+import dev.coordinator.common.text.RevisionHistory;
 import dev.coordinator.revision.v1.PendingFiles;
+import dev.coordinator.revision.v1.Revision;
+import dev.coordinator.revision.v1.SignedRevision;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.tls.TlsFiles;
 import java.io.Closeable;
@@ -14,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +34,7 @@ public record ManagedFiles(Path access, TlsFiles tls, Path dataDirectory) {
 
     private static final String SIGNED = "revision";
     private static final String PENDING = "revision.pending";
+    private static final String UNCONFIRMED = "revision.unconfirmed";
     private static final String LOCK = "revision.lock";
 
     /** Empty for a node without access rules or TLS. */
@@ -81,6 +88,58 @@ public record ManagedFiles(Path access, TlsFiles tls, Path dataDirectory) {
         }
     }
 
+    /** The history of the last revision that was pushed to the node with this data; empty if there is none. */
+    public static RevisionHistory pushedHistory(Path dataDirectory) throws IOException {
+        Path pending = dataDirectory.resolve(PENDING);
+        Path signed = dataDirectory.resolve(SIGNED);
+        try {
+            ByteString bytes = Files.exists(pending)
+                    ? PendingFiles.parseFrom(Files.readAllBytes(pending)).getSignedRevision()
+                    : Files.exists(signed) ? ByteString.copyFrom(Files.readAllBytes(signed)) : ByteString.EMPTY;
+            return RevisionHistory.parse(
+                    Revision.parseFrom(SignedRevision.parseFrom(bytes).getRevision())
+                            .getHistory());
+        } catch (InvalidProtocolBufferException | IllegalArgumentException damaged) {
+            return RevisionHistory.NONE;
+        }
+    }
+
+    /**
+     * For {@code install} on a new machine, which can't know whether the file is from an outdated copy of the folder.
+     * The node finds that out when it reaches the other nodes.
+     */
+    public void markUnconfirmed(RevisionHistory history) throws IOException {
+        Path file = dataDirectory.resolve(UNCONFIRMED);
+        DurableFiles.writeAtomically(file, history.text().getBytes(StandardCharsets.UTF_8), "rw-------");
+        PosixFileAttributes directory = Files.readAttributes(dataDirectory, PosixFileAttributes.class);
+        if (!directory.owner().equals(Files.getOwner(file))) {
+            PosixFileAttributeView view =
+                    Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+            view.setGroup(directory.group());
+            view.setOwner(directory.owner());
+        }
+    }
+
+    public boolean isUnconfirmed() {
+        return Files.exists(dataDirectory.resolve(UNCONFIRMED));
+    }
+
+    /** The history of {@link #markUnconfirmed}; empty if it is damaged. */
+    RevisionHistory unconfirmedHistory() throws IOException {
+        try {
+            return RevisionHistory.parse(text(dataDirectory.resolve(UNCONFIRMED)));
+        } catch (IllegalArgumentException damaged) {
+            return RevisionHistory.NONE;
+        }
+    }
+
+    /** From here on, the node takes only revisions that descend from its own. */
+    public void confirm() throws IOException {
+        if (Files.deleteIfExists(dataDirectory.resolve(UNCONFIRMED))) {
+            DurableFiles.syncDirectory(dataDirectory);
+        }
+    }
+
     PendingFiles read() throws IOException {
         return PendingFiles.newBuilder()
                 .setAccessFile(text(access))
@@ -130,6 +189,7 @@ public record ManagedFiles(Path access, TlsFiles tls, Path dataDirectory) {
         overwrite(tls.certificate().path(), next.getCertificate());
         DurableFiles.writeAtomically(
                 dataDirectory.resolve(SIGNED), next.getSignedRevision().toByteArray(), "rw-------");
+        confirm();
         Files.delete(dataDirectory.resolve(PENDING));
         DurableFiles.syncDirectory(dataDirectory);
     }

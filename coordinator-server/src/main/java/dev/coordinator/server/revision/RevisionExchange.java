@@ -30,6 +30,10 @@ import org.slf4j.LoggerFactory;
  * <p>A node reports its rules to every other one when it starts and when they change, until that one responds. The
  * response has the signed revision if it is newer. A node that learns of a newer one from a request asks back. So an idle
  * cluster sends almost nothing, and a node that returns is up to date within seconds.
+ *
+ * <p>A node on a new machine may have the file of an outdated copy of the folder, with any number. So the response also
+ * has the revision if the rules differ. The new node takes it if at least half of the others have these rules, and its
+ * own history lacks it.
  */
 public final class RevisionExchange {
 
@@ -209,24 +213,46 @@ public final class RevisionExchange {
         other.dueNanos = time.nanoTime() + pause.toNanos();
         other.report =
                 report.map(found -> found.toBuilder().clearSignedRevision().build());
-        ByteString offered = report.filter(
-                        found -> found.getRevision() > inForce.get().revision())
-                .map(RevisionReport::getSignedRevision)
-                .orElse(ByteString.EMPTY);
-        if (offered.isEmpty()) {
+        if (report.isEmpty()) {
             return;
         }
         try {
-            RevisionOutcome outcome = installer.installFromNode(offered);
-            if (outcome.isChange()) {
-                audit.accept(node, outcome);
-            }
+            installOffered(report.get())
+                    .filter(RevisionOutcome::isChange)
+                    .ifPresent(outcome -> audit.accept(node, outcome));
         } catch (RevisionRefusedException refused) {
             logRefusal(node, other, String.valueOf(refused.getMessage()));
         } catch (IOException failed) {
             other.dueNanos = time.nanoTime() + RETRY_AFTER_DISK_ERROR.toNanos();
             logRefusal(node, other, failed.toString());
         }
+    }
+
+    private Optional<RevisionOutcome> installOffered(RevisionReport report)
+            throws RevisionRefusedException, IOException {
+        ByteString offered = report.getSignedRevision();
+        if (installer.isUnconfirmed() && isOfHalfTheOthers(report.getAccessDigest())) {
+            if (report.getAccessDigest().equals(inForce.get().digest())) {
+                installer.confirm();
+            } else if (!offered.isEmpty()) {
+                Optional<RevisionOutcome> outcome = installer.installIfMissed(offered);
+                if (outcome.isPresent()) {
+                    return outcome;
+                }
+            }
+        }
+        return offered.isEmpty() || report.getRevision() <= inForce.get().revision()
+                ? Optional.empty()
+                : Optional.of(installer.installFromNode(offered));
+    }
+
+    private boolean isOfHalfTheOthers(String digest) {
+        long agreeing = others.values().stream()
+                .flatMap(other -> other.report.stream())
+                .filter(report -> report.getAccessDigest().equals(digest))
+                .count();
+        return 2 * agreeing
+                >= members.get().stream().filter(node -> !node.equals(self)).count();
     }
 
     private static void logRefusal(NodeId node, OtherNode other, String why) {
@@ -240,10 +266,12 @@ public final class RevisionExchange {
         RevisionReport mine = own;
         Optional<RevisionReport> theirs = request.length > MAX_REQUEST_BYTES ? Optional.empty() : decode(request);
         theirs.ifPresent(this::note);
-        boolean isBehind = theirs.filter(
-                        report -> report.getRevision() > 0 && report.getRevision() < mine.getRevision())
+        boolean mayNeedMine = theirs.filter(report -> report.getRevision() > 0)
+                .filter(report -> report.getRevision() < mine.getRevision()
+                        || !report.getAccessDigest().equals(mine.getAccessDigest()))
                 .isPresent();
-        return encode(isBehind ? mine : mine.toBuilder().clearSignedRevision().build());
+        return encode(
+                mayNeedMine ? mine : mine.toBuilder().clearSignedRevision().build());
     }
 
     /** Asks back only after a change, so that two nodes that disagree don't keep each other busy. */

@@ -118,15 +118,37 @@ public final class RevisionInstaller {
         if (!push.node().equals(node)) {
             throw ofNode("node " + node + " responds at this address");
         }
-        return install(push.signed(), Optional.of(push));
+        return install(push.signed(), Optional.of(push), false);
     }
 
     RevisionOutcome installFromNode(ByteString signed) throws RevisionRefusedException, IOException {
-        return install(signed, Optional.empty());
+        return install(signed, Optional.empty(), false);
+    }
+
+    /** Whether this node is on a new machine, and its revision was not yet compared with that of the others. */
+    boolean isUnconfirmed() {
+        return managed.filter(ManagedFiles::isUnconfirmed).isPresent();
+    }
+
+    void confirm() throws IOException {
+        managed.orElseThrow().confirm();
+    }
+
+    /**
+     * For an unconfirmed node: installs the cluster's revision if the node's file is from a copy of the folder that has
+     * missed it. Empty if it hasn't.
+     */
+    Optional<RevisionOutcome> installIfMissed(ByteString signed) throws RevisionRefusedException, IOException {
+        ManagedFiles files = managed.orElseThrow();
+        VerifiedRevision offered =
+                VerifiedRevision.of(signed, certificates(files.read().getCaCertificates()));
+        return files.unconfirmedHistory().hasMissed(offered.history())
+                ? Optional.of(install(signed, Optional.empty(), true))
+                : Optional.empty();
     }
 
     @SuppressWarnings("try") // The lock is only held.
-    private RevisionOutcome install(ByteString signed, Optional<OperatorPush> push)
+    private RevisionOutcome install(ByteString signed, Optional<OperatorPush> push, boolean wasMissed)
             throws RevisionRefusedException, IOException {
         ManagedFiles files = managed.orElseThrow(() -> ofNode(NOT_INSTALLED));
         if (files.rules().revision() == 0) {
@@ -137,7 +159,7 @@ public final class RevisionInstaller {
             PendingFiles now = files.read();
             InstalledAccessRules rules = InstalledAccessRules.parse(now.getAccessFile());
             VerifiedRevision revision = VerifiedRevision.of(signed, certificates(now.getCaCertificates()));
-            requireAcceptable(revision, rules, files, push);
+            requireAcceptable(revision, rules, files, push, wasMissed && files.isUnconfirmed());
             PendingFiles next = withCertificates(revision.content(), now, files, push).toBuilder()
                     .setAccessFile(rules.successor(
                             revision.number(),
@@ -168,7 +190,11 @@ public final class RevisionInstaller {
     }
 
     private void requireAcceptable(
-            VerifiedRevision revision, InstalledAccessRules rules, ManagedFiles files, Optional<OperatorPush> push)
+            VerifiedRevision revision,
+            InstalledAccessRules rules,
+            ManagedFiles files,
+            Optional<OperatorPush> push,
+            boolean wasMissed)
             throws RevisionRefusedException {
         Revision content = revision.content();
         if (push.filter(given -> given.revision() != revision.number()).isPresent()) {
@@ -181,7 +207,7 @@ public final class RevisionInstaller {
         }
         Optional<String> objection =
                 rules.objection(revision.number(), revision.history(), content.getAccessRules(), false);
-        if (objection.isPresent()) {
+        if (objection.isPresent() && (!wasMissed || rules.hasRevoked(content.getAccessRules()))) {
             throw ofRevision("revision " + revision.number() + " " + objection.get());
         }
         try {

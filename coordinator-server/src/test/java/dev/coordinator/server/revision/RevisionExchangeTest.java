@@ -3,6 +3,7 @@ package dev.coordinator.server.revision;
 import static dev.coordinator.server.revision.RevisionFixture.OPERATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.common.text.RevisionHistory;
 import dev.coordinator.server.auth.AccessControl;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.NodeConfiguration;
@@ -42,6 +43,7 @@ final class RevisionExchangeTest {
         final String name;
         final Path files;
         final AccessControl access;
+        final ManagedFiles managed;
         final RevisionInstaller installer;
         final RevisionExchange exchange;
         PeerRequestHandler handler = (request, response) -> {};
@@ -51,6 +53,7 @@ final class RevisionExchangeTest {
             this.name = name;
             files = folder.resolve(name);
             NodeConfiguration configuration = RevisionFixture.install(files, name, authority);
+            managed = ManagedFiles.of(configuration).orElseThrow();
             access = AccessControl.open(files.resolve("access.yaml"), new MetricsRegistry("test").access(), time);
             installer = new RevisionInstaller(configuration, this::reload, time);
             exchange = new RevisionExchange(
@@ -146,6 +149,58 @@ final class RevisionExchangeTest {
         assertThat(node("n1").access.inForce().revision()).isEqualTo(2);
         assertThat(node("n2").exchange.differingNodes()).isPositive();
         assertThat(requests).as("each pair twice, in both directions").isEqualTo(12);
+    }
+
+    /** A node whose folder's application has had these tokens, as {@code install} leaves it on a new machine. */
+    private ExchangingNode addNode(String... tokens) throws IOException {
+        ExchangingNode added = new ExchangingNode("n4");
+        RevisionHistory history = RevisionFixture.history(tokens);
+        Files.writeString(
+                added.files.resolve("access.yaml"),
+                InstalledAccessRules.parse("")
+                        .successor(tokens.length, history, RevisionFixture.rules(tokens[tokens.length - 1])));
+        added.reload();
+        added.managed.markUnconfirmed(history);
+        nodes.put(new NodeId("n4"), added);
+        return added;
+    }
+
+    @Test
+    void aNewNodeFromAnOutdatedCopyTakesTheRevisionOfTheClusterWhateverItsNumber() throws Exception {
+        node("n1").push("first", "second");
+        run(3);
+        ExchangingNode added = addNode("first", "first", "first");
+
+        run(2);
+
+        assertThat(added.access.inForce()).isEqualTo(node("n1").access.inForce());
+        assertThat(added.managed.isUnconfirmed()).isFalse();
+        assertThat(audited).contains("n4 2");
+    }
+
+    @Test
+    void aNewNodeKeepsRulesThatAreAheadOfTheCluster() throws Exception {
+        node("n1").push("first", "second");
+        run(3);
+        ExchangingNode added = addNode("first", "second", "third");
+
+        run(5);
+
+        assertThat(added.access.inForce().revision()).isEqualTo(3);
+    }
+
+    @Test
+    void aNewNodeDoesNotFollowASingleNodeThatHasDiverged() throws Exception {
+        node("n1").push("first", "other");
+        node("n2").push("first", "second");
+        node("n3").push("first", "second");
+        ExchangingNode added = addNode("first", "second", "second");
+
+        run(5);
+
+        assertThat(added.access.inForce().digest())
+                .isEqualTo(node("n2").access.inForce().digest());
+        assertThat(added.managed.isUnconfirmed()).isFalse();
     }
 
     @Test

@@ -67,9 +67,11 @@ class SetupPushIT {
 
         replaceTokensWithoutAQuorum();
         refuseTheStaleCopy();
+        correctANewNodeOfTheStaleCopy(host + ":" + FreePorts.drawConsecutive(3));
         reportANodeThatWasForgotten();
         replaceTheCa();
         rebuildTheLostFolder();
+        restoreOnlyWithTheBackup();
     }
 
     private void replaceTokensWithoutAQuorum() throws Exception {
@@ -106,6 +108,24 @@ class SetupPushIT {
         assertThat(NODES).allMatch(node -> admits(node, "prod/monitor"));
     }
 
+    private void correctANewNodeOfTheStaleCopy(String api) throws Exception {
+        succeeds(setup("second", "--node=n4=" + api));
+        addresses.put("n4", api);
+        install("second", "n4", "--data=" + folder.resolve("n4/data"));
+        start("n4");
+        await("n4 has the stale rules").until(() -> admits("n4", "second/billing"));
+        int colon = api.lastIndexOf(':') + 1;
+        String raft = api.substring(0, colon) + (Integer.parseInt(api.substring(colon)) + 1);
+
+        succeeds(call("prod/admin", "cluster", "add", "n4", "--api=" + api, "--raft=" + raft));
+
+        await("n4 has the rules of the cluster").until(() -> admits("n4", "prod/monitor"));
+        assertThat(admits("n4", "second/billing")).isFalse();
+        succeeds(call("prod/admin", "cluster", "remove", "n4", "--yes"));
+        running.get("n4").kill();
+        addresses.remove("n4");
+    }
+
     private void reportANodeThatWasForgotten() throws IOException {
         succeeds(setup("prod", "--remove=monitor", "--reader=monitor"));
         install("prod", "n1", "--data=" + folder.resolve("n1/data"));
@@ -113,6 +133,12 @@ class SetupPushIT {
 
         assertThat(call("prod/admin", "doctor").out())
                 .contains("different access rules", "n1: revision 4", "n2, n3: revision 3", "setup DIR --push");
+
+        copy("prod", "third");
+        succeeds(setup("third", "--reader=other"));
+        install("third", "n1", "--overwrite");
+        assertThat(setup("prod", "--push").err()).contains("n1 refused", "n2, n3 would accept it", "--overwrite");
+        install("prod", "n1", "--overwrite");
     }
 
     private void replaceTheCa() throws IOException {
@@ -121,6 +147,10 @@ class SetupPushIT {
         succeeds(setup("prod", "--push"));
         copy("prod", "both");
 
+        // As if a first attempt was interrupted when it had only put the new CA first.
+        Files.createDirectory(folder.resolve("prod/pki/previous-ca"));
+        Path cas = folder.resolve("prod/pki/ca.crt");
+        Files.writeString(cas, Files.readString(folder.resolve("prod/pki/next-ca/ca.crt")) + Files.readString(cas));
         succeeds(setup("prod", "--replace-ca=switch", "--push"));
         succeeds(setup("prod", "--replace-ca=finish", "--push"));
 
@@ -154,15 +184,33 @@ class SetupPushIT {
         assertThat(NODES).allMatch(node -> admits(node, "rebuilt/orders"));
     }
 
-    private void install(String from, String node, String option) throws IOException {
-        Path log = folder.resolve("install.log");
-        int status = CommandRun.logged(
-                log,
+    /** The nodes of a rebuilt folder can only join, but those of a restored cluster must all have the backup. */
+    private void restoreOnlyWithTheBackup() throws Exception {
+        Path backup = folder.resolve("monday.backup");
+        succeeds(call("rebuilt/admin", "backup", "save", backup.toString()));
+        stop();
+        succeeds(setup("rebuilt", "--restore=" + backup));
+        Files.delete(folder.resolve("n1/coordinator.yaml"));
+        String data = "--data=" + folder.resolve("n1/new-data");
+
+        assertThat(tryInstall("rebuilt", "n1", data).err()).contains("Add --restore BACKUP");
+        install("rebuilt", "n2", "--restore=" + backup);
+        install("rebuilt", "n2", "--restore=" + backup);
+        assertThat(tryInstall("rebuilt", "n2", "--restore=" + backup + ".other").status())
+                .isNotZero();
+    }
+
+    private void install(String from, String node, String option) {
+        CommandRun run = tryInstall(from, node, option);
+        assertThat(run.status()).as(run.output()).isZero();
+    }
+
+    private CommandRun tryInstall(String from, String node, String option) {
+        return CommandRun.of(
                 "install",
                 folder.resolve(from).resolve(node + ".node").toString(),
                 "--config=" + folder.resolve(node + "/coordinator.yaml"),
                 option);
-        assertThat(status).as(Files.readString(log)).isZero();
     }
 
     private void start(String node) throws IOException {

@@ -192,7 +192,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
             roster.configuredElsewhere(settings.self())
                     .flatMap(configured -> roster.current()
                             .member(settings.self())
-                            .map(known -> NodeFindings.moved(known, configured)))
+                            .map(known -> NodeFindings.moved(response, known, configured)))
                     .ifPresent(response::addFindings);
         }
         nodes.self().certificates().stream()

@@ -81,7 +81,7 @@ public final class NodeFindings {
     }
 
     /** Problem of a node without a leader: its configuration has other addresses for it than its roster. */
-    public static Finding moved(ClusterMember known, ClusterMember configured) {
+    public static Finding moved(StatusResponseOrBuilder status, ClusterMember known, ClusterMember configured) {
         return finding(
                 Severity.SEVERITY_PROBLEM,
                 "addresses",
@@ -90,7 +90,9 @@ public final class NodeFindings {
                         + "), but the cluster knows it at " + known.api() + " (raft " + known.raft() + ")",
                 "if the other nodes have a leader: coordctl cluster move " + known.id() + " --api " + configured.api()
                         + " --raft " + configured.raft()
-                        + "; otherwise stop each node, and run on it: coordinator-server readdress --config FILE");
+                        + "; otherwise "
+                        + SetupRemedies.readdress(status)
+                                .orElse("stop each node, and run on it: coordinator-server readdress --config FILE"));
     }
 
     /** Warning about a node that has started with a certificate that {@code coordinator-server check} rejects. */

@@ -22,6 +22,13 @@ final class SetupRemedies {
         return ifInstalled(status, "coordctl setup DIR --replace-ca prepare --push, and the steps that it prints");
     }
 
+    static Optional<String> readdress(StatusResponseOrBuilder status) {
+        return ifInstalled(
+                status,
+                "record the new addresses with coordctl setup DIR --move NODE=HOST, stop each node, and run on it:"
+                        + " sudo coordinator-server install NODE.node --readdress");
+    }
+
     private static Optional<String> ifInstalled(StatusResponseOrBuilder status, String remedy) {
         return status.getAccess().getSetupRevision() > 0 ? Optional.of(remedy) : Optional.empty();
     }

@@ -2,7 +2,8 @@ package dev.coordinator.server.node.setup;
 
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.common.text.NodeFile;
-import dev.coordinator.common.text.PemFile;
+import dev.coordinator.server.api.backup.BackupFile;
+import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.ConfigurationText;
 import dev.coordinator.server.config.LoggingSetup;
@@ -32,7 +33,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -104,7 +104,7 @@ public final class InstallCommand implements Callable<Integer> {
     @CommandLine.Option(
             names = "--overwrite",
             description = "Replace the access rules even if they were edited on this machine, or FILE doesn't descend"
-                    + " from them.")
+                    + " from them. A revoked token is refused even then.")
     private boolean overwrite;
 
     @CommandLine.Option(
@@ -140,13 +140,22 @@ public final class InstallCommand implements Callable<Integer> {
         try (Closeable unused = files.isPresent() ? files.get().lockIfEverLocked() : () -> {}) {
             InstalledAccessRules rules =
                     files.isPresent() ? files.get().rules() : InstalledAccessRules.read(config.resolveSibling(ACCESS));
-            if (isConfigured) {
-                requireSuccessor(file, rules);
+            SuccessorChecks checks = new SuccessorChecks(
+                    file, source, overwrite, ServerInvocation.timeOf(spec).instant());
+            if (files.isPresent()) {
+                checks.requireSuccessorOf(files.get(), rules, backup != null);
+            } else if (backup == null) {
+                checks.requireSuccessorOfData(NodeConfigurator.newDataDirectory(file.node(), data));
             }
             next = install(file, settings, rules, isConfigured, service);
-            if (files.isPresent()) {
-                files.get().discardPending(overwrite);
+            ManagedFiles written = managedFiles();
+            written.discardPending(overwrite);
+            if (isConfigured && overwrite) {
+                written.confirm();
+            } else if (isConfigured ? written.isUnconfirmed() : backup == null) {
+                written.markUnconfirmed(file.history());
             }
+            checks.warnings().forEach(spec.commandLine().getErr()::println);
         }
         settings.notes().forEach(out::println);
         NodeConfiguration loaded = load();
@@ -230,12 +239,29 @@ public final class InstallCommand implements Callable<Integer> {
             return join && !hasData;
         }
         if (hasData && id.equals(file.clusterId())) {
+            requireRestoredFrom(backup, installed);
             return false;
         }
         if (isRunning(installed)) {
             throw refusal("the node of cluster " + id + " still runs. Stop all nodes of that cluster first");
         }
         return true;
+    }
+
+    /** A repeated {@code --restore} succeeds only if the first one did. */
+    private void requireRestoredFrom(Path given, NodeConfiguration installed) throws IOException {
+        Path directory = installed.node().dataDir();
+        if (DataDirectory.identityOf(directory)
+                .filter(identity -> identity.storageId().equals(StorageId.FIRST))
+                .isEmpty()) {
+            throw refusal(
+                    "this node was installed without --restore, to join a running cluster. If the restored cluster"
+                            + " has never run with it, stop the node, empty " + directory
+                            + ", and repeat this command");
+        }
+        String id = installed.cluster().id();
+        // The age of the id doesn't matter, because nothing is restored.
+        Restore unused = Restore.resume(id, BackupFile.read(given), restoreOptions, restoreTime(id));
     }
 
     /** 0 for a cluster that was not restored. */
@@ -272,6 +298,10 @@ public final class InstallCommand implements Callable<Integer> {
         if (existing.find("raft.tls.ca").filter(ca().toString()::equals).isEmpty() || !Files.exists(ca())) {
             throw refusal(config + " was not written by `install`: its raft.tls.ca is not " + ca());
         }
+        return managedFiles();
+    }
+
+    private ManagedFiles managedFiles() throws IOException {
         NodeConfiguration installed = load();
         return new ManagedFiles(
                 config.resolveSibling(ACCESS),
@@ -283,35 +313,16 @@ public final class InstallCommand implements Callable<Integer> {
         return config.resolveSibling("tls").resolve("ca.crt");
     }
 
-    /** A cluster is recognized by its history or its CA, because a restore gives it another id. */
-    private void requireSuccessor(NodeFile file, InstalledAccessRules rules) throws IOException {
-        try {
-            if (!rules.isIn(file.history())
-                    && Collections.disjoint(
-                            PemFile.certificates(Files.readString(ca())), PemFile.certificates(file.caCertificate()))) {
-                throw refusal(source + " belongs to another cluster than this node: their CAs differ");
-            }
-        } catch (IllegalArgumentException damaged) {
-            throw usage("the CA of " + source + " or " + ca() + " " + damaged.getMessage() + ".");
-        }
-        Optional<String> objection = rules.objection(file.revision(), file.history(), file.access(), true);
-        if (objection.isPresent() && !overwrite) {
-            List<String> changes = rules.changesTo(file.access());
-            throw refusal(source + " " + objection.get() + ". With --overwrite, it is installed anyway"
-                    + (changes.isEmpty() ? "" : " (" + String.join(", ", changes) + ")"));
-        }
-    }
-
     /**
      * A first node creates the cluster unless one of the other first nodes says that it exists. Those may all have been
      * replaced or moved, and the node would then create a second cluster with the same id, CA and tokens.
      */
     private void requireNewCluster(NodeFile file, NodeFileSettings settings) throws IOException {
         Path directory = NodeConfigurator.newDataDirectory(file.node(), data);
-        if (file.joins() || join || backup != null || DataDirectory.hasData(directory)) {
+        if (join || backup != null || DataDirectory.hasData(directory)) {
             return;
         }
-        if (restoreTime(file.clusterId()) > 0) {
+        if (!file.joins() && restoreTime(file.clusterId()) > 0) {
             throw refusal(source + " is the file of a restored cluster. Add --restore BACKUP. If that cluster runs"
                     + " already and this node has lost its data, use --join");
         }
@@ -319,7 +330,7 @@ public final class InstallCommand implements Callable<Integer> {
             throw refusal(file.node() + " has moved, but there is no data in " + directory + ". Copy it from the old"
                     + " machine. If it is lost, use --join. Only if no node has ever been started, use --new-cluster");
         }
-        if (file.hasOtherNodes() && !isNewCluster) {
+        if (!file.joins() && file.hasOtherNodes() && !isNewCluster) {
             throw refusal(file.node() + " is one of the first nodes of a cluster whose nodes have changed since. If it"
                     + " has lost its data, use --join. Only if no node has ever been started, use --new-cluster");
         }
@@ -355,7 +366,9 @@ public final class InstallCommand implements Callable<Integer> {
     private NextStep configure(
             NodeFile file, NodeFileSettings settings, InstalledAccessRules rules, Path unpacked, boolean isConfigured)
             throws IOException, InterruptedException {
-        boolean joins = backup == null && (join || file.joins());
+        boolean hasMovedData =
+                !isConfigured && DataDirectory.hasData(NodeConfigurator.newDataDirectory(file.node(), data));
+        boolean joins = backup == null && (join || (file.joins() && !hasMovedData));
         String nodes = backup == null ? file.cluster() : file.currentNodes();
         boolean keepsId = isConfigured
                 && backup == null

@@ -112,10 +112,8 @@ final class NodeFileSettings {
         if (found.isEmpty() || address.isLoopback() || address.host().endsWith(".localhost")) {
             return Optional.empty();
         }
-        if (found.get(0).isLoopbackAddress() && !isClusterOnLoopback()) {
-            notes.add("On this machine, " + address.host() + " is the loopback address "
-                    + found.get(0).getHostAddress() + " (see /etc/hosts), which other machines can't reach. So the"
-                    + " node listens on all addresses. To choose one, use --listen.");
+        if (isLoopbackOnlyHere()) {
+            noteLoopback();
             return Optional.of(ALL_ADDRESSES);
         }
         boolean hasBothFamilies =
@@ -126,6 +124,21 @@ final class NodeFileSettings {
             return Optional.of(ALL_ADDRESSES);
         }
         return Optional.empty();
+    }
+
+    /** Whether this machine maps the node's name to a loopback address, as Debian's {@code /etc/hosts} does. */
+    private boolean isLoopbackOnlyHere() {
+        List<InetAddress> found = resolve(address.host());
+        return !found.isEmpty()
+                && found.get(0).isLoopbackAddress()
+                && !address.isLoopback()
+                && !address.host().endsWith(".localhost")
+                && !isClusterOnLoopback();
+    }
+
+    private void noteLoopback() {
+        notes.add("On this machine, " + address.host() + " is a loopback address (see /etc/hosts), which other machines"
+                + " can't reach. So the node listens on all addresses. To choose one, use --listen.");
     }
 
     /** Several nodes on one machine, as in a test. */
@@ -166,10 +179,15 @@ final class NodeFileSettings {
         if (hasLeft(self)) {
             listenHost = listenHost.or(() -> listen.filter(HostPort::isWildcard).map(HostPort::host));
             requireOwnAddress();
+            Optional<HostPort> privateHttp = text.find("http.listen")
+                    .flatMap(HostPort::parse)
+                    .filter(http -> http.isLoopback() && !self.api().isLoopback());
             setListeners(text, listenHost);
-        } else if (self.api().equals(address)) {
-            listenHost = listen.isPresent() ? listenHost : listenHost.or(this::allAddressesIfNeeded);
-            listenHost.ifPresent(host -> setListeners(text, listenHost));
+            privateHttp.ifPresent(http -> text.set("http.listen", http));
+        } else if (self.api().equals(address) && listenHost.isPresent()) {
+            setListeners(text, listenHost);
+        } else if (self.api().equals(address) && listen.isEmpty() && isLoopbackOnlyHere()) {
+            openDefaultListeners(text, self);
         }
         setPlacement(text);
         boolean needsRestart = hasLeft(self) || !text.yaml().equals(before);
@@ -177,6 +195,19 @@ final class NodeFileSettings {
             text.setNodes(withNewAddresses(configured));
         }
         return needsRestart;
+    }
+
+    /** Leaves alone each listener that the operator has set. */
+    private void openDefaultListeners(ConfigurationText text, ClusterNode self) {
+        noteLoopback();
+        text.set("api.listen", new HostPort(ALL_ADDRESSES, address.port()));
+        if (text.find("raft.listen").isEmpty() && self.raft().host().equals(address.host())) {
+            text.set("raft.listen", new HostPort(ALL_ADDRESSES, self.raft().port()));
+        }
+        text.find("http.listen")
+                .flatMap(HostPort::parse)
+                .filter(http -> http.host().equals(address.host()))
+                .ifPresent(http -> text.set("http.listen", new HostPort(ALL_ADDRESSES, http.port())));
     }
 
     /** A node that has joined lists only itself. {@code readdress} needs all that have moved. */

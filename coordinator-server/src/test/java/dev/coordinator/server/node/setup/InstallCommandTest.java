@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.common.text.NodeFile;
 import dev.coordinator.common.text.RevisionHistory;
+import dev.coordinator.revision.v1.Revision;
+import dev.coordinator.revision.v1.SignedRevision;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.ConfigurationText;
 import dev.coordinator.server.config.NodeConfiguration;
@@ -18,10 +21,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +47,12 @@ final class InstallCommandTest {
 
     /** A file with a new certificate, whose access rules name the caller {@code app-REVISION}. */
     private NodeFile file(TestAuthority issuer, String node, String host, int revision) throws IOException {
-        issuer.node(node).writeTo(scratch, node);
+        return file(issuer, issuer.node(node), node, host, revision);
+    }
+
+    private NodeFile file(TestAuthority issuer, TestAuthority.Leaf leaf, String node, String host, int revision)
+            throws IOException {
+        leaf.writeTo(scratch, node);
         String access = """
                 principals:
                   - {name: app-%d, tokens: [{hash: "sha256:%s"}]}
@@ -86,10 +98,10 @@ final class InstallCommandTest {
         return run;
     }
 
-    private void assertRefused(String text, int status, String message) throws IOException {
+    private void assertRefused(String text, int status, String message, String... options) throws IOException {
         Map<Path, String> before = allFiles();
 
-        CommandRun run = install(text);
+        CommandRun run = install(text, options);
 
         assertThat(run.err()).contains(message).doesNotContain("PRIVATE KEY-----");
         assertThat(run.status()).isEqualTo(status);
@@ -196,6 +208,143 @@ final class InstallCommandTest {
                 .isZero();
     }
 
+    /** The key {@code history}, with one revision for each digit, of which its id consists. */
+    private static String history(String digits) {
+        return IntStream.range(0, digits.length())
+                .mapToObj(
+                        i -> "\n  " + (i + 1) + " " + digits.substring(i, i + 1).repeat(16) + " 1")
+                .collect(Collectors.joining("", "history: |", ""));
+    }
+
+    private void assertInstalled(String text, String... options) throws IOException {
+        CommandRun run = install(text, options);
+        assertThat(run.status()).as(run.output()).isZero();
+    }
+
+    /** Leaves in the data directory what a push of this history does. */
+    private void pushed(String digits) throws IOException {
+        Revision revision = Revision.newBuilder()
+                .setHistory(history(digits).replace("history: |", ""))
+                .build();
+        Files.write(
+                machine.resolve("data/revision"),
+                SignedRevision.newBuilder()
+                        .setRevision(revision.toByteString())
+                        .build()
+                        .toByteArray());
+    }
+
+    @Test
+    void aRevokedTokenIsRefusedEvenWithOverwrite() throws IOException {
+        String named = "- name: \"orders\"\n      tokens:\n        - hash: sha256:%s\n  grants:";
+        String leaked = named.formatted("1a".repeat(32));
+        assertInstalled(revision(1).text().replace("grants:", "  " + leaked));
+        installed(revision(2));
+
+        assertRefused(
+                revision(3).text().replace("grants:", "  " + leaked), 3, "--remove orders --app orders", "--overwrite");
+    }
+
+    @Test
+    void movedDataIsKeptWhateverTheFileSaysAboutJoiningButNotWithAFileThatHasMissedAPush() throws IOException {
+        assertInstalled(withKeys(revision(1), history("1")));
+        assertThat(machine.resolve("data/revision.unconfirmed")).content().contains("1111111111111111");
+        pushed("12");
+        String identity = Files.readString(machine.resolve("data/identity"));
+        DurableFiles.deleteRecursively(machine.resolve("etc"));
+
+        assertRefused(withKeys(revision(3), history("1ab")), 3, "doesn't descend from revision 2");
+        assertInstalled(withKeys(revision(3), history("123")).replace("joins: false", "joins: true"));
+
+        assertThat(machine.resolve("data/identity")).hasContent(identity);
+    }
+
+    @Test
+    void goingBackToAnEarlierRevisionIsSaidNotToLast() throws IOException {
+        assertInstalled(withKeys(revision(2), history("12")));
+        pushed("12");
+
+        assertThat(install(withKeys(revision(1), history("1")), "--overwrite").err())
+                .contains("with revision 2 again");
+    }
+
+    @Test
+    void aFileWithoutHistoryPassesByItsNumberOnlyWhereTheNodeHasNoneEither() throws IOException {
+        installed(revision(1));
+
+        assertThat(installed(revision(2)).err()).contains("may be from an outdated copy");
+        assertInstalled(withKeys(revision(3), history("123")), "--overwrite");
+
+        assertRefused(revision(4).text(), 3, "was written by release 1.1.0");
+    }
+
+    @Test
+    void aSkippedStepOfReplacingTheCaIsRefused() throws IOException {
+        TestAuthority next = new TestAuthority("next");
+        assertInstalled(withKeys(revision(1), history("1")));
+        String both = "ca_certificate: |\n" + next.certificate().indent(2);
+        NodeFile prepared = revision(2);
+        NodeFile switched = file(next, "n1", "127.0.0.1", 3);
+        String finished = withKeys(file(next, "n1", "127.0.0.1", 4), history("1234"));
+
+        assertRefused(finished, 3, "skips a step");
+        assertInstalled(withKeys(prepared, history("12")).replace("ca_certificate: |\n", both));
+        assertRefused(finished, 3, "skips a step");
+        assertInstalled(withKeys(switched, history("123"))
+                .replace(
+                        "ca_certificate: |\n",
+                        "ca_certificate: |\n" + authority.certificate().indent(2)));
+        assertInstalled(finished);
+    }
+
+    @Test
+    void expiredCertificatesAreReplaced() throws IOException {
+        installed(revision(1));
+        Instant yesterday = new ManualTime().instant().minus(Duration.ofDays(1));
+        NodeFile expired =
+                file(authority, authority.node("n1").valid(TestAuthority.VALID_FROM, yesterday), "n1", "127.0.0.1", 2);
+        assertRefused(expired.text(), 2, "expired");
+        Files.writeString(etc("tls/n1.crt"), expired.certificate());
+        Files.writeString(etc("tls/n1.key"), expired.key());
+        NodeFile renewed = revision(2);
+
+        installed(renewed);
+
+        assertThat(etc("tls/n1.crt")).hasContent(renewed.certificate());
+    }
+
+    @Test
+    void anInstalledNodeKeepsItsListenersUnlessItsNameIsALoopbackAddress() throws Exception {
+        NodeFile file = file(authority, "n1", "a.example:7400,n2=b.example", 1);
+        List<NodeConfiguration.ClusterNode> nodes = List.of(new NodeConfiguration.ClusterNode(
+                "n1", new HostPort("a.example", 7401), new HostPort("a.example", 7400)));
+        InetAddress[] bothFamilies = {
+            InetAddress.getAllByName("233.252.0.1")[0], InetAddress.getAllByName("ff0e::db8:0:1")[0]
+        };
+        InetAddress[] loopback = InetAddress.getAllByName("127.0.1.1");
+        ConfigurationText text = new ConfigurationText();
+        text.set("http.listen", "127.0.0.1:7402");
+
+        assertThat(new NodeFileSettings(file, "n1.node", null, host -> bothFamilies).applyToInstalled(text, nodes))
+                .isFalse();
+        assertThat(text.find("api.listen")).isEmpty();
+        assertThat(new NodeFileSettings(
+                                file, "n1.node", null, host -> host.equals("a.example") ? loopback : bothFamilies)
+                        .applyToInstalled(text, nodes))
+                .isTrue();
+
+        assertThat(text.find("raft.listen")).contains("0.0.0.0:7401");
+        assertThat(text.find("http.listen")).contains("127.0.0.1:7402");
+    }
+
+    @Test
+    void aJoiningNodeDoesNotClaimToHaveRestoredABackup() throws IOException {
+        String restored = revision(2).text().replace("\"prod\"", "\"restored-1-0123456789abcdef\"");
+        assertInstalled(restored.replace("joins: false", "joins: true"));
+
+        assertRefused(restored, 3, "was installed without --restore", "--restore", "monday.backup");
+    }
+
     @Test
     void aSiteAndARecordedMoveChangeTheConfigurationButAnUnknownMoveIsRefused() throws IOException {
         installed(revision(1));
@@ -271,7 +420,7 @@ final class InstallCommandTest {
         assertRefused(text.replace(newer.key().indent(2), revision(2).key().indent(2)), 2, "n1.key");
         assertRefused(text.replace("may: [read]", "may: [fly]"), 2, "fly");
         assertRefused(text.replace("node: \"n1\"", "node: \"../n1\""), 2, "must be a name");
-        assertRefused(text.replace("node_file_format: 1", "node_file_format: 2"), 2, "newer release");
+        assertRefused(text.replace("node_file_format: 1", "node_file_format: 3"), 2, "newer release");
         assertRefused("endpoints = n1:7400\ntoken = secret\n", 2, "is not a node file");
     }
 

@@ -1,0 +1,150 @@
+package dev.coordinator.server.node.setup;
+
+import dev.coordinator.common.text.NodeFile;
+import dev.coordinator.common.text.PemFile;
+import dev.coordinator.common.text.RevisionHistory;
+import dev.coordinator.server.node.command.CommandException;
+import dev.coordinator.server.node.command.ServerExitStatus;
+import dev.coordinator.server.revision.InstalledAccessRules;
+import dev.coordinator.server.revision.ManagedFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Checks of {@code install} that a node file may replace the access rules and certificates that a node has. */
+final class SuccessorChecks {
+
+    private final NodeFile file;
+    private final Path source;
+    private final boolean overwrite;
+    private final Instant now;
+    private final List<String> warnings = new ArrayList<>();
+
+    /** @param source of the file, for messages */
+    SuccessorChecks(NodeFile file, Path source, boolean overwrite, Instant now) {
+        this.file = file;
+        this.source = source;
+        this.overwrite = overwrite;
+        this.now = now;
+    }
+
+    /** What the checks have let pass, but the operator should know. */
+    List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    /**
+     * For an installed node. A cluster is recognized by its history or its CA, because a restore gives it another id.
+     *
+     * @param restores whether all nodes start again, so that none has the old certificates
+     */
+    void requireSuccessorOf(ManagedFiles files, InstalledAccessRules rules, boolean restores) throws IOException {
+        Path caFile = files.tls().authorities().orElseThrow().path();
+        List<X509Certificate> cas = certificates(Files.readString(caFile), caFile.toString());
+        List<X509Certificate> newCas = certificates(file.caCertificate(), "the CA of " + source);
+        if (!rules.isIn(file.history()) && Collections.disjoint(cas, newCas)) {
+            throw refusal(source + " belongs to another cluster than this node: their CAs differ");
+        }
+        requireNoRevokedToken(rules);
+        requireDescent(rules);
+        if (!overwrite && !restores && !Set.copyOf(cas).equals(Set.copyOf(newCas))) {
+            requireNoSkippedCaStep(files.tls().certificate().path(), cas, newCas);
+        }
+        RevisionHistory pushed = ManagedFiles.pushedHistory(files.dataDirectory());
+        if (file.revision() < pushed.number()
+                && file.history().last().filter(pushed.entries()::contains).isPresent()) {
+            warnings.add("Warning: the other nodes replace this revision with revision " + pushed.number()
+                    + " again within seconds. To undo a change, make the opposite change with `coordctl setup`.");
+        }
+    }
+
+    /** For a new machine. The data directory of a node that has moved has the last revision that was pushed to it. */
+    void requireSuccessorOfData(Path dataDirectory) throws IOException {
+        RevisionHistory pushed = ManagedFiles.pushedHistory(dataDirectory);
+        if (!overwrite && file.history().hasMissed(pushed)) {
+            throw refusal(source + " doesn't descend from revision " + pushed.number() + ", which the data in "
+                    + dataDirectory
+                    + " has. Repeat your change in the copy of the folder from which the cluster was last"
+                    + " changed. With --overwrite, it is installed anyway, and may bring back a revoked token");
+        }
+    }
+
+    private void requireNoRevokedToken(InstalledAccessRules rules) throws CommandException {
+        if (!rules.hasRevoked(file.access())) {
+            return;
+        }
+        List<String> callers = rules.revokedCallers(file.access());
+        String name = callers.isEmpty() ? "NAME" : callers.get(0);
+        throw refusal(source + " would bring back a token that was revoked"
+                + (callers.isEmpty() ? "" : ", for " + String.join(", ", callers))
+                + ". Replace this copy of the folder with the one from which the cluster was last changed. If that one is"
+                + " lost, give each such caller a new token, and copy the file again: coordctl setup DIR --remove "
+                + name
+                + " --app " + name + " (or --operator, --reader)");
+    }
+
+    private void requireDescent(InstalledAccessRules rules) throws CommandException {
+        Optional<String> objection = rules.objection(file.revision(), file.history(), file.access(), true);
+        if (objection.isPresent() && !overwrite) {
+            List<String> changes = rules.changesTo(file.access());
+            throw refusal(source + " " + objection.get() + ". With --overwrite, it is installed anyway"
+                    + (changes.isEmpty() ? "" : " (" + String.join(", ", changes) + ")"));
+        }
+        if (rules.isComparedByNumber(file.history(), file.access())) {
+            warnings.add(
+                    "Warning: release 1.1.0 has recorded no history, so " + source + " may be from an outdated copy"
+                            + " of the folder. Check that you expect each change of a caller.");
+        }
+    }
+
+    /** The other nodes have what this one has now. They and the new files must trust each other. */
+    private void requireNoSkippedCaStep(Path certificateFile, List<X509Certificate> cas, List<X509Certificate> newCas)
+            throws IOException {
+        List<X509Certificate> valid = cas.stream().filter(this::isUnexpired).toList();
+        X509Certificate next =
+                certificates(file.certificate(), "the certificate of " + source).get(0);
+        X509Certificate present = certificates(Files.readString(certificateFile), certificateFile.toString())
+                .get(0);
+        boolean isConnected = isUnexpired(present) && isIssuedBy(present, valid);
+        if ((!valid.isEmpty() && !isIssuedBy(next, valid)) || (isConnected && !isIssuedBy(present, newCas))) {
+            throw refusal(source + " skips a step of --replace-ca, so this node and the others would not trust each"
+                    + " other. Install each step on all nodes before you begin the next. If it is too late for that, use"
+                    + " --overwrite on all nodes; the cluster has no quorum until most of them have their files");
+        }
+    }
+
+    private boolean isUnexpired(X509Certificate certificate) {
+        return certificate.getNotAfter().toInstant().isAfter(now);
+    }
+
+    private static boolean isIssuedBy(X509Certificate certificate, List<X509Certificate> cas) {
+        return cas.stream().anyMatch(ca -> {
+            try {
+                certificate.verify(ca.getPublicKey());
+                return true;
+            } catch (GeneralSecurityException otherIssuer) {
+                return false;
+            }
+        });
+    }
+
+    private static List<X509Certificate> certificates(String pem, String name) throws CommandException {
+        try {
+            return PemFile.certificates(pem);
+        } catch (IllegalArgumentException damaged) {
+            throw new CommandException(ServerExitStatus.USAGE, name + " " + damaged.getMessage() + ".");
+        }
+    }
+
+    private static CommandException refusal(String message) {
+        return new CommandException(ServerExitStatus.DATA_REFUSED, message + ". Nothing was changed.");
+    }
+}
