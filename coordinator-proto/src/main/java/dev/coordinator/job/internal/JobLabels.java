@@ -20,6 +20,9 @@ public final class JobLabels {
     /** Label for the time zone of the host, beside {@link #FILE} in a pool without jobs. Compared likewise. */
     public static final String ZONE = "coordinator/job-zone";
 
+    /** Label beside {@link #FILE} of a host on which the comments of Ansible, Puppet and Chef name jobs. */
+    public static final String TOOL_NAMES = "coordinator/job-tool-names";
+
     /** Announcement of an instance that has jobs, but no room for their names. */
     public static final String UNLISTED = "*";
 

@@ -220,6 +220,26 @@ final class CronIT {
     }
 
     @Test
+    void aHostTakesTheNamesOfThePrimaryAndKeepsItsFormerRecords() throws Exception {
+        String text = "#Ansible: invoices\n0 0 0 29 2 * send\n";
+        Process old = cron("names", "a", text, "--tool-names=false");
+        awaitLog("names", "a", "The next run is due");
+        old.destroy();
+        assertThat(old.waitFor()).isEqualTo(143);
+        Process fresh = cron("names", "b", text.replace("send", "send --all"));
+        awaitLog("names", "b", "Job invoices: The next run is due");
+
+        Process restarted = cron("names", "a", text);
+
+        awaitLog("names", "a", "This host follows it");
+        awaitLog("names", "a", "Job invoices: Standby");
+        assertThat(cluster.file("namesa.log")).content().doesNotContain("no longer in the file");
+        awaitOutput("cron/names/send-", "jobs", "-o", "json");
+        fresh.destroy();
+        restarted.destroy();
+    }
+
+    @Test
     void aDrainMovesBusyJobsAndCutsNothingOff() throws Exception {
         String text = """
                 # name: queue

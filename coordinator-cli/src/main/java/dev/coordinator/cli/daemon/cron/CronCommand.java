@@ -13,6 +13,7 @@ import dev.coordinator.cli.daemon.run.StateOptions;
 import dev.coordinator.cli.join.MemberOptions;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.Member;
+import dev.coordinator.client.internal.OwnSite;
 import dev.coordinator.client.internal.job.JobDefinition;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -184,7 +185,7 @@ public final class CronCommand extends CliCommand {
                 new Dialect(hasSeconds, hasUserColumn, zone(), Objects.requireNonNullElse(usesToolNames, true));
         try (RunLog log = new RunLog(context)) {
             JobSpecs specs = new JobSpecs(
-                    member(),
+                    check ? member() : withSite(member()),
                     catchUp,
                     repeatsInterrupted,
                     user -> Account.find(user, context.time()),
@@ -322,6 +323,22 @@ public final class CronCommand extends CliCommand {
         } catch (IllegalArgumentException e) {
             throw new UsageException(e.getMessage() + ".");
         }
+    }
+
+    /** Returns the host with the label of its site, which the client would add later, and checks that all labels fit. */
+    private Member withSite(Member host) {
+        Member located = context.site()
+                .filter(site -> !host.labels().containsKey(OwnSite.LABEL))
+                .map(site -> host.label(OwnSite.LABEL, site))
+                .orElse(host);
+        if (located.labels().size() > MAX_LABELS + 1) {
+            throw new UsageException("--label may be given at most " + (MAX_LABELS - 1)
+                    + " times on a host with a site, because the site is a label too.");
+        }
+        if (Objects.requireNonNullElse(usesToolNames, false) && !HostComparison.canStateToolNames(located)) {
+            throw new UsageException("--tool-names=true needs a label of its own. Give one --label less.");
+        }
+        return located;
     }
 
     private String hostName() {

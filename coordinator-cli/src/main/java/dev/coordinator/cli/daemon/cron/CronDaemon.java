@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.cron;
 
+import com.google.common.collect.Sets;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
@@ -7,12 +8,12 @@ import dev.coordinator.cli.daemon.run.JobHost;
 import dev.coordinator.cli.daemon.run.RunLog;
 import dev.coordinator.cli.daemon.run.SupervisedJob;
 import dev.coordinator.cli.daemon.run.SupervisedJob.JobSpec;
+import dev.coordinator.client.KnownPrimary;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.common.text.DurationText;
-import dev.coordinator.job.internal.JobLabels;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Predicate;
 
 /** Main loop of {@code coordctl cron}: keeps one supervised job for each job of its crontabs, until a signal ends it. */
 final class CronDaemon {
@@ -35,7 +37,7 @@ final class CronDaemon {
     /**
      * Options of the command.
      *
-     * @param usesToolNames empty: see {@link CrontabReader}
+     * @param usesToolNames empty: see {@link JobNaming}
      * @param jobPatience how long running jobs may continue after a signal to exit
      */
     record DaemonOptions(
@@ -83,20 +85,19 @@ final class CronDaemon {
     private int followCrontabs(JobHost host) throws InterruptedException {
         Membership membership = host.membership();
         HostComparison comparison = new HostComparison(log::report);
-        CrontabReader reader = new CrontabReader(
-                options.dialect(),
-                options.usesToolNames(),
-                host::earlierPools,
-                () -> fingerprintElsewhere(membership),
-                log::report);
         host.earlierPools().forEach(pool -> crontabs.keyOf(pool).ifPresent(earlierJobs::add));
+        // Jobs in a state directory without a decision are those of a release that ignores the names of tools.
+        boolean isNew = earlierJobs.isEmpty() && HostComparison.canStateToolNames(member);
+        JobNaming naming = new JobNaming(options.usesToolNames(), isNew, host.jobNamingFile(), log::alert);
+        CrontabReader reader = new CrontabReader(options.dialect(), naming, host::earlierPools, log::report);
         long start = context.time().nanoTime();
         boolean hintPrinted = false;
         boolean readsAtOnce = true;
         while (membership.status().role() != MemberRole.SUPERSEDED) {
             // No job can run before the first response, and its names may depend on that response.
             if (membership.isRegistered()) {
-                reload(host, reader, readsAtOnce);
+                readsAtOnce |= naming.follow(labelsOfOtherPrimary(membership), Sets.union(earlierJobs, jobs.keySet()));
+                reload(host, reader, naming, readsAtOnce);
                 readsAtOnce = false;
                 comparison.observe(membership.member(), membership.primary());
             } else if (!hintPrinted && context.time().since(start).compareTo(context.timeout()) >= 0) {
@@ -121,20 +122,22 @@ final class CronDaemon {
         return context.time().poll(signals, timeout).orElse("");
     }
 
-    private Optional<String> fingerprintElsewhere(Membership membership) {
+    private Map<String, String> labelsOfOtherPrimary(Membership membership) {
         return membership
                 .primary()
                 .filter(primary -> !primary.instanceId().equals(member.instanceId()))
-                .map(primary -> primary.labels().get(JobLabels.FILE));
+                .map(KnownPrimary::labels)
+                .orElse(Map.of());
     }
 
-    private void reload(JobHost host, CrontabReader reader, boolean evenIfUnchanged) {
+    private void reload(JobHost host, CrontabReader reader, JobNaming naming, boolean evenIfUnchanged) {
+        Predicate<String> wasRemoved = key -> crontabs.confirmsRemovalOf(key) && !naming.keepsRecordOf(key);
         if (crontabs.refresh(reader, evenIfUnchanged)) {
             host.membership()
                     .update(HostComparison.describe(
-                            member, crontabs.merged(), options.dialect().zone()));
+                            member, crontabs.merged(), options.dialect().zone(), naming.usesToolNames()));
             jobs.values().removeIf(SupervisedJob::hasEnded); // So a job that was evicted joins again.
-            replaceJobs(crontabs.jobs());
+            replaceJobs(crontabs.jobs(), wasRemoved);
         }
         JobChannel.of(host.membership()).setProblems(crontabs.problems());
         jobs.values().removeIf(job -> job.hasEnded() && !job.wasSuperseded());
@@ -144,15 +147,15 @@ final class CronDaemon {
                 addJob(host, key, spec).start();
             }
         });
-        forgetRemovedJobs(host);
+        forgetRemovedJobs(host, wasRemoved);
     }
 
-    private void replaceJobs(Map<String, JobSpec> latest) {
+    private void replaceJobs(Map<String, JobSpec> latest, Predicate<String> wasRemoved) {
         jobs.forEach((key, job) -> {
             JobSpec spec = latest.get(key);
             if (spec != null) {
                 job.replace(spec);
-            } else if (wanted.containsKey(key) && crontabs.confirmsRemovalOf(key) && !suspended.contains(key)) {
+            } else if (wanted.containsKey(key) && wasRemoved.test(key) && !suspended.contains(key)) {
                 log.report(about(key, "The job has left the file. A current run may finish."));
                 job.remove();
             } else if (wanted.containsKey(key)) {
@@ -166,10 +169,10 @@ final class CronDaemon {
     }
 
     /** Deletes the records of jobs that have left the file while this host didn't run them. */
-    private void forgetRemovedJobs(JobHost host) {
+    private void forgetRemovedJobs(JobHost host, Predicate<String> wasRemoved) {
         earlierJobs.removeAll(wanted.keySet());
         for (String key : List.copyOf(earlierJobs)) {
-            if (!jobs.containsKey(key) && crontabs.confirmsRemovalOf(key)) {
+            if (!jobs.containsKey(key) && wasRemoved.test(key)) {
                 earlierJobs.remove(key);
                 SupervisedJob job = addJob(host, key, crontabs.ofRemoved(key));
                 job.remove();

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,8 +31,27 @@ import java.util.stream.Stream;
  */
 record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings, List<RejectedLine> rejections) {
 
-    /** A wrong line. Its text may contain passwords, so only the reason is shown. */
+    /**
+     * A wrong line. Its text may contain passwords, so only the reason is shown.
+     *
+     * @param reason has any word of the line in single quotes, after a space
+     */
     record RejectedLine(int line, String text, String reason) {
+
+        /** It reaches to the last quote that is no apostrophe, because the word may contain quotes itself. */
+        private static final Pattern QUOTATION = Pattern.compile("(?s) '(.*)'(?!\\p{L})");
+
+        private static final Pattern SCHEDULE_FIELDS = Pattern.compile("(?!.*[0-9]{3})[-,/*?~0-9 ]*");
+
+        /** For the cluster. If a column is missing, the quoted word is part of the command, and may be a password. */
+        String withoutQuotedWords() {
+            return QUOTATION
+                    .matcher(toString())
+                    .replaceAll(
+                            quoted -> SCHEDULE_FIELDS.matcher(quoted.group(1)).matches() ? "$0" : " '...'");
+        }
+
+        /** For the log of this host. */
         @Override
         public String toString() {
             return "line " + line + ": " + reason;
@@ -41,6 +61,9 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings, List<Rejec
     private static final int DIGEST_LENGTH = 8;
     private static final int MAX_DESCRIBED = 10;
     private static final int MAX_HINT_LENGTH = 24;
+
+    /** The value of a variable or an option, as the shell reads it. */
+    private static final Pattern VALUE = Pattern.compile("=(?:'[^']*+'|\"[^\"]*+\"|\\\\.|[^\\s;&|()])++");
 
     /** Words of a command that say little about its job. */
     private static final Set<String> COMMON_WORDS = Set.of(
@@ -75,6 +98,11 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings, List<Rejec
             if (isRepeated) {
                 warnings.add("line " + entry.line() + ": another line has the same command, so this one becomes a new"
                         + " job when what tells them apart changes. To prevent that, write '# name: NAME' above it");
+            }
+            if (!hint(entry.command())
+                    .equals(hint(VALUE.matcher(entry.command()).replaceAll("=")))) {
+                warnings.add("line " + entry.line() + ": the name of this job contains the value of a variable, and all"
+                        + " readers of the cluster see it. If that is a password, write '# name: NAME' above the line");
             }
             String base =
                     hint(entry.command()) + "-" + digest(isRepeated ? identityAmong(alike, entry) : entry.action());

@@ -32,7 +32,7 @@ record CrontabDirectory(Path path) {
         }
     }
 
-    /** @throws IllegalArgumentException if it can't be read */
+    /** @throws IllegalArgumentException if it can't be read, or has no crontab */
     Listing list() {
         String[] names = path.toFile().list();
         if (names == null) {
@@ -46,6 +46,12 @@ record CrontabDirectory(Path path) {
                 .collect(Collectors.partitioningBy(CrontabDirectory::isCrontabName));
         Listing listing =
                 new Listing(byValidity.getOrDefault(true, List.of()), byValidity.getOrDefault(false, List.of()));
+        // A failed copy or a missing mount leaves an empty directory, which must not delete the records of all jobs.
+        if (listing.crontabs().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the directory has no crontab, that is, no file whose name has only letters, digits, _ and -."
+                            + " If it should have no jobs, add a file with a comment");
+        }
         if (listing.crontabs().size() > MAX_FILES) {
             throw new IllegalArgumentException("a directory may have at most " + MAX_FILES + " crontabs, not "
                     + listing.crontabs().size());

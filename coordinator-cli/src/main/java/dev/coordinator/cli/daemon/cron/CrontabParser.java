@@ -291,7 +291,7 @@ final class CrontabParser {
 
     private void readJob(String line, Optional<String> name, Optional<Duration> timeLimit) {
         require(lineOfWrongZone == 0, "its time zone in line " + lineOfWrongZone + " is wrong");
-        require(!line.startsWith("export "), "write a variable as NAME=VALUE, without 'export'");
+        require(!line.startsWith("export "), "write a variable as NAME=VALUE, without the word export");
         int fields = scheduleFieldsOf(line);
         int columns = fields + (dialect.hasUserColumn() ? 2 : 1);
         List<String> words = Splitter.on(BLANKS).limit(columns).splitToList(line);

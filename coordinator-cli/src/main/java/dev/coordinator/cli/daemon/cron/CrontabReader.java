@@ -2,7 +2,6 @@ package dev.coordinator.cli.daemon.cron;
 
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -11,34 +10,20 @@ import java.util.stream.Collectors;
 /**
  * Reader of crontabs on a host that may have run them before. A job must keep its name, and all hosts must agree on it:
  * under another name it would lose its record and its pause, and run twice.
- *
- * <p>Releases up to 1.1.0 ignore the names of Ansible, Puppet and Chef. So a crontab that already runs without these names
- * continues that way, unless the operator decides. This host recognizes that by the fingerprint of another host, or else
- * by the pools in its state directory.
  */
 final class CrontabReader implements FollowedCrontab.Reader {
 
     private final Dialect dialect;
+    private final JobNaming naming;
     private final Supplier<List<String>> earlierPools;
-    private final Supplier<Optional<String>> fingerprintElsewhere;
     private final Consumer<String> reporter;
 
-    private Optional<Boolean> usesToolNames;
+    private boolean hasReportedUnusedNames;
 
-    /**
-     * @param usesToolNames as the operator has decided; empty: automatically
-     * @param fingerprintElsewhere returns that of the crontab of another host, if there is one
-     */
-    CrontabReader(
-            Dialect dialect,
-            Optional<Boolean> usesToolNames,
-            Supplier<List<String>> earlierPools,
-            Supplier<Optional<String>> fingerprintElsewhere,
-            Consumer<String> reporter) {
+    CrontabReader(Dialect dialect, JobNaming naming, Supplier<List<String>> earlierPools, Consumer<String> reporter) {
         this.dialect = dialect;
-        this.usesToolNames = usesToolNames;
+        this.naming = naming;
         this.earlierPools = earlierPools;
-        this.fingerprintElsewhere = fingerprintElsewhere;
         this.reporter = reporter;
     }
 
@@ -48,32 +33,20 @@ final class CrontabReader implements FollowedCrontab.Reader {
                 .flatMap(pool -> specs.jobOf(pool).stream())
                 .collect(Collectors.toSet());
         Crontab crontab =
-                CrontabParser.parseValidLines(text, dialect.withToolNames(usesToolNames.orElse(true)), known::contains);
-        if (usesToolNames.isPresent()) {
-            return crontab;
-        }
-        Crontab without = CrontabParser.parseValidLines(text, dialect.withToolNames(false), known::contains);
-        if (without.jobs().keySet().equals(crontab.jobs().keySet())) {
-            return crontab;
-        }
-        boolean keepsDerivedNames = runsWithout(crontab, without, known);
-        usesToolNames = Optional.of(!keepsDerivedNames);
-        if (keepsDerivedNames) {
+                CrontabParser.parseValidLines(text, dialect.withToolNames(naming.usesToolNames()), known::contains);
+        naming.noteNames(crontab.jobs().keySet());
+        if (naming.isAutomatic() && !naming.usesToolNames() && !hasReportedUnusedNames && hasToolNames(text)) {
+            hasReportedUnusedNames = true;
             reporter.accept(
                     "The jobs keep the names under which they already run, and don't take those of Ansible, Puppet or Chef."
                             + " To change that, restart all hosts with --tool-names=true.");
         }
-        return keepsDerivedNames ? without : crontab;
+        return crontab;
     }
 
-    private boolean runsWithout(Crontab with, Crontab without, Set<String> known) {
-        Optional<String> elsewhere = fingerprintElsewhere.get();
-        if (elsewhere
-                .filter(each -> each.equals(with.fingerprint()) || each.equals(without.fingerprint()))
-                .isPresent()) {
-            return elsewhere.get().equals(without.fingerprint());
-        }
-        return without.jobs().keySet().stream()
-                .anyMatch(name -> known.contains(name) && !with.jobs().containsKey(name));
+    private static boolean hasToolNames(String text) {
+        return text.lines()
+                .flatMap(line -> NameComment.parse(line.strip()).stream())
+                .anyMatch(NameComment::isOfTool);
     }
 }

@@ -93,7 +93,7 @@ final class FollowedCrontab {
         problems = crontab.rejections().stream()
                 .map(line -> problem(
                         HostProblemKind.HOST_PROBLEM_KIND_LINE_REJECTED,
-                        line + (isUsed ? "" : ". The last valid version of the file runs")))
+                        line.withoutQuotedWords() + (isUsed ? "" : ". The last valid version of the file runs")))
                 .toList();
         if (isValid) {
             loggedFailure = List.of();

@@ -20,6 +20,8 @@ import java.util.function.Consumer;
  */
 final class HostComparison {
 
+    private static final int MAX_LABELS = 16;
+
     private final Consumer<String> reporter;
     private List<String> reported = List.of();
 
@@ -27,12 +29,19 @@ final class HostComparison {
         this.reporter = reporter;
     }
 
-    /** Returns the member with the labels that are compared. The zone doesn't matter if CRON_TZ covers all jobs. */
-    static Member describe(Member host, Crontab crontab, ZoneId zone) {
+    /** Whether the host has room for {@link JobLabels#TOOL_NAMES}, beside its own labels and the two that are compared. */
+    static boolean canStateToolNames(Member host) {
+        return host.labels().size() + 2 < MAX_LABELS;
+    }
+
+    /** Returns the member with the labels that other hosts read. The zone doesn't matter if CRON_TZ covers all jobs. */
+    static Member describe(Member host, Crontab crontab, ZoneId zone, boolean usesToolNames) {
         boolean usesZone = crontab.jobs().values().stream()
                 .anyMatch(job -> job.variables().getOrDefault("CRON_TZ", "").isEmpty());
         String zoneName = zone.normalized().equals(ZoneOffset.UTC) ? "UTC" : zone.getId();
-        return host.label(JobLabels.FILE, crontab.fingerprint()).label(JobLabels.ZONE, usesZone ? zoneName : "CRON_TZ");
+        Member named = usesToolNames && canStateToolNames(host) ? host.label(JobLabels.TOOL_NAMES, "true") : host;
+        return named.label(JobLabels.FILE, crontab.fingerprint())
+                .label(JobLabels.ZONE, usesZone ? zoneName : "CRON_TZ");
     }
 
     /** Reports each difference once, and its end. */

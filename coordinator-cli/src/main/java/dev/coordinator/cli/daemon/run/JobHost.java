@@ -93,6 +93,11 @@ public final class JobHost implements AutoCloseable {
                 .toList();
     }
 
+    /** File in the state directory that records how this instance names its jobs. */
+    public Path jobNamingFile() {
+        return directory.jobNamingFile();
+    }
+
     CommandContext context() {
         return context;
     }

@@ -230,6 +230,10 @@ final class StateDirectory implements AutoCloseable {
         return programLock;
     }
 
+    Path jobNamingFile() {
+        return sibling(".names");
+    }
+
     Path checkpointDirectory() {
         return sibling(".checkpoints");
     }

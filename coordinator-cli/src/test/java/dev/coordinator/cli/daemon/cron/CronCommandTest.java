@@ -4,13 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.coordinator.cli.CliRunner;
+import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
+import dev.coordinator.client.Member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,6 +92,77 @@ final class CronCommandTest {
         assertThat(result.err()).contains("old.disabled is skipped").doesNotContain("placeholder");
         assertThat(exposed.status()).isEqualTo(2);
         assertThat(exposed.err()).contains("mail: other users may write it");
+    }
+
+    @Test
+    void checkFailsForOneWrongLineAMissingFileAndAnEmptyDirectory() throws IOException {
+        Path empty = Files.createDirectory(folder.resolve("cron.d"));
+        Files.createFile(empty.resolve(".placeholder"));
+
+        for (String path : List.of(file("@daily true\n61 * * * * true"), folder + "/missing", empty.toString())) {
+            assertThat(cli.run("cron", "--check", path).status()).as(path).isEqualTo(2);
+        }
+        assertThatIllegalArgumentException()
+                .isThrownBy(new CrontabDirectory(empty)::list)
+                .withMessageContaining("has no crontab");
+    }
+
+    @Test
+    void theClusterGetsNoWordOfARejectedLine() {
+        String text = """
+                0 3 * * PGPASSWORD=hunter2 pg_dump db
+                0 3 * * PGPASSWORD='x'hunter2'y' pg_dump db
+                0 3 * * */hunter2 app pg_dump db
+                0 3 * * 123456 app pg_dump db
+                CRON_TZ=UTC
+                0 3 * * * PGPASSWORD='hunter2' pg_dump db
+                61 3 * * * app true
+                CRON_TZ=hunter2 and more
+                """;
+        JobSpecs specs = new JobSpecs(
+                Member.of("cron/app", "a"),
+                Duration.ofHours(1),
+                false,
+                user -> Account.parse(user, "", "0"),
+                (name, line) -> {},
+                new JobSpecs.RunOptions(Optional.empty(), 0, false));
+        Dialect dialect = new Dialect(false, true, ZoneOffset.UTC);
+
+        Crontab crontab = specs.of(CrontabParser.parseValidLines(text, dialect, name -> true), folder)
+                .crontab();
+
+        assertThat(crontab.describeRejections()).contains("hunter2");
+        assertThat(crontab.rejections())
+                .map(Crontab.RejectedLine::withoutQuotedWords)
+                .hasSize(7)
+                .noneMatch(reason -> reason.matches(".*(hunter2|123456).*"))
+                .contains("line 6: this host has no user '...'")
+                .anyMatch(reason -> reason.endsWith("not '61'"));
+    }
+
+    @Test
+    void checkWarnsIfAValueBecomesTheName() throws IOException {
+        for (String value : List.of("'hunter2'", "\"a hunter2\"", "a\\&hunter2")) {
+            assertThat(warnings("@daily PGPASSWORD=" + value + " pg_dump db")).contains("the value of a variable");
+        }
+        assertThat(warnings("@daily PGPASSWORD=hunter2 pg_dump --file='a b'")).isEmpty();
+        assertThat(warnings("# name: dump\n@daily PGPASSWORD='hunter2' pg_dump"))
+                .isEmpty();
+    }
+
+    @Test
+    void theSiteCountsAsALabel() throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("cron", "--id=a", file("@daily true")));
+        IntStream.range(0, 13).forEach(number -> arguments.add("--label=l" + number + "=x"));
+
+        CliRunner.Result result = cli.with("COORDINATOR_SITE", "east").run(arguments.toArray(String[]::new));
+
+        assertThat(result.status()).isEqualTo(2);
+        assertThat(result.err()).contains("at most 12 times on a host with a site");
+    }
+
+    private String warnings(String text) throws IOException {
+        return cli.run("cron", "--check", file(text)).err();
     }
 
     private String file(String text) throws IOException {

@@ -206,7 +206,7 @@ final class CrontabParserTest {
             @daily caf\uFFFD      | Save the file as UTF-8
             CRON_TZ=Berlin        | CRON_TZ 'Berlin' is unknown
             A="open               | must end with it
-            export A=1            | without 'export'
+            export A=1            | without the word export
             """)
     void anErrorNamesItsLineAndItsCause(String line, String cause) {
         assertThatIllegalArgumentException()
