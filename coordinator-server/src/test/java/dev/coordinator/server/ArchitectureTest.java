@@ -102,6 +102,7 @@ final class ArchitectureTest {
             "daemon.cycle",
             "join",
             "bench",
+            "setup",
             "certs",
             "completion",
             "bundle",

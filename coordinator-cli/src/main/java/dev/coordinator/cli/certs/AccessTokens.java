@@ -6,7 +6,7 @@ import java.security.SecureRandom;
 import java.util.Base64;
 
 /** Access tokens, and the hashes by which an access file knows them. */
-final class AccessTokens {
+public final class AccessTokens {
 
     private static final int RANDOM_BYTES = 32;
 
@@ -15,13 +15,13 @@ final class AccessTokens {
 
     private AccessTokens() {}
 
-    static String create() {
+    public static String create() {
         byte[] random = new byte[RANDOM_BYTES];
         new SecureRandom().nextBytes(random);
         return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
     }
 
-    static String hash(String token) {
+    public static String hash(String token) {
         return "sha256:" + Hashing.sha256().hashString(token, StandardCharsets.UTF_8);
     }
 }

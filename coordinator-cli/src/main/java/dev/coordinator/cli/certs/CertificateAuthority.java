@@ -35,7 +35,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 
 /** Certificate authority that issues the certificates of nodes and clients. All new keys are ECDSA on P-256. */
-record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
+public record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
 
     /** URI in the certificate of a node, which the server requires for {@code raft.tls}. */
     static final String RAFT_PEER = "urn:coordinator:raft-peer";
@@ -52,9 +52,9 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
     private static final int SERIAL_BITS = 127;
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    record Issued(X509Certificate certificate, PrivateKey key) {}
+    public record Issued(X509Certificate certificate, PrivateKey key) {}
 
-    static CertificateAuthority create(String name, Instant now, Duration valid) {
+    public static CertificateAuthority create(String name, Instant now, Duration valid) {
         KeyPair keys = newKeys();
         X500NameBuilder subject = new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, name);
         try {
@@ -78,16 +78,16 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
     }
 
     /** The last instant at which the authority, and so anything that it issues, is valid. */
-    Instant end() {
+    public Instant end() {
         return certificate.getNotAfter().toInstant();
     }
 
-    Issued issue(CertificateSubject certificateSubject, Instant now, Instant end) {
+    public Issued issue(CertificateSubject certificateSubject, Instant now, Instant end) {
         return issue(certificateSubject, newKeys(), now, end);
     }
 
     /** Certifies a key that exists. */
-    Issued issue(CertificateSubject certificateSubject, KeyPair keys, Instant now, Instant end) {
+    public Issued issue(CertificateSubject certificateSubject, KeyPair keys, Instant now, Instant end) {
         try {
             X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
                     certificate,
@@ -163,13 +163,13 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
      * @param hosts host names and addresses of a node; empty for a client
      * @param isNode whether it may connect to the raft ports
      */
-    record CertificateSubject(String name, List<String> hosts, boolean isNode) {
+    public record CertificateSubject(String name, List<String> hosts, boolean isNode) {
 
         private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
         private static final Pattern HOST = Pattern.compile("[A-Za-z0-9_*]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_])?");
         private static final Pattern DIGITS = Pattern.compile("[0-9.]+");
 
-        CertificateSubject {
+        public CertificateSubject {
             // Clients compare a name without its last dot.
             hosts = hosts.stream()
                     .map(host -> host.replaceFirst("(?<=[^.])\\.$", ""))
@@ -197,6 +197,15 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
 
         static CertificateSubject client(String name) {
             return new CertificateSubject(name, List.of(), false);
+        }
+
+        /** Whether a certificate would have this host as an IP address, and not as a name. */
+        public static boolean isAddress(String host) {
+            return IPAddress.isValid(host);
+        }
+
+        public static boolean isIpv6Address(String host) {
+            return IPAddress.isValidIPv6(host);
         }
 
         private static void requireHost(String host) {

@@ -28,28 +28,28 @@ import org.bouncycastle.asn1.x509.GeneralName;
  * Directory of an authority and its certificates: {@code NAME.crt} and {@code NAME.key} of each, readable by their
  * owner only.
  */
-final class CertificateDirectory {
+public final class CertificateDirectory {
 
-    static final String AUTHORITY = "ca";
+    public static final String AUTHORITY = "ca";
 
     private static final String CERTIFICATE = ".crt";
     private static final String KEY = ".key";
 
     private final Path path;
 
-    CertificateDirectory(Path path) {
+    public CertificateDirectory(Path path) {
         this.path = path;
     }
 
-    boolean has(String name) {
+    public boolean has(String name) {
         return Files.exists(certificate(name)) || Files.exists(key(name));
     }
 
-    Path certificate(String name) {
+    public Path certificate(String name) {
         return path.resolve(name + CERTIFICATE);
     }
 
-    Path key(String name) {
+    public Path key(String name) {
         return path.resolve(name + KEY);
     }
 
@@ -62,8 +62,12 @@ final class CertificateDirectory {
         }
     }
 
-    /** @throws IOException if the authority is missing, invalid or not valid now */
-    CertificateAuthority validAuthority(Instant now) throws IOException {
+    /**
+     * Returns the authority with its key.
+     *
+     * @throws IOException if it is missing, invalid or not valid now
+     */
+    public CertificateAuthority validAuthority(Instant now) throws IOException {
         CertificateAuthority authority = authority();
         Path file = certificate(AUTHORITY);
         if (!now.isBefore(authority.end())) {
@@ -92,7 +96,7 @@ final class CertificateDirectory {
     }
 
     /** The keys of a certificate; empty if a file is missing, or the two don't belong together. */
-    Optional<KeyPair> keys(String name) throws IOException {
+    public Optional<KeyPair> keys(String name) throws IOException {
         if (!Files.exists(key(name)) || !Files.exists(certificate(name))) {
             return Optional.empty();
         }
@@ -115,12 +119,12 @@ final class CertificateDirectory {
     }
 
     /** The distinguished name of a certificate. */
-    String subjectOf(String name) throws IOException {
+    public String subjectOf(String name) throws IOException {
         return read(certificate(name)).getSubjectX500Principal().getName();
     }
 
     /** The names and addresses for which a certificate is valid. */
-    List<String> hostsOf(String name) throws IOException {
+    public List<String> hostsOf(String name) throws IOException {
         return subject(name, read(certificate(name))).hosts();
     }
 
@@ -168,7 +172,7 @@ final class CertificateDirectory {
         }
     }
 
-    void create() throws IOException {
+    public void create() throws IOException {
         if (!Files.isDirectory(path)) {
             Files.createDirectories(
                     path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -181,7 +185,7 @@ final class CertificateDirectory {
      *
      * @throws FileAlreadyExistsException if a file exists and must not be replaced
      */
-    void write(String name, X509Certificate certificate, PrivateKey key, boolean replace)
+    public void write(String name, X509Certificate certificate, PrivateKey key, boolean replace)
             throws IOException, GeneralSecurityException {
         if (!replace && has(name)) {
             throw new FileAlreadyExistsException(certificate(name).toString());

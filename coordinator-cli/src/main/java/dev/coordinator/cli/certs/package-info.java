@@ -1,10 +1,9 @@
 /**
- * Commands that create credentials: certificates and their authority, and access tokens. Only {@code setup --push}
- * connects to nodes.
+ * Commands that create credentials: certificates and their authority, and access tokens. None connects to a node.
  *
  * <p>The only package that uses the library for creating certificates.
  *
- * <p><b>May import</b> {@code backup}, {@code command}, {@code connection} and {@code text}.
+ * <p><b>May import</b> {@code command} and {@code text}.
  */
 @NullMarked
 package dev.coordinator.cli.certs;

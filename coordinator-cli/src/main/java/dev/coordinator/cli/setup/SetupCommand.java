@@ -1,14 +1,15 @@
-package dev.coordinator.cli.certs;
+package dev.coordinator.cli.setup;
 
 import com.google.protobuf.util.Values;
-import dev.coordinator.cli.certs.CaReplacement.CaStep;
-import dev.coordinator.cli.certs.Inventory.InventoryNode;
-import dev.coordinator.cli.certs.RevisionPush.PushReport;
-import dev.coordinator.cli.certs.SetupFolder.WrittenRevision;
+import dev.coordinator.cli.certs.CertificateAuthority;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.setup.CaReplacement.CaStep;
+import dev.coordinator.cli.setup.Inventory.InventoryNode;
+import dev.coordinator.cli.setup.RevisionPush.PushReport;
+import dev.coordinator.cli.setup.SetupFolder.WrittenRevision;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.client.internal.TextFiles;

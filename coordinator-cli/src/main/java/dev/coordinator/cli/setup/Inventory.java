@@ -1,9 +1,10 @@
-package dev.coordinator.cli.certs;
+package dev.coordinator.cli.setup;
 
 import com.google.common.net.InetAddresses;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParseException;
+import dev.coordinator.cli.certs.AccessTokens;
 import dev.coordinator.common.text.NodeFile.NodeLayout;
 import java.security.SecureRandom;
 import java.util.HexFormat;

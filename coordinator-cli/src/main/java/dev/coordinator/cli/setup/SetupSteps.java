@@ -1,9 +1,9 @@
-package dev.coordinator.cli.certs;
+package dev.coordinator.cli.setup;
 
-import dev.coordinator.cli.certs.CaReplacement.CaStep;
-import dev.coordinator.cli.certs.Inventory.CallerKind;
-import dev.coordinator.cli.certs.Inventory.InventoryCaller;
-import dev.coordinator.cli.certs.Inventory.InventoryNode;
+import dev.coordinator.cli.setup.CaReplacement.CaStep;
+import dev.coordinator.cli.setup.Inventory.CallerKind;
+import dev.coordinator.cli.setup.Inventory.InventoryCaller;
+import dev.coordinator.cli.setup.Inventory.InventoryNode;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.client.ConnectionFile;

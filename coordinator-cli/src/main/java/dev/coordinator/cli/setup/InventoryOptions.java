@@ -1,10 +1,11 @@
-package dev.coordinator.cli.certs;
+package dev.coordinator.cli.setup;
 
 import com.google.common.base.Splitter;
-import dev.coordinator.cli.certs.Inventory.CallerKind;
-import dev.coordinator.cli.certs.Inventory.InventoryCaller;
-import dev.coordinator.cli.certs.Inventory.InventoryNode;
+import dev.coordinator.cli.certs.AccessTokens;
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.setup.Inventory.CallerKind;
+import dev.coordinator.cli.setup.Inventory.InventoryCaller;
+import dev.coordinator.cli.setup.Inventory.InventoryNode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,10 +1,10 @@
-package dev.coordinator.cli.certs;
+package dev.coordinator.cli.setup;
 
-import static dev.coordinator.cli.certs.InventoryOptions.split;
+import static dev.coordinator.cli.setup.InventoryOptions.split;
 
 import dev.coordinator.cli.certs.CertificateAuthority.CertificateSubject;
-import dev.coordinator.cli.certs.Inventory.InventoryNode;
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.setup.Inventory.InventoryNode;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.TcpEndpoint;
 import dev.coordinator.common.text.SiteName;
@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.bouncycastle.util.IPAddress;
 import picocli.CommandLine.Option;
 
 /** Options of {@code coordctl setup} that say where the nodes are. */
@@ -142,7 +141,7 @@ final class NodeOptions {
         }
         for (InventoryNode node : nodes) {
             if (nodes.size() > 1
-                    && !IPAddress.isValid(node.host())
+                    && !CertificateSubject.isAddress(node.host())
                     && !TLS_NAME.matcher(node.host()).matches()) {
                 throw new UsageException("TLS can't verify the name '" + node.host() + "' between nodes. Each of its"
                         + " parts may have 1 to 63 letters, digits and inner hyphens.");
@@ -232,7 +231,7 @@ final class NodeOptions {
 
     private static TcpEndpoint address(String option, String text) {
         try {
-            List<Endpoint> parsed = Endpoint.parseAll(IPAddress.isValidIPv6(text) ? "[" + text + "]" : text);
+            List<Endpoint> parsed = Endpoint.parseAll(CertificateSubject.isIpv6Address(text) ? "[" + text + "]" : text);
             if (parsed.size() == 1
                     && parsed.get(0) instanceof TcpEndpoint tcp
                     && tcp.port() <= MAX_PORT

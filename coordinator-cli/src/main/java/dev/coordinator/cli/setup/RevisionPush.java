@@ -1,14 +1,14 @@
-package dev.coordinator.cli.certs;
+package dev.coordinator.cli.setup;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Struct;
 import com.google.protobuf.util.Values;
-import dev.coordinator.cli.certs.Inventory.InventoryNode;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.connection.CallResult;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.FailedAttempt;
+import dev.coordinator.cli.setup.Inventory.InventoryNode;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.text.Style;

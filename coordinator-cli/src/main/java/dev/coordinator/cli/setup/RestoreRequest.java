@@ -1,4 +1,4 @@
-package dev.coordinator.cli.certs;
+package dev.coordinator.cli.setup;
 
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;

@@ -1,7 +1,9 @@
-package dev.coordinator.cli.certs;
+package dev.coordinator.cli.setup;
 
 import static dev.coordinator.cli.certs.CertificateDirectory.AUTHORITY;
 
+import dev.coordinator.cli.certs.CertificateAuthority;
+import dev.coordinator.cli.certs.CertificateDirectory;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.common.io.DurableFiles;

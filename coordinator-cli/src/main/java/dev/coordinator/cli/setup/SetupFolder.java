@@ -1,9 +1,11 @@
-package dev.coordinator.cli.certs;
+package dev.coordinator.cli.setup;
 
 import com.google.protobuf.ByteString;
+import dev.coordinator.cli.certs.CertificateAuthority;
 import dev.coordinator.cli.certs.CertificateAuthority.CertificateSubject;
-import dev.coordinator.cli.certs.Inventory.InventoryCaller;
-import dev.coordinator.cli.certs.Inventory.InventoryNode;
+import dev.coordinator.cli.certs.CertificateDirectory;
+import dev.coordinator.cli.setup.Inventory.InventoryCaller;
+import dev.coordinator.cli.setup.Inventory.InventoryNode;
 import dev.coordinator.client.ConnectionFile;
 import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.common.io.DurableFiles;
