@@ -3,9 +3,9 @@
 #
 # `bash -s` reads this script from standard input, and then commands from coordctl, one per line:
 #   sessions SESSION...  the sessions that coordctl knows
-#   watch GROUP SIGNAL STOP TERM KILL STARTED OWN
+#   watch GROUP SIGNAL STOP TERM KILL STARTED OWN START
 #                        start: the first process group, its stop signal, its time to stop after coordctl has died, the deadlines,
-#                        1 if the program has started already, and 1 if it runs as the user of coordctl
+#                        1 if the program has started already, 1 if it runs as the user of coordctl, and the start time of its first process
 #   ahead HUNDREDTHS     offset of coordctl's clock to /proc/uptime
 #   until TERM KILL      new deadlines
 #   signal NAME          send a signal to the first group
@@ -43,7 +43,7 @@ has_exited() { # FIELD... of /proc/PID/stat after the name: the first is the sta
 # one of them is no zombie. Adds each session whose leader is the child of a member, as under `su -c`: a signal may end that parent.
 scan() { # /proc/PID/stat...
   local entry stat id grown=1
-  local -a session_of=() files_of=() groups_of=() live_in=() parent_of=() start_of=() orphans_in=()
+  local -a session_of=() files_of=() groups_of=() live_in=() parent_of=() start_of=() orphans_in=() older_in=()
   for entry; do
     stat=''
     { IFS= read -r -d '' stat <"$entry"; } 2>/dev/null
@@ -54,13 +54,20 @@ scan() { # /proc/PID/stat...
     # The id of a session that has ended may belong to another process by now.
     [[ ${sessions[id]:-${20}} == "${20}" ]] || unset 'sessions[id]'
     ((id != $4)) || parent_of[id]=$2 start_of[id]=${20}
-    ((!adopts || ${20} < first_start || (${31:-0} & 6) != 6)) || [[ -O ${entry%/stat} || ! ${entry%stat}fd/9 -ef $PRIMARY_GUARD_LOCK ]] || orphans_in[$4]=1
+    if ((adopts && ${20} < first_start)); then
+      older_in[$4]=1
+    elif ((adopts)) && [[ ! -O ${entry%/stat} && ${entry%stat}fd/9 -ef $PRIMARY_GUARD_LOCK ]]; then
+      orphans_in[$4]+=" $id:${31:-0}"
+    fi
     session_of[id]=$4 files_of[$4]+=" $entry" groups_of[$4]+=" $3"
     [[ ${live_in[$4]:-} ]] || has_exited "$@" || live_in[$4]=1
   done
   # What `su -c 'work &'` has left behind, in case coordctl was stopped or killed before it could look.
   for id in "${!orphans_in[@]}"; do
-    [[ ${sessions[id]:-}${session_of[id]:-} ]] || add_session "$id" 0
+    [[ -z ${sessions[id]:-}${session_of[id]:-}${older_in[id]:-} ]] || continue
+    for entry in ${orphans_in[id]}; do
+      is_daemon "${entry%:*}" "${entry#*:}" || { add_session "$id" 0; break; }
+    done
   done
   while ((grown)); do
     grown=0
@@ -81,6 +88,14 @@ scan() { # /proc/PID/stat...
 add_session() { # ID START
   sessions[$1]=$2
   ((!reports_sessions)) || echo "session $1:$2" 2>/dev/null
+}
+# As in ProgramSessions.java. Unlike a test with -ef, readlink doesn't hang if the directory is on a dead file server.
+is_daemon() { # PID IGNORED_SIGNALS
+  local variable
+  ((($2 & 6) != 6)) && [[ $(readlink "/proc/$1/cwd") == / ]] || return 1
+  while IFS= read -r -d '' variable; do
+    [[ $variable != LOGNAME=* || $variable == LOGNAME=root ]] || return 1
+  done 2>/dev/null <"/proc/$1/environ"
 }
 
 # Scans only the known processes, which is quick on a host with many others.
@@ -144,9 +159,9 @@ stop() { # SIGNAL KILL
   kill_at=$2
 }
 
-watch() { # GROUP SIGNAL STOP TERM KILL STARTED OWN
+watch() { # GROUP SIGNAL STOP TERM KILL STARTED OWN START
   local tries stat='' fields
-  group=$1 stop_signal=$2 stop_time=$3 term_at=$4 kill_at=$5 is_own_user=${7:-0} first_start=${sessions[$1]:-0}
+  group=$1 stop_signal=$2 stop_time=$3 term_at=$4 kill_at=$5 is_own_user=${7:-0} first_start=${8:-${sessions[$1]:-0}}
   # A coordctl of release 1.1.0 or older sends no sessions. It reads this script if its jar was upgraded while it was a standby.
   if ((!reports_sessions)); then
     IFS= read -r -d '' stat <"/proc/$group/stat"

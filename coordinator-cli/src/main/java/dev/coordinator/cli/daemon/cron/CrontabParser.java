@@ -38,6 +38,13 @@ final class CrontabParser {
     private static final Pattern VARIABLE = Pattern.compile("(?s)([A-Za-z_][^\\h=]*)\\h*=\\h*(.*)");
     private static final Pattern BLANKS = Pattern.compile("\\h+");
 
+    /** An ampersand that starts work in the background. In sh, {@code &>} does that too. */
+    private static final Pattern BACKGROUND = Pattern.compile("(?<![&<>|\\\\])&(?!&)");
+
+    private static final Pattern WAITING_SETSID = Pattern.compile("\\bsetsid\\h+(-w|--wait)\\b");
+    private static final Pattern SU_WITH_VARIABLES =
+            Pattern.compile("\\b(su|runuser)\\h+([^\\h'\";&|]+\\h+){0,5}(-[mp]|--preserve-environment)\\b");
+
     /** A word that is a field of a schedule rather than the start of a command. */
     private static final Pattern FIELD = Pattern.compile(
             "(?i)[*?0-9][-,/*0-9]*|(sun|mon|tue|wed|thu|fri|sat)([-,](sun|mon|tue|wed|thu|fri|sat)){1,7}");
@@ -307,6 +314,7 @@ final class CrontabParser {
         warnIf(
                 parts.size() > 1 && parts.get(0).matches(".*\\+[\"']?"),
                 "as in cron, % ends the command and begins its input. For a percent sign, write \\%");
+        warnIfWorkMayEscape(parts.get(0));
         require(entries.size() < MAX_JOBS, "a crontab may have at most " + MAX_JOBS + " jobs");
         name.ifPresent(this::claim);
         entries.add(new CrontabEntry(
@@ -320,6 +328,18 @@ final class CrontabParser {
                 input(parts.subList(1, parts.size())),
                 ImmutableSortedMap.copyOf(variables),
                 timeLimit));
+    }
+
+    /** In these two forms, work in the background can look exactly like a daemon. */
+    private void warnIfWorkMayEscape(String command) {
+        if (!BACKGROUND.matcher(command).find()) {
+            return;
+        }
+        String danger = " may be taken for a daemon, and then runs on two hosts after a failover. Leave out ";
+        warnIf(WAITING_SETSID.matcher(command).find(), "with setsid -w, work that & or &> starts" + danger + "setsid");
+        warnIf(
+                SU_WITH_VARIABLES.matcher(command).find(),
+                "with su -p or -m, work that & or &> starts" + danger + "that option");
     }
 
     /** A file of another form would be accepted, and then each of its runs would fail. */

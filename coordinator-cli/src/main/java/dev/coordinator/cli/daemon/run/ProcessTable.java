@@ -88,6 +88,21 @@ final class ProcessTable {
             return PROC.resolve(id + "/" + fileName);
         }
 
+        /** Target of one of its links, such as {@code cwd}; empty if that can't be read. */
+        String link(String linkName) {
+            try {
+                return Files.readSymbolicLink(file(linkName)).toString();
+            } catch (IOException endedOrHidden) {
+                return "";
+            }
+        }
+
+        /** File name of its executable. For a script, that is the interpreter, whereas {@link #name} is the script. */
+        String program() {
+            String path = link("exe");
+            return path.isEmpty() ? name : path.substring(path.lastIndexOf('/') + 1);
+        }
+
         /** Its variables, each between two null bytes. Empty for a process of another user, unless root reads them. */
         String environment() {
             try {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -19,7 +20,7 @@ import java.util.stream.Collectors;
  *
  * <ul>
  * <li>The program is being stopped, which ends that parent.
- * <li>One of the four commands was seen waiting for it.
+ * <li>Its parent was seen {@linkplain #waitsForSession waiting for it}.
  * <li>It contains {@linkplain #isLeftBehindBySu what a command under su has left in the background}.
  * </ul>
  *
@@ -28,6 +29,13 @@ import java.util.stream.Collectors;
 final class ProgramSessions {
 
     private static final Set<String> WAITING_COMMANDS = Set.of("su", "runuser", "sudo", "setsid");
+
+    /** Programs whose child leads a session only if it was started with {@code setsid}, or has called that itself. */
+    private static final Set<String> SHELLS_AND_WRAPPERS =
+            Set.of("sh", "dash", "bash", "ash", "ksh", "mksh", "zsh", "busybox", "flock", "timeout", "time");
+
+    /** su, runuser and sudo set this variable. A daemon that changes its user by itself has inherited root's. */
+    private static final Pattern OTHER_LOGIN = Pattern.compile("\0LOGNAME=(?!root\0)");
 
     /** INT and QUIT, which a shell lets a command ignore if it starts that with {@code &}. */
     private static final long BACKGROUND_SIGNALS = 0b110;
@@ -64,6 +72,10 @@ final class ProgramSessions {
         this.first = first;
         this.descendsAsOtherUser = descendsAsOtherUser;
         kept.add(first);
+    }
+
+    ProcessSession first() {
+        return first;
     }
 
     synchronized List<ProcessSession> kept() {
@@ -120,7 +132,7 @@ final class ProgramSessions {
                         table.find(leader.parent()).filter(process -> sessions.contains(process.session()));
                 if (parent.isPresent() && sessions.add(leader.session())) {
                     hasGrown = true;
-                    if (keepsAll || waitsForSession(parent.get())) {
+                    if (keepsAll || waitsForSession(parent.get(), leader)) {
                         kept.add(new ProcessSession(leader.id(), leader.started()));
                     }
                 }
@@ -128,20 +140,38 @@ final class ProgramSessions {
         }
     }
 
-    /** {@code setsid -f} never sleeps: it exits at once. */
-    private static boolean waitsForSession(ProcessStat parent) {
-        return parent.state() == 'S' && WAITING_COMMANDS.contains(parent.name());
+    /**
+     * {@code setsid -f} never sleeps: it exits at once. {@code setsid -w} forks only if it leads its process group.
+     * Otherwise it becomes the command, and the shell waits in its place.
+     */
+    private static boolean waitsForSession(ProcessStat parent, ProcessStat leader) {
+        return parent.state() == 'S'
+                && (WAITING_COMMANDS.contains(parent.name())
+                        || (SHELLS_AND_WRAPPERS.contains(parent.program()) && !ignoresBackgroundSignals(leader)));
+    }
+
+    /** {@code su -c 'work &'} ends too soon to be seen. It leaves a process of another user in a session without a leader. */
+    private boolean isLeftBehindBySu(ProcessStat process, ProcessTable table) {
+        return process.started() >= first.started()
+                && process.session() != 0
+                && table.find(process.session()).filter(ProcessStat::isAlive).isEmpty()
+                && descendsAsOtherUser.test(process)
+                && !isDaemon(process)
+                && table.live()
+                        .noneMatch(other -> other.session() == process.session() && other.started() < first.started());
     }
 
     /**
-     * {@code su -c 'work &'} ends too soon to be seen. It leaves a process of another user in a session without a leader.
-     * So does a daemon that forks twice, but that wasn't started with {@code &}.
+     * A daemon that forks twice has no session leader either. It must show all three signs, because work that is taken
+     * for a daemon can run on two hosts. The signals alone prove nothing: {@code timeout} and Node.js reset them.
      */
-    private boolean isLeftBehindBySu(ProcessStat process, ProcessTable table) {
-        return process.started() >= first.started()
-                && (process.ignoredSignals() & BACKGROUND_SIGNALS) == BACKGROUND_SIGNALS
-                && process.session() != 0
-                && table.find(process.session()).filter(ProcessStat::isAlive).isEmpty()
-                && descendsAsOtherUser.test(process);
+    private static boolean isDaemon(ProcessStat process) {
+        return !ignoresBackgroundSignals(process)
+                && process.link("cwd").equals("/")
+                && !OTHER_LOGIN.matcher(process.environment()).find();
+    }
+
+    private static boolean ignoresBackgroundSignals(ProcessStat process) {
+        return (process.ignoredSignals() & BACKGROUND_SIGNALS) == BACKGROUND_SIGNALS;
     }
 }

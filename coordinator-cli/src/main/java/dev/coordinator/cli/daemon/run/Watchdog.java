@@ -106,7 +106,7 @@ final class Watchdog {
                 || !watchdog.setSessions(sessions.kept())
                 || !watchdog.send("watch " + group + " " + stopSignal + " " + StopTimeBudget.hundredths(toStop) + " "
                         + deadlines.stopAt() + " " + deadlines.killAt() + (hasStarted ? " 1" : " 0")
-                        + (runsAsOwnUser ? " 1" : " 0"))) {
+                        + (runsAsOwnUser ? " 1 " : " 0 ") + sessions.first().started())) {
             watchdog.process.destroyForcibly();
             throw new IOException("the watchdog exited immediately after its start");
         }

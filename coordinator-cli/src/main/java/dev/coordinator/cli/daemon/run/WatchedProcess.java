@@ -84,7 +84,10 @@ final class WatchedProcess {
     private List<ProcessSession> sentSessions = List.of();
 
     /** Whether the last search began after the exit of the first process. */
-    private volatile boolean hasSearchedAfterExit;
+    private boolean hasSearchedAfterExit;
+
+    /** Whether such a search has found no process. */
+    private volatile boolean wasFoundEmpty;
 
     private Runnable onEndOfWatchdog = () -> {};
 
@@ -204,6 +207,7 @@ final class WatchedProcess {
         boolean hasExited = !process.isAlive();
         lastFound = sessions.find();
         hasSearchedAfterExit = hasExited;
+        wasFoundEmpty = hasExited && lastFound.isEmpty();
         List<ProcessSession> kept = sessions.kept();
         if (!kept.equals(sentSessions) && !finished) {
             sentSessions = kept;
@@ -219,7 +223,7 @@ final class WatchedProcess {
 
     /**
      * Whether an orphan was started by this program through {@code su}. It has the program's variables, or after {@code
-     * su -} at least its open lock file. All runs of a job have that file, so it counts only while the command runs.
+     * su -} at least its open lock file. All runs of a job have that file, so it counts only while this one has a process.
      */
     private boolean descendsAsOtherUser(ProcessStat orphan) {
         try {
@@ -230,7 +234,7 @@ final class WatchedProcess {
             String environment = orphan.environment();
             return environment.contains("\0COORDINATOR_POOL=")
                     ? spec.isIdentifiedBy(environment)
-                    : !hasSearchedAfterExit && Files.isSameFile(orphan.file("fd/9"), lock);
+                    : !wasFoundEmpty && Files.isSameFile(orphan.file("fd/9"), lock);
         } catch (IOException endedOrNotReadable) {
             return false;
         }

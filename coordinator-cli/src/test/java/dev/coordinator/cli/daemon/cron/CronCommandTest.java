@@ -151,6 +151,16 @@ final class CronCommandTest {
     }
 
     @Test
+    void checkWarnsOfWorkThatCanLookLikeADaemon() throws IOException {
+        for (String line : List.of("setsid -w work &> /dev/null", "setsid --wait sh -c 'a &'", "su app -p -c 'a &'")) {
+            assertThat(warnings("@daily " + line)).contains("may be taken for a daemon");
+        }
+        for (String line : List.of("cd / && setsid -w work >log 2>&1", "su app -c 'mkdir -p a &'", "setsid -f a &")) {
+            assertThat(warnings("@daily " + line)).doesNotContain("daemon");
+        }
+    }
+
+    @Test
     void theSiteCountsAsALabel() throws IOException {
         List<String> arguments = new ArrayList<>(List.of("cron", "--id=a", file("@daily true")));
         IntStream.range(0, 13).forEach(number -> arguments.add("--label=l" + number + "=x"));

@@ -3,7 +3,9 @@ package dev.coordinator.cli.daemon.run;
 import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.coordinator.cli.daemon.run.ProcessTable.ProcessStat;
 import dev.coordinator.cli.daemon.run.StopTimeBudget.StopDeadlines;
 import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.InstalledTools;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WatchdogTest {
 
     private static final Duration TO_STOP = Duration.ofMillis(300);
+    private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
     private static final long LONG = 6_000;
 
     /** The program is stopped after half of it, which is enough to begin on a busy host. */
@@ -207,6 +211,105 @@ class WatchdogTest {
         } finally {
             ProcessHandle.of(daemon).ifPresent(ProcessHandle::destroyForcibly);
         }
+    }
+
+    /** {@code timeout} resets the signals that {@code &} lets it ignore. The second su starts after the first search. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "cd /; su -s /bin/sh nobody -c 'timeout 600 sleep 600 & echo $!' >child",
+                "(until [ -e go ]; do sleep 0.01; done; env -i su -s /bin/sh nobody -c 'sleep 600 & echo $!' >child) &"
+            })
+    void whatSuLeavesBehindBelongsToTheProgram(String script) throws Exception {
+        assumeTrue(IS_ROOT, "only root can use su without a password");
+        WatchedProcess process = start(
+                "cd '" + directory + "'; " + script.replace(">child", ">'" + directory.resolve("child") + "'"), LONG);
+        awaitEnd(process);
+        if (script.endsWith("&")) {
+            assertThat(process.hasLiveProcess()).isTrue();
+            Files.createFile(directory.resolve("go"));
+        }
+        long child = awaitChild();
+        try {
+            await("the end of su").until(() -> hasNoSessionLeader(child));
+            assertThat(process.hasLiveProcess()).isTrue();
+
+            process.finish();
+
+            assertThat(isAlive(child)).isFalse();
+        } finally {
+            ProcessHandle.of(child).ifPresent(ProcessHandle::destroy);
+        }
+    }
+
+    /** The watchdog decides alone, as if coordctl were frozen. */
+    @Test
+    void atTheDeadlineWorkOfAnotherUserEndsAndADaemonThatForksTwiceStays() throws Exception {
+        assumeTrue(IS_ROOT, "only root can change the user");
+        Path daemonFile = directory.resolve("daemon");
+        String asNobody = "setpriv --reuid=65534 env --default-signal";
+        WatchedProcess process = start(
+                "cd /; LOGNAME=root setsid -w sh -c '" + asNobody + " sleep 600 & echo $!' >'" + daemonFile + "'; "
+                        + "su -s /bin/sh nobody -c 'timeout 600 sleep 600 & echo $!' >'" + directory.resolve("child")
+                        + "'",
+                LONG);
+        long child = awaitChild();
+        long daemon = Long.parseLong(Files.readString(daemonFile).strip());
+        try {
+            awaitEnd(process);
+            await("the daemon").until(() -> nameOf(daemon).equals("sleep"));
+            await("the work").until(() -> nameOf(child).equals("timeout"));
+            Watchdog watchdog = Watchdog.start(
+                    process.process().pid(),
+                    true,
+                    true,
+                    new ProgramSessions(process.sessions().get(0), orphan -> false),
+                    lock,
+                    "TERM",
+                    TO_STOP,
+                    limits(0),
+                    () -> {},
+                    uptimeClock);
+
+            await("the end of the work").until(() -> !isAlive(child));
+            watchdog.kill();
+            process.finish();
+
+            assertThat(isAlive(daemon)).isTrue();
+        } finally {
+            Stream.of(child, daemon).forEach(id -> ProcessHandle.of(id).ifPresent(ProcessHandle::destroy));
+        }
+    }
+
+    @Test
+    void aSessionThatTheShellWaitsForBelongsToTheProgramUntilItIsEmpty() throws Exception {
+        WatchedProcess process = start(
+                "cd '" + directory + "'; "
+                        + "setsid -w sh -c 'sleep 600 & echo $! >child; until [ -e go ]; do sleep 0.01; done'; true",
+                LONG);
+        long child = awaitChild();
+        try {
+            await("a search").until(() -> {
+                process.extendDeadlines(limits(LONG));
+                return process.sessions().size() == 2;
+            });
+            Files.createFile(directory.resolve("go"));
+            awaitEnd(process);
+
+            process.finish();
+
+            assertThat(isAlive(child)).isFalse();
+        } finally {
+            ProcessHandle.of(child).ifPresent(ProcessHandle::destroy);
+        }
+    }
+
+    private static String nameOf(long process) {
+        return ProcessStat.of(process).orElseThrow().name();
+    }
+
+    private static boolean hasNoSessionLeader(long process) {
+        return !isAlive(ProcessStat.of(process).orElseThrow().session());
     }
 
     /** As if coordctl were frozen from before the exit until after the deadlines. */
