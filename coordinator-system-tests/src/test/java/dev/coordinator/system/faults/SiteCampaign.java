@@ -12,10 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +22,6 @@ import org.junit.jupiter.api.Test;
 final class SiteCampaign {
 
     private static final Pattern CHOSEN = Pattern.compile(System.getProperty("site-layouts.only", ""));
-    private static final int PARALLEL = Integer.getInteger("site-layouts.parallel", 3);
     private static final Duration LIMIT_OF_A_LAYOUT = Duration.ofMinutes(6);
 
     @Test
@@ -37,21 +32,13 @@ final class SiteCampaign {
                 .collect(groupingBy(layout -> layout.nodes, TreeMap::new, mapping(SiteLayout::name, toList())))
                 .values());
         if (CHOSEN.matcher(SiteDriver.DRILL).find()) {
-            groups.add(List.of(SiteDriver.DRILL));
+            groups.add(0, List.of(SiteDriver.DRILL));
         }
         assertThat(groups).as("-Dsite-layouts.only").isNotEmpty();
-        groups.sort((one, other) -> other.size() - one.size());
 
         List<String> lines = new ArrayList<>();
-        ExecutorService runners = Executors.newFixedThreadPool(PARALLEL);
-        try {
-            for (Future<List<String>> report : runners.invokeAll(groups.stream()
-                    .<Callable<List<String>>>map(group -> () -> run(group))
-                    .toList())) {
-                lines.addAll(report.get());
-            }
-        } finally {
-            runners.shutdownNow();
+        for (List<String> group : groups) {
+            lines.addAll(run(group));
         }
 
         assertThat(lines)

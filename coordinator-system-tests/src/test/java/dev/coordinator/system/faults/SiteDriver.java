@@ -147,10 +147,15 @@ public final class SiteDriver {
         return pools;
     }
 
-    /** There and back with two commands. In between, the preferred site fails and returns. */
+    /** There and back with two commands. In a second drill, the preferred site fails and returns. */
     private void drill() throws Exception {
         Stream.of("orders", "billing", "reports").forEach(pool -> stage.addPool(pool, "fra", "ams"));
         stage.operate("cluster", "transfer-leader", "--to", "n0");
+
+        prefer("ams");
+        awaitState("the first command", "ams", "ams");
+        prefer("fra");
+        awaitState("the second command", "fra", "fra");
 
         prefer("ams");
         awaitState("the first command", "ams", "ams");
