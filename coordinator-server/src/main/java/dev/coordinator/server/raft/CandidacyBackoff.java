@@ -44,6 +44,10 @@ final class CandidacyBackoff {
         return Duration.ofNanos(inARow == DELAYED_AFTER && isRecent(nowNanos) ? random.nextLong(timeoutNanos) : 0);
     }
 
+    synchronized boolean hasStoodWithin(Duration duration, long nowNanos) {
+        return inARow > 0 && nowNanos - latestNanos < duration.toNanos();
+    }
+
     private boolean isRecent(long nowNanos) {
         return nowNanos - latestNanos < TIMEOUTS_REMEMBERED * timeoutNanos;
     }

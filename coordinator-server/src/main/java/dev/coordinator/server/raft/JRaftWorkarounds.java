@@ -39,7 +39,8 @@ import java.util.random.RandomGenerator;
  * <ul>
  *   <li>5 without a leader, for a node that is drained or was stalled: {@link ProgressRule#yieldTime}
  *   <li>50 without a leader, for a former leader that the others still don't reach: {@link LeaderReachability}
- *   <li>2 without a leader, for a witness and for a node whose turn has not come: {@link CandidacyOrder}
+ *   <li>2 without a leader, for a witness and for a node whose turn has not come: {@link CandidacyOrder}. Over slow
+ *       links, that also follows each of its candidacies
  *   <li>1 after a slow write of term or vote: {@link SlowVotes#isSettling}
  *   <li>1 after two candidacies in a row: {@link CandidacyBackoff}
  *   <li>5 for each rival that writes its own vote, once per term: {@link RivalCandidates}
@@ -183,6 +184,11 @@ final class JRaftWorkarounds {
         Duration delay = condition.turnDelay();
         if (delay.isZero()) {
             return true;
+        }
+        // After a split vote over slow links, the nodes take turns again.
+        if (!electionTimeout.extension().isZero()
+                && candidacyBackoff.hasStoodWithin(electionTimeout.current().plus(delay), time.nanoTime())) {
+            return false;
         }
         return currentLeader.current().isPresent()
                 ? currentLeader.isSilentFor(electionTimeout.current().plus(delay))

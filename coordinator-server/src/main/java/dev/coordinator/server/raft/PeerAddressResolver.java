@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.cluster.StorageId;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ import java.util.Optional;
 final class PeerAddressResolver {
 
     private final RosterHolder rosterHolder;
+    private volatile EncodedRoster lastEncoded = new EncodedRoster(Roster.NONE);
 
     PeerAddressResolver(RosterHolder rosterHolder) {
         this.rosterHolder = rosterHolder;
@@ -86,9 +88,24 @@ final class PeerAddressResolver {
 
     /** The replicated roster, encoded for a node that can't have read the log yet; empty if there is none. */
     byte[] encodedRoster() {
-        return rosterHolder.replicated().isWritten()
-                ? RosterFile.encode(rosterHolder.replicated()).getBytes(StandardCharsets.UTF_8)
-                : new byte[0];
+        Roster roster = rosterHolder.replicated();
+        EncodedRoster known = lastEncoded;
+        if (!known.roster.equals(roster)) {
+            known = new EncodedRoster(roster);
+            lastEncoded = known;
+        }
+        return known.bytes;
+    }
+
+    /** Every request for a node's info carries the roster, which rarely changes. */
+    private static final class EncodedRoster {
+        private final Roster roster;
+        private final byte[] bytes;
+
+        EncodedRoster(Roster roster) {
+            this.roster = roster;
+            this.bytes = roster.isWritten() ? RosterFile.encode(roster).getBytes(StandardCharsets.UTF_8) : new byte[0];
+        }
     }
 
     /** Host names and addresses of the nodes, as certificates have them. */

@@ -52,6 +52,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -113,6 +114,7 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
     private volatile Set<NodeId> otherWitnesses = Set.of();
     private volatile Supplier<Optional<LinkReport>> links = Optional::empty;
     private volatile Supplier<Optional<LeaderChoice>> leaderChoice = Optional::empty;
+    private volatile byte[] lastReceivedRoster = new byte[0];
     private volatile boolean stopping;
     private long connectedAtNanos;
     private boolean initialized;
@@ -144,7 +146,7 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
         fatalErrorLatch = new FatalErrorLatch(failStop);
         retirement = new Retirement(directory, fatalErrorLatch);
         pending = new PendingEntries(fatalErrorLatch, time);
-        slowVotes = new SlowVotes(settings.electionTimeout(), time);
+        slowVotes = new SlowVotes(electionTimeout, time);
         storage = new VerifyingStorageFactory(fatalErrorLatch, consumer, slowVotes, meter, time);
         snapshotSendCheck = new SnapshotSendCheck(directory.snapshots(), consumer, this::requestSnapshot, meter, time);
         node = RaftServiceFactory.createRaftNode(settings.group(), self);
@@ -385,9 +387,10 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
         return proposed == WorkMarker.IDLE && currentLeader.current().isEmpty() ? storage.write() : proposed;
     }
 
-    /** Stores the roster that a node sent with its request for this node's info. */
+    /** Stores the roster that a node sent with its request for this node's info. It is nearly always the last one again. */
     private void receiveRoster(byte[] roster) {
-        if (roster.length > 0) {
+        if (roster.length > 0 && !Arrays.equals(roster, lastReceivedRoster)) {
+            lastReceivedRoster = roster;
             executors.snapshots().execute(() -> rosterFile.receive(roster));
         }
     }

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import dev.coordinator.server.membership.ElectionTimeout;
 import dev.coordinator.server.raft.transport.PeerClient;
 import dev.coordinator.time.Time;
 import java.time.Duration;
@@ -39,6 +40,7 @@ final class SlowVotes implements PeerClient.Interceptor {
     /** Half of the shortest timeout that the {@link FastFailureDetector} sets. */
     private static final int SLOW_WRITE_DIVISOR = 8;
 
+    private final ElectionTimeout timeouts;
     private final Duration electionTimeout;
     private final Time time;
     private final RivalCandidates rivals;
@@ -52,11 +54,17 @@ final class SlowVotes implements PeerClient.Interceptor {
     private long candidateTerm;
     private long settledAtNanos;
 
-    SlowVotes(Duration electionTimeout, Time time) {
-        this.electionTimeout = electionTimeout;
+    SlowVotes(ElectionTimeout timeouts, Time time) {
+        this.timeouts = timeouts;
+        this.electionTimeout = timeouts.base();
         this.time = time;
         rivals = new RivalCandidates(electionTimeout, time);
         settledAtNanos = time.nanoTime();
+    }
+
+    /** How much longer a candidacy lasts over slow links. After a transfer, the former leader's vote may be needed. */
+    Duration extension() {
+        return timeouts.extension();
     }
 
     /** Whether a node that is known to run has yet to respond to this node's latest candidacy. */

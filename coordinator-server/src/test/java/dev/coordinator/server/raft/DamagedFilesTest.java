@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.membership.ElectionTimeout;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException.DirectoryProblem;
 import dev.coordinator.server.raft.RaftNode.RaftStartException;
@@ -233,6 +234,6 @@ final class DamagedFilesTest {
 
     private VoteFile openVoteFile() {
         ManualTime time = new ManualTime();
-        return VoteFile.open(root, new SlowVotes(Duration.ofSeconds(1), time), time);
+        return VoteFile.open(root, new SlowVotes(ElectionTimeout.fixed(Duration.ofSeconds(1)), time), time);
     }
 }

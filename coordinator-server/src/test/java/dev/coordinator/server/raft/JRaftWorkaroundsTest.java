@@ -34,7 +34,7 @@ final class JRaftWorkaroundsTest {
 
     private final ManualTime time = new ManualTime();
     private final CurrentLeader currentLeader = new CurrentLeader(time);
-    private final SlowVotes slowVotes = new SlowVotes(TIMEOUT, time);
+    private final SlowVotes slowVotes = new SlowVotes(ElectionTimeout.fixed(TIMEOUT), time);
     private final ElectionTimeout timeout = ElectionTimeout.followingLinks(TIMEOUT);
     private final FakeNode node = new FakeNode();
     private final JRaftWorkarounds workarounds =
@@ -92,6 +92,20 @@ final class JRaftWorkaroundsTest {
 
         workarounds.leaderChanged();
         assertThat(workarounds.maySend(voteRequest(true, 2))).isCompletedWithValue(false);
+    }
+
+    @Test
+    void nodesTakeTurnsAgainAfterASplitVoteOverSlowLinks() {
+        timeout.follow(Duration.ofMillis(300));
+        node.turnDelay = Duration.ofSeconds(1);
+        currentLeader.set(Optional.empty());
+        time.advance(node.turnDelay);
+        assertThat(workarounds.maySend(voteRequest(false, 2))).isCompletedWithValue(true);
+
+        time.advance(timeout.current().plus(node.turnDelay).minus(MOMENT));
+        assertThat(workarounds.maySend(voteRequest(true, 3))).isCompletedWithValue(false);
+        time.advance(MOMENT);
+        assertThat(workarounds.maySend(voteRequest(true, 3))).isCompletedWithValue(true);
     }
 
     @Test

@@ -40,6 +40,28 @@ final class RaftNodeTest {
     }
 
     @Test
+    void witnessWinsTheElectionIfOnlyItHasAllEntries() throws IOException {
+        try (TestGroup group = TestGroup.of(root, NO_SNAPSHOT, "a", "b", "w")) {
+            NodeId witness = new NodeId("w");
+            group.start(new NodeId("a"));
+            group.start(new NodeId("b"));
+            NodeId leader = group.awaitLeader();
+            NodeId behind = group.someFollower();
+            group.makeWitness(witness);
+            group.start(witness);
+            group.awaitLeader();
+            group.stop(behind);
+            List<String> entries = group.appendMany("e", 3);
+
+            group.stopAbruptly(leader);
+            group.start(behind);
+
+            assertThat(group.awaitLeader()).isEqualTo(witness);
+            group.awaitEverywhere(entries);
+        }
+    }
+
+    @Test
     void onlyTheLeaderAppends() throws IOException {
         try (TestGroup group = TestGroup.startedOfThree(root, NO_SNAPSHOT)) {
             NodeId leader = group.awaitLeader();

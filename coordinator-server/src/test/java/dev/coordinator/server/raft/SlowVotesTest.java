@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import dev.coordinator.server.membership.ElectionTimeout;
 import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ final class SlowVotesTest {
     private static final Duration TIMEOUT = Duration.ofMillis(600);
 
     private final ManualTime time = new ManualTime();
-    private final SlowVotes votes = new SlowVotes(TIMEOUT, time);
+    private final SlowVotes votes = new SlowVotes(ElectionTimeout.fixed(TIMEOUT), time);
     private final List<Boolean> awaitingInCallbacks = new ArrayList<>();
 
     @Test

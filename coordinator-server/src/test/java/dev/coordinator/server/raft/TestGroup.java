@@ -9,6 +9,7 @@ import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.cluster.StorageId;
@@ -30,6 +31,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +56,7 @@ final class TestGroup implements AutoCloseable {
     private final Map<NodeId, RecordingStateMachine> recordingStateMachines = new ConcurrentHashMap<>();
     private final Map<NodeId, String> stopped = new ConcurrentHashMap<>();
     private final Map<NodeId, ListenerTls> tls = new ConcurrentHashMap<>();
+    private final Set<NodeId> witnesses = ConcurrentHashMap.newKeySet();
 
     private TestGroup(Path root, long snapshotEntries) {
         this.root = root;
@@ -137,6 +140,11 @@ final class TestGroup implements AutoCloseable {
         return started;
     }
 
+    /** From its next start the node is a witness. */
+    void makeWitness(NodeId node) {
+        witnesses.add(node);
+    }
+
     /** From its next start the node uses TLS. */
     void enableTls(NodeId node, ListenerTls listener) {
         tls.put(node, listener);
@@ -152,7 +160,9 @@ final class TestGroup implements AutoCloseable {
                 Optional.ofNullable(tls.get(node)),
                 ELECTION_TIMEOUT,
                 Duration.ofHours(1),
-                snapshotEntries);
+                snapshotEntries,
+                new NodePlacement(Optional.empty(), witnesses.contains(node)),
+                false);
     }
 
     RosterHolder rosterHolder() {

@@ -119,9 +119,11 @@ public final class NodeInfoProtocol {
     }
 
     private static Optional<String> value(List<String> fields, String name) {
-        return fields.stream()
-                .filter(field -> field.startsWith(name))
-                .map(field -> field.substring(name.length()))
-                .findFirst();
+        for (String field : fields) {
+            if (field.startsWith(name)) {
+                return Optional.of(field.substring(name.length()));
+            }
+        }
+        return Optional.empty();
     }
 }
