@@ -8,11 +8,15 @@ import dev.coordinator.v1.AddNodeResponse;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
+import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.DrainNodeRequest;
 import dev.coordinator.v1.DrainNodeResponse;
 import dev.coordinator.v1.FinalizeUpgradeResponse;
 import dev.coordinator.v1.Finding;
+import dev.coordinator.v1.ListPoolsRequest;
+import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.NodeRole;
+import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.RemoveNodeResponse;
 import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.TransferLeadershipRequest;
@@ -42,6 +46,21 @@ class ClusterTest extends ThreeNodeTestCase {
                                 .setText("has a slow disk: p99 write latency 1.5s, max 2s")));
 
         golden.check(0, cli.run("cluster", "status"));
+    }
+
+    @Test
+    void aReadThroughTheOnlyRespondingNodeProvesTheQuorum() {
+        answer(one, status("n1", NodeRole.NODE_ROLE_FOLLOWER));
+        two.refuses(ClusterServiceGrpc.getStatusMethod(), FakeNode.refusal(Code.UNAVAILABLE, "cut off"));
+        one.refuses(PoolServiceGrpc.getListPoolsMethod(), FakeNode.refusal(Code.UNAVAILABLE, "no quorum"));
+        assertThat(cli.run("cluster", "status", "-o", "json").out()).contains("\"quorum\": false");
+
+        one.answers(PoolServiceGrpc.getListPoolsMethod(), question -> ListPoolsResponse.getDefaultInstance());
+
+        assertThat(cli.run("cluster", "status", "-o", "json").out()).contains("\"quorum\": true");
+        assertThat(one.requests(ListPoolsRequest.class))
+                .extracting(ListPoolsRequest::getConsistency)
+                .containsOnly(Consistency.CONSISTENCY_LINEARIZABLE);
     }
 
     @Test

@@ -20,6 +20,9 @@ public final class LinkTable {
     /** Each node asks each other one every two seconds. */
     private static final Duration JUST_NOW = Duration.ofSeconds(3);
 
+    /** By this time every node has reached one that has started, and has reported that. */
+    private static final Duration SETTLED = Duration.ofSeconds(12);
+
     private final List<NodeView> nodes;
 
     public LinkTable(List<NodeView> all) {
@@ -36,6 +39,38 @@ public final class LinkTable {
     }
 
     Optional<NodeLink> link(String from, String to) {
+        return reported(from, to)
+                .map(link -> isCutOff(link) ? link.toBuilder().setBroken(true).build() : link);
+    }
+
+    /** Nodes can't tell a stopped node from one that none of them reaches. This machine can, if it gets a response. */
+    private boolean isCutOff(NodeLink link) {
+        return !link.getReachable()
+                && link.getSilentMs() >= SETTLED.toMillis()
+                && nodes.stream()
+                        .filter(node -> node.nodeId().equals(link.getTo()) && !node.isOutsideCluster())
+                        .flatMap(node -> node.status().stream())
+                        .anyMatch(status -> status.getUptimeMs() >= SETTLED.toMillis());
+    }
+
+    /** The broken links that no node knows to be broken, in either direction. */
+    public List<NodeLink> brokenUnknownToNodes() {
+        return all().stream()
+                .filter(NodeLink::getBroken)
+                .filter(link -> !isReportedBroken(link.getFrom(), link.getTo())
+                        && !isReportedBroken(link.getTo(), link.getFrom()))
+                .toList();
+    }
+
+    private boolean isReportedBroken(String from, String to) {
+        return statusesBeginningWith(from)
+                .flatMap(status -> status.getLinksList().stream())
+                .anyMatch(link -> link.getBroken()
+                        && link.getFrom().equals(from)
+                        && link.getTo().equals(to));
+    }
+
+    private Optional<NodeLink> reported(String from, String to) {
         return statusesBeginningWith(from)
                 .flatMap(status -> status.getLinksList().stream())
                 .filter(link -> link.getFrom().equals(from) && link.getTo().equals(to))

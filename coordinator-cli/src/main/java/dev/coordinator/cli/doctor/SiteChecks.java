@@ -15,13 +15,14 @@ final class SiteChecks {
 
     private SiteChecks() {}
 
-    /** The slowest link, if all work. The nodes report those that don't. */
+    /** The slowest link, if all work. The nodes report broken ones, unless only this machine can tell. */
     static Stream<Finding> links(InspectionData data) {
-        List<NodeLink> links = new LinkTable(data.later()).all();
+        LinkTable table = new LinkTable(data.later());
+        List<NodeLink> links = table.all();
         long nodes =
                 data.later().stream().filter(node -> node.listed().isPresent()).count();
         if (links.size() < nodes * (nodes - 1) || !links.stream().allMatch(NodeLink::getReachable)) {
-            return Stream.empty();
+            return broken(table.brokenUnknownToNodes());
         }
         return links.stream()
                 .filter(link -> link.getRoundTripUs() > 0)
@@ -31,6 +32,26 @@ final class SiteChecks {
                         "all nodes reach each other; the longest round trip is "
                                 + DurationText.ofMicros(slowest.getRoundTripUs())))
                 .stream();
+    }
+
+    private static Stream<Finding> broken(List<NodeLink> links) {
+        return links.stream()
+                .map(link -> describe(link.getFrom(), link.getTo(), links))
+                .distinct()
+                .map(
+                        text -> Finding.warning(
+                                Finding.CLUSTER,
+                                "broken link: " + text,
+                                "check routes and firewalls between the nodes' raft addresses in both directions, and their logs for rejected certificates"));
+    }
+
+    private static String describe(String from, String to, List<NodeLink> broken) {
+        if (broken.stream()
+                .noneMatch(back -> back.getFrom().equals(to) && back.getTo().equals(from))) {
+            return from + " does not reach " + to + ", although " + to + " runs";
+        }
+        return (from.compareTo(to) < 0 ? from + " and " + to : to + " and " + from)
+                + " both run, but don't reach each other";
     }
 
     static Stream<Finding> siteLoss(InspectionData data) {

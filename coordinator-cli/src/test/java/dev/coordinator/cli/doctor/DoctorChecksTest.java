@@ -94,6 +94,37 @@ class DoctorChecksTest {
     }
 
     @Test
+    void nodeThatRespondsOnlyToThisMachineHasBrokenLinks() {
+        later = nodes(
+                status("n1").addLinks(down("n1", "n3")),
+                status("n2").addLinks(down("n2", "n3")),
+                status("n3").addLinks(down("n3", "n1")));
+
+        assertFindings("warning links cluster", "warning links cluster");
+        assertThat(report().entries().subList(0, 2))
+                .extracting(entry -> entry.finding().message())
+                .containsExactly(
+                        "broken link: n1 and n3 both run, but don't reach each other",
+                        "broken link: n2 does not reach n3, although n3 runs");
+    }
+
+    @Test
+    void linkToANodeThatHasJustStartedOrIsSilentIsNotBroken() {
+        NodeView silent =
+                NodeView.unreachable("n2", "n2:7400", Optional.of(status("n1").getNodes(1)), "timed out");
+        later = nodes(
+                status("n1").addLinks(down("n1", "n2")).addLinks(down("n1", "n3")),
+                silent,
+                status("n3").setUptimeMs(3_000));
+
+        assertThat(report().entries()).noneMatch(entry -> entry.check().equals("links"));
+    }
+
+    private static NodeLink.Builder down(String from, String to) {
+        return NodeLink.newBuilder().setFrom(from).setTo(to).setSilentMs(30_000);
+    }
+
+    @Test
     void eachSiteHasItsVerdict() {
         StatusResponse.Builder named = status("n1");
         named.getNodesBuilder(0).setSite("fra");
