@@ -308,6 +308,26 @@ tests:
           - {labels: '{alertname="CoordinatorSiteLossStopsCluster"}', value: 1}
           - {labels: '{alertname="CoordinatorSiteLossStopsPools"}', value: 1}
 
+  # The third site is down, and the other nodes have restarted since and don't know its name. Then it is removed.
+  - interval: 1m
+    input_series:
+      - series: 'coordinator_site_nodes{job="coordinator", instance="n1", site_name="fra"}'
+        values: '2x30'
+      - series: 'coordinator_site_nodes{job="coordinator", instance="n1", site_name="ams"}'
+        values: '2x30'
+      - series: 'coordinator_site_unknown_voters{job="coordinator", instance="n1"}'
+        values: '1x15 0x15'
+      - series: 'coordinator_site_loss_keeps_quorum{job="coordinator", instance="n1", site_name="fra"}'
+        values: '0x30'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorSiteLossStopsCluster"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples: []
+
   # A cluster in one site is not meant to survive its loss.
   - interval: 1m
     input_series:

@@ -45,10 +45,12 @@ groups:
             addresses. See docs/reference/links.md#broken-links.
 
       - alert: CoordinatorSiteLossStopsCluster
-        # One site is always needed if the nodes are in fewer than three.
+        # One site is always needed if the nodes are in fewer than three. A node that is down may be in a further one.
         expr: >-
           min by (job, site_name) (coordinator_site_loss_keeps_quorum) == 0
-          and on (job) count by (job) (max by (job, site_name) (coordinator_site_nodes) > 0) >= 3
+          and on (job) count by (job) (
+            max by (job, site_name) (coordinator_site_nodes) > 0 or max by (job) (coordinator_site_unknown_voters) > 0
+          ) >= 3
         for: 5m
         labels: {severity: ticket}
         annotations:

@@ -8,6 +8,7 @@ import dev.coordinator.cli.CliRunner.Result;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.NodeRole;
+import dev.coordinator.v1.StatusResponse;
 import dev.coordinator.v1.TransferLeadershipRequest;
 import dev.coordinator.v1.TransferLeadershipResponse;
 import java.time.Duration;
@@ -32,6 +33,23 @@ class TransferLeaderTest extends ThreeNodeTestCase {
 
         golden.check(0, cli.run("cluster", "transfer-leader", "--to", "n1"));
         assertThat(two.requests(TransferLeadershipRequest.class).get(0).getTo()).isEqualTo("n1");
+    }
+
+    @Test
+    void aLeaderWithASiteLearnsThatItIsChosen() {
+        StatusResponse.Builder leader = status("n2", NodeRole.NODE_ROLE_LEADER);
+        leader.getNodesBuilder(1).setSite("fra");
+        answer(one, status("n1", NodeRole.NODE_ROLE_FOLLOWER));
+        answer(two, leader);
+        two.answers(ClusterOperationsServiceGrpc.getTransferLeadershipMethod(), question -> handedOverBy("n2"));
+
+        Result same = cli.run("cluster", "transfer-leader", "-o", "json", "--to", "n2");
+
+        assertThat(same.status()).isZero();
+        assertThat(same.out()).contains("\"moved\": false");
+        assertThat(two.requests(TransferLeadershipRequest.class))
+                .extracting(TransferLeadershipRequest::getTo)
+                .containsExactly("n2");
     }
 
     @Test

@@ -42,7 +42,7 @@ public final class TransferLeaderCommand extends ClusterOperation {
         ClusterAdminClient admin = new ClusterAdminClient(context);
         ClusterStatus clusterStatus = admin.initialStatus();
         String before = clusterStatus.leaderId();
-        if (!to.isEmpty() && to.equals(before)) {
+        if (!to.isEmpty() && to.equals(before) && !mayMoveByItself(clusterStatus)) {
             context.printResult(result(clusterStatus, before, false), to + " is the leader already.");
             return 0;
         }
@@ -74,6 +74,12 @@ public final class TransferLeaderCommand extends ClusterOperation {
         context.printIfJson(
                 result(watcher.lastStatus().orElse(clusterStatus), former, watcher.isDone() && !former.equals(to)));
         return end.code();
+    }
+
+    /** Such a leader must learn that the operator has chosen it. */
+    private static boolean mayMoveByItself(ClusterStatus clusterStatus) {
+        return clusterStatus.listed().stream()
+                .anyMatch(node -> node.getWitness() || !node.getSite().isEmpty());
     }
 
     private static Struct result(ClusterStatus clusterStatus, String before, boolean moved) {

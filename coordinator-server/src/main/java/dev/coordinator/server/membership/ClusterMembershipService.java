@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -42,6 +43,7 @@ public final class ClusterMembershipService {
     private final Supplier<LogStatus> status;
     private final Executor executor;
     private volatile Optional<LeaderChoice> leaderChoice = Optional.empty();
+    private volatile BooleanSupplier keepLeadership = () -> true;
 
     /** @param executor a single thread, which may block on the lock of the JRaft node */
     public ClusterMembershipService(
@@ -215,12 +217,8 @@ public final class ClusterMembershipService {
         queryCandidates(self, to, callback, (roster, candidates) -> {
             Optional<ClusterMember> best = candidates.best();
             if (best.filter(candidates::isWitness).isPresent()) {
-                String others = candidates.describeUnavailable();
-                reject(
-                        callback,
-                        MembershipRejection.WITNESS,
-                        "node " + best.get().id() + " is a witness and would transfer leadership away immediately"
-                                + (others.isEmpty() ? "" : "; " + others));
+                String others = candidates.describeUnfit();
+                callback.accept(witnessRejection(best.get().id(), others.isEmpty() ? "" : "; " + others));
                 return;
             }
             best.ifPresent(chosen -> leaderChoice =
@@ -242,6 +240,17 @@ public final class ClusterMembershipService {
                 callback,
                 (roster, candidates) ->
                         transferLeadership(roster, to, candidates.best(preferred), candidates, callback));
+    }
+
+    private static MembershipResult witnessRejection(NodeId witness, String more) {
+        return new MembershipResult.Rejected(
+                MembershipRejection.WITNESS,
+                "node " + witness + " is a witness and would transfer leadership away immediately" + more);
+    }
+
+    /** Sets what happens when an operator chooses the present leader, see {@link LeaderPlacement#keepLeadership}. */
+    public void onChoiceOfLeader(BooleanSupplier keep) {
+        keepLeadership = keep;
     }
 
     /** The last transfer that an operator has requested from this node. */
@@ -268,7 +277,10 @@ public final class ClusterMembershipService {
                     } else if (to.isPresent() && !voterView.reachable().contains(to.get())) {
                         reject(callback, MembershipRejection.NOT_REACHED, "node " + to.get() + " is unreachable");
                     } else if (to.equals(Optional.of(self))) {
-                        callback.accept(new MembershipResult.Accepted(roster));
+                        callback.accept(
+                                keepLeadership.getAsBoolean()
+                                        ? new MembershipResult.Accepted(roster)
+                                        : witnessRejection(self, ""));
                     } else {
                         List<ClusterMember> candidates =
                                 named.map(List::of).orElseGet(() -> voterView.candidatesExcept(self, roster));

@@ -21,6 +21,9 @@ import java.util.stream.Collectors;
  */
 public final class LeaderCandidates {
 
+    /** Entries that a successor may lack: more than are in flight to a distant node. */
+    static final long MAX_LAG = 100;
+
     private final List<ClusterMember> candidates;
     private final Consumer<LeaderCandidates> callback;
     private final Map<NodeId, NodeInfo> ready = new TreeMap<>();
@@ -67,13 +70,27 @@ public final class LeaderCandidates {
 
     /**
      * Of the candidates that responded and are not being drained, one of the best rank: the most up-to-date, and on a tie
-     * the first by name.
+     * the first by name. A node that is catching up comes last whatever its rank, because no check-in is committed while a
+     * transfer waits for it.
      */
     Optional<ClusterMember> best(Optional<SiteName> preferred) {
         return candidates.stream()
                 .filter(each -> ready.containsKey(each.id()))
-                .min(Comparator.comparing((ClusterMember each) -> rank(each, preferred))
+                .min(Comparator.comparing(this::isCatchingUp)
+                        .thenComparing(each -> rank(each, preferred))
                         .thenComparing(this::lastLogIndex, Comparator.reverseOrder()));
+    }
+
+    private boolean isCatchingUp(ClusterMember candidate) {
+        return ready.containsKey(candidate.id())
+                && ready.values().stream().anyMatch(other -> other.lastLogIndex() - lastLogIndex(candidate) > MAX_LAG);
+    }
+
+    /** Reasons for a message, as of {@link #describeUnavailable}, and also "n3 is catching up". */
+    String describeUnfit() {
+        Map<NodeId, String> unfit = new TreeMap<>(unavailable);
+        candidates.stream().filter(this::isCatchingUp).forEach(each -> unfit.put(each.id(), "is catching up"));
+        return describe(unfit);
     }
 
     boolean isWitness(ClusterMember candidate) {
@@ -93,9 +110,9 @@ public final class LeaderCandidates {
     }
 
     /**
-     * All candidates, in the order in which a stopping node offers them leadership: first those that are ready, the
-     * most up-to-date first and witnesses last; then those that have not responded; last those that are being drained. Can be called at
-     * any time after {@link #query}.
+     * All candidates, in the order in which a stopping node offers them leadership: first those that are ready, in
+     * the order of {@link #best()}; then those that have not responded; last those that are being drained. Can be called
+     * at any time after {@link #query}.
      *
      * <p>A node that is being drained is included, unlike in a transfer from a leader that continues to run: it
      * stands for election only after some seconds without a leader, or never if it has release 1.1.0 or earlier.
@@ -104,6 +121,7 @@ public final class LeaderCandidates {
         return candidates.stream()
                 .sorted(Comparator.comparing((ClusterMember each) -> isBeingDrained(each.id()))
                         .thenComparing(each -> !ready.containsKey(each.id()))
+                        .thenComparing(this::isCatchingUp)
                         .thenComparing(this::isWitness)
                         .thenComparing(this::lastLogIndex, Comparator.reverseOrder()))
                 .toList();
@@ -116,7 +134,11 @@ public final class LeaderCandidates {
 
     /** Reasons for a message: "n2 is being drained, n3 does not respond"; empty if all are ready. */
     String describeUnavailable() {
-        return unavailable.entrySet().stream()
+        return describe(unavailable);
+    }
+
+    private static String describe(Map<NodeId, String> reasons) {
+        return reasons.entrySet().stream()
                 .map(each -> each.getKey() + " " + each.getValue())
                 .collect(Collectors.joining(", "));
     }

@@ -6,6 +6,7 @@ import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult;
+import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult.MembershipRejection;
 import dev.coordinator.server.membership.NodeInfo.LeaderChoice;
 import dev.coordinator.server.membership.PeerStatusTracker.PeerStatus;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * circle. While there is none that is fit, it remains leader.
  *
  * <ul>
- *   <li>A drained leader tries once a second, and takes any node that responds: it is about to stop.
+ *   <li>A drained leader takes any node that responds: it is about to stop. It serves for a second between attempts.
  *   <li>Any other leader waits for a node that is healthy, has the log and reaches a majority. Each further attempt comes
  *       twice as late, because a transfer interrupts check-ins even if it fails.
  *   <li>A leader that an operator has chosen stays outside the preferred site, until the preference is set again.
@@ -37,6 +38,7 @@ public final class LeaderPlacement {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderPlacement.class);
     private static final Duration DRAIN_PAUSE = Duration.ofSeconds(1);
+    private static final Duration BUSY_PAUSE = Duration.ofMillis(500);
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
     private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
 
@@ -50,9 +52,6 @@ public final class LeaderPlacement {
     private static final Duration BACK_FOR_GOOD = Duration.ofSeconds(10);
 
     private static final Duration FRESH = Duration.ofSeconds(3);
-
-    /** Entries that a successor may lack: more than are in flight to a distant node. */
-    private static final long MAX_LAG = 100;
 
     private final NodeId self;
     private final NodePlacement placement;
@@ -90,7 +89,10 @@ public final class LeaderPlacement {
      */
     public record PreferredSite(SiteName site, long sinceWallMillis) {}
 
-    /** Starts a transfer that no operator has requested, see {@link ClusterMembershipService#handOver}. */
+    /**
+     * Starts a transfer that no operator has requested, see {@link ClusterMembershipService#handOver}. The callback runs on
+     * the thread of {@link #tick}.
+     */
     @FunctionalInterface
     public interface Transfers {
         void handOver(
@@ -101,13 +103,15 @@ public final class LeaderPlacement {
     private static final class OwnTerm {
         private final long term;
         private final long sinceNanos;
-        private final Optional<PreferredSite> firstPreference;
         private boolean isChosen;
 
-        OwnTerm(long term, long sinceNanos, Optional<PreferredSite> firstPreference) {
+        /** The preference that an operator's choice of this leader overrides. */
+        private Optional<PreferredSite> overridden;
+
+        OwnTerm(long term, long sinceNanos, Optional<PreferredSite> preference) {
             this.term = term;
             this.sinceNanos = sinceNanos;
-            this.firstPreference = firstPreference;
+            this.overridden = preference;
         }
     }
 
@@ -144,10 +148,7 @@ public final class LeaderPlacement {
         }
         long now = time.nanoTime();
         Optional<PreferredSite> preferred = preference;
-        OwnTerm current = leadership
-                .filter(known -> known.term == log.term())
-                .orElseGet(() -> new OwnTerm(log.term(), now, preferred));
-        leadership = Optional.of(current);
+        OwnTerm current = ownTerm(log.term());
         if (!preferred.equals(lastPreference)) {
             lastPreference = preferred;
             pause = FIRST_PAUSE;
@@ -156,8 +157,8 @@ public final class LeaderPlacement {
         Optional<SiteName> site = preferred.map(PreferredSite::site);
         if (draining.getAsBoolean()) {
             if (now - drainAttemptAtNanos >= 0) {
-                drainAttemptAtNanos = now + DRAIN_PAUSE.toNanos();
-                transfers.handOver(self, Optional.empty(), site, result -> logResult("drained", result));
+                drainAttemptAtNanos = now + FIRST_PAUSE.toNanos(); // Until the result is known.
+                transfers.handOver(self, Optional.empty(), site, this::drainAttempted);
             }
             return;
         }
@@ -169,12 +170,36 @@ public final class LeaderPlacement {
         }
     }
 
+    /** Records that an operator has chosen this node, which leads already. Returns false if it is a witness. */
+    public boolean keepLeadership() {
+        OwnTerm current = ownTerm(status.get().term());
+        current.isChosen = true;
+        current.overridden = preference;
+        return !placement.witness();
+    }
+
+    private OwnTerm ownTerm(long term) {
+        OwnTerm current = leadership
+                .filter(known -> known.term == term)
+                .orElseGet(() -> new OwnTerm(term, time.nanoTime(), preference));
+        leadership = Optional.of(current);
+        return current;
+    }
+
+    /** A transfer that fails blocks check-ins for one election timeout. */
+    private void drainAttempted(MembershipResult result) {
+        Duration blocked =
+                result instanceof MembershipResult.Accepted ? peers.ownLinks().electionTimeout() : Duration.ZERO;
+        drainAttemptAtNanos = time.nanoTime() + blocked.plus(DRAIN_PAUSE).toNanos();
+        logResult("drained", result);
+    }
+
     private boolean mayFollow(Optional<PreferredSite> preferred, OwnTerm current) {
         Optional<LeaderChoice> choice = Optional.of(new LeaderChoice(self, current.term));
         current.isChosen |= peers.statuses().stream()
                 .anyMatch(peer -> peer.info().succession().choice().equals(choice));
         return time.since(current.sinceNanos).compareTo(NEW_LEADER) >= 0
-                && !(current.isChosen && preferred.equals(current.firstPreference));
+                && !(current.isChosen && preferred.equals(current.overridden));
     }
 
     private void moveToBetter(LeaderRank own, Optional<SiteName> site, OwnTerm current, Duration steady) {
@@ -198,13 +223,23 @@ public final class LeaderPlacement {
                         .thenComparing(peer -> peer.info().node()));
         if (successor.isPresent()) {
             boolean wasCalm = now - attemptAtNanos > CALM.toNanos();
-            pause = wasCalm ? FIRST_PAUSE : pause;
-            attemptAtNanos = now + pause.toNanos();
-            pause = Comparators.min(LONGEST_PAUSE, pause.multipliedBy(2));
+            Duration thisPause = wasCalm ? FIRST_PAUSE : pause;
+            attemptAtNanos = now + thisPause.toNanos();
+            pause = Comparators.min(LONGEST_PAUSE, thisPause.multipliedBy(2));
             String why = own == LeaderRank.WITNESS ? "witness" : "preferred-site";
-            transfers.handOver(
-                    self, Optional.of(successor.get().info().node()), site, result -> logResult(why, result));
+            transfers.handOver(self, Optional.of(successor.get().info().node()), site, result -> {
+                if (isBusy(result)) {
+                    pause = thisPause;
+                    attemptAtNanos = time.nanoTime() + BUSY_PAUSE.toNanos();
+                }
+                logResult(why, result);
+            });
         }
+    }
+
+    /** JRaft rejects a transfer until a new leader has committed its first entry. That interrupts nothing. */
+    private static boolean isBusy(MembershipResult result) {
+        return result instanceof MembershipResult.Rejected rejected && rejected.reason() == MembershipRejection.NOT_NOW;
     }
 
     private boolean isFit(PeerStatus peer, LinkMatrix links, Duration steady) {
@@ -215,15 +250,17 @@ public final class LeaderPlacement {
                 && !info.draining()
                 && info.isPrompt()
                 && !info.succession().yields()
-                && peer.lag() <= MAX_LAG
+                && peer.lag() <= LeaderCandidates.MAX_LAG
                 && links.link(self, info.node())
                         .filter(link -> link.reachable() && link.steady().compareTo(steady) >= 0)
                         .isPresent()
-                && links.reachesMajority(info.node(), links.voters());
+                && links.reachesMajority(info.node(), links.ableVoters());
     }
 
     private static long reached(NodeId node, LinkMatrix links) {
-        return links.voters().stream().filter(other -> links.works(node, other)).count();
+        return links.ableVoters().stream()
+                .filter(other -> links.works(node, other))
+                .count();
     }
 
     private static void logResult(String why, MembershipResult result) {

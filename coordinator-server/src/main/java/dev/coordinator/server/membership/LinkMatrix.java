@@ -4,7 +4,9 @@ import dev.coordinator.common.text.SiteName;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.NodePlacement;
+import dev.coordinator.server.membership.LinkState.VotingAbility;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,6 +95,27 @@ public record LinkMatrix(
     /** Whether the node is known to run: some node reaches it. */
     public boolean runs(NodeId node) {
         return node.equals(self) || linksTo(node).anyMatch(LinkState::reachable);
+    }
+
+    /** The worst that any node which reaches this one has found. */
+    public VotingAbility abilityOf(NodeId node) {
+        return linksTo(node)
+                .filter(LinkState::reachable)
+                .map(LinkState::ability)
+                .max(Comparator.naturalOrder())
+                .orElse(VotingAbility.ABLE);
+    }
+
+    /** The voters that run and can certainly vote. */
+    public List<NodeId> ableVoters() {
+        return voters().stream()
+                .filter(node -> runs(node) && abilityOf(node) == VotingAbility.ABLE)
+                .toList();
+    }
+
+    /** The voters that no node at hand has reached since its own start. Any of them may be in a further site. */
+    public List<NodeId> votersOfUnknownSite() {
+        return voters().stream().filter(node -> placementOf(node).isEmpty()).toList();
     }
 
     /** Whether one node has not reached the other for some time, although that one has responded to others since. */

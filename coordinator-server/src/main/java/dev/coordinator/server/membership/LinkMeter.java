@@ -2,6 +2,7 @@ package dev.coordinator.server.membership;
 
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.NodePlacement;
+import dev.coordinator.server.membership.LinkState.VotingAbility;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -24,6 +25,7 @@ final class LinkMeter {
     private final NodeId to;
     private final Deque<Duration> samples = new ArrayDeque<>();
     private Optional<NodePlacement> placement = Optional.empty();
+    private VotingAbility ability = VotingAbility.ABLE;
     private boolean hasFailed;
     private long respondedNanos;
     private long steadySinceNanos;
@@ -62,6 +64,10 @@ final class LinkMeter {
         return roundTrip.compareTo(ElectionTimeout.DISTANT) >= 0 && (hasDoubled || samples.size() < SAMPLES);
     }
 
+    synchronized void recordAbility(VotingAbility reported) {
+        ability = reported;
+    }
+
     synchronized void recordFailure() {
         hasFailed = true;
     }
@@ -82,7 +88,8 @@ final class LinkMeter {
                         : roundTrip(),
                 Duration.ofNanos(Math.max(0, nowNanos - respondedNanos)),
                 Duration.ofNanos(reachable ? Math.max(0, respondedNanos - steadySinceNanos) : 0),
-                placement);
+                placement,
+                ability);
     }
 
     private Optional<Duration> roundTrip() {

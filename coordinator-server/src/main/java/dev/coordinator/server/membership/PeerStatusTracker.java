@@ -5,6 +5,7 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.cluster.Pace;
 import dev.coordinator.server.cluster.RosterHolder;
+import dev.coordinator.server.membership.LinkState.VotingAbility;
 import dev.coordinator.server.replication.LogChecksumHistory;
 import dev.coordinator.server.replication.LogChecksumHistory.LogChecksum;
 import dev.coordinator.time.Time;
@@ -182,9 +183,12 @@ public final class PeerStatusTracker {
 
     /** Whether this node or another one names its site. */
     public boolean hasSites() {
-        return owner.placement().site().isPresent()
-                || reports.values().stream()
-                        .anyMatch(report -> report.nodeInfo().placement().site().isPresent());
+        for (Report report : reports.values()) {
+            if (report.nodeInfo().placement().site().isPresent()) {
+                return true;
+            }
+        }
+        return owner.placement().site().isPresent();
     }
 
     /** The links from this node, for the other nodes. */
@@ -248,6 +252,7 @@ public final class PeerStatusTracker {
             long now = time.nanoTime();
             reports.put(node, new Report(info, Math.max(0, before - info.lastLogIndex()), now, true));
             divergenceDetector.recordReport(node, checksum(clusterMember, info));
+            meter.recordAbility(ability(clusterMember, info));
             boolean mayBeSlower = meter.recordResponse(
                     info.placement(), Duration.ofNanos(now - asked), info.isPrompt() && owner.isPrompt(), now);
             notifyOwner();
@@ -255,6 +260,13 @@ public final class PeerStatusTracker {
                 request(clusterMember, repeats - 1);
             }
         });
+    }
+
+    private static VotingAbility ability(ClusterMember clusterMember, NodeInfo info) {
+        if (!info.storageId().equals(clusterMember.storageId())) {
+            return VotingAbility.DATA_LOST;
+        }
+        return info.isStalled() ? VotingAbility.STALLED : VotingAbility.ABLE;
     }
 
     private void notifyOwner() {

@@ -3,6 +3,7 @@ package dev.coordinator.server.membership;
 import com.google.common.collect.Sets;
 import dev.coordinator.common.text.SiteName;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.membership.LinkState.VotingAbility;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
  * <p>That is certain in two cases: the leader remains and reaches a majority, or a majority reach each other. It is not
  * enough that one node reaches a majority: one of these may have a longer log, and deny its vote.
  *
- * @param survivors the voters that run and are not lost
+ * @param survivors the voters that run with their data and are not lost
  * @param roundTrip if the quorum is kept, the longest round trip that a commit needs with the best leader
  */
 public record QuorumForecast(QuorumOutlook outlook, List<NodeId> survivors, Optional<Duration> roundTrip) {
@@ -26,7 +27,7 @@ public record QuorumForecast(QuorumOutlook outlook, List<NodeId> survivors, Opti
     /** Whether the survivors have a leader. */
     public enum QuorumOutlook {
         KEPT,
-        /** It depends on their logs, or on links or sites that are unknown. */
+        /** It depends on their logs, on a stalled node, or on links or sites that are unknown. */
         UNCERTAIN,
         LOST
     }
@@ -35,9 +36,10 @@ public record QuorumForecast(QuorumOutlook outlook, List<NodeId> survivors, Opti
     public static QuorumForecast without(SiteName site, LinkMatrix links, Optional<NodeId> leader) {
         List<NodeId> survivors = links.voters().stream()
                 .filter(node -> links.runs(node) && !links.siteOf(node).equals(Optional.of(site)))
+                .filter(node -> links.abilityOf(node) != VotingAbility.DATA_LOST)
                 .toList();
         List<NodeId> elsewhere = survivors.stream()
-                .filter(node -> links.siteOf(node).isPresent())
+                .filter(node -> links.siteOf(node).isPresent() && links.abilityOf(node) == VotingAbility.ABLE)
                 .toList();
         boolean isKept = leader.filter(elsewhere::contains)
                         .filter(node -> links.reachesMajority(node, elsewhere))
@@ -80,7 +82,7 @@ public record QuorumForecast(QuorumOutlook outlook, List<NodeId> survivors, Opti
     public static Optional<Set<NodeId>> weakestPoint(LinkMatrix links) {
         BiPredicate<NodeId, NodeId> works = (one, other) ->
                 !links.isBroken(one, other) && !links.isBroken(other, one) && !links.isTooSlow(one, other);
-        List<NodeId> running = links.voters().stream().filter(links::runs).toList();
+        List<NodeId> running = links.ableVoters();
         if (allPairs(running, works)) {
             return Optional.empty();
         }

@@ -14,6 +14,7 @@ public final class LinkMetrics {
     private volatile Optional<Duration> electionTimeout = Optional.empty();
     private volatile List<MeasuredLink> links = List.of();
     private volatile List<SiteFigures> sites = List.of();
+    private volatile int votersOfUnknownSite;
 
     /**
      * Link from this node.
@@ -62,6 +63,10 @@ public final class LinkMetrics {
                 "coordinator_site_nodes",
                 "On the leader: nodes in that site, whether or not they run.",
                 SiteFigures::nodes);
+        metrics.optionalGauge(
+                "coordinator_site_unknown_voters",
+                "On the leader, if nodes name sites: voters whose site is unknown, because no running node has reached them.",
+                () -> sites.isEmpty() ? Optional.empty() : Optional.of((double) votersOfUnknownSite));
         bySite(metrics, "coordinator_site_primaries", "On the leader: primaries in that site.", SiteFigures::primaries);
         bySite(
                 metrics,
@@ -85,7 +90,8 @@ public final class LinkMetrics {
         links = List.copyOf(measured);
     }
 
-    public void updateSites(List<SiteFigures> figures) {
+    public void updateSites(List<SiteFigures> figures, int unknownVoters) {
+        votersOfUnknownSite = unknownVoters;
         sites = List.copyOf(figures);
     }
 }

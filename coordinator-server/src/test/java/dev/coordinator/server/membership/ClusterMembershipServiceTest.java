@@ -317,7 +317,38 @@ final class ClusterMembershipServiceTest {
     }
 
     @Test
-    void drainedLeaderRetriesTheTransferOnceASecond() {
+    void nodeThatIsCatchingUpComesAfterAWitness() {
+        three.nodeInfos.put(
+                raft(2),
+                new NodeInfo(id(2), StorageId.FIRST, 899, false).with(new NodePlacement(SiteName.parse("ams"), false)));
+        three.nodeInfos.put(raft(3), new NodeInfo(id(3), StorageId.FIRST, 1_000, false).with(WITNESS));
+
+        assertRejected(
+                outcome(callback -> membership(three).transferLeadership(id(1), Optional.empty(), callback)),
+                MembershipRejection.WITNESS,
+                "; n2 is catching up");
+        outcome(callback -> membership(three).handOver(id(1), Optional.empty(), SiteName.parse("ams"), callback));
+        assertThat(three.requests).contains("hand over to n3").doesNotContain("hand over to n2");
+
+        LeaderCandidates atShutdown = new LeaderCandidates(
+                List.copyOf(three.rosterHolder.current().members().values()).subList(1, 3), all -> {});
+        atShutdown.query(three, Runnable::run);
+        assertThat(atShutdown.inPreferredOrder()).extracting(ClusterMember::id).containsExactly(id(3), id(2));
+    }
+
+    @Test
+    void choiceOfThePresentLeaderIsRejectedIfThatCannotStay() {
+        ClusterMembershipService service = membership(three);
+        service.onChoiceOfLeader(() -> false);
+
+        assertRejected(
+                outcome(callback -> service.transferLeadership(id(1), Optional.of(id(1)), callback)),
+                MembershipRejection.WITNESS,
+                "node n1 is a witness");
+    }
+
+    @Test
+    void drainedLeaderRetriesASecondAfterTheTransferHasTimedOut() {
         ManualTime time = new ManualTime();
         boolean[] draining = {false};
         PeerStatusTracker peers = new PeerStatusTracker(
@@ -341,11 +372,15 @@ final class ClusterMembershipServiceTest {
         placement.tick();
         assertThat(three.requests).containsOnlyOnce("hand over to n2");
 
-        time.advance(Duration.ofSeconds(1));
+        time.advance(Duration.ofMillis(1_599));
+        placement.tick();
+        assertThat(three.requests).containsOnlyOnce("hand over to n2");
+
+        time.advance(Duration.ofMillis(1));
         placement.tick();
         assertThat(three.requests).filteredOn("hand over to n2"::equals).hasSize(2);
 
-        time.advance(Duration.ofSeconds(1));
+        time.advance(Duration.ofSeconds(2));
         three.role = LogStatus.RaftRole.FOLLOWER;
         placement.tick();
         assertThat(three.requests).filteredOn("hand over to n2"::equals).hasSize(2);

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.common.text.SiteName;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.StorageId;
+import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult;
+import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult.MembershipRejection;
 import dev.coordinator.server.membership.LeaderPlacement.PreferredSite;
 import dev.coordinator.server.membership.NodeInfo.LeaderChoice;
 import dev.coordinator.server.membership.NodeInfo.NodeProgress;
@@ -26,17 +29,23 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LeaderPlacementTest {
 
     private static final long TERM = 7;
+    private static final NodeId ANY = new NodeId("any");
 
     private final List<NodeId> successors = new ArrayList<>();
     private RaftRole role = RaftRole.FOLLOWER;
+    private MembershipResult result = new MembershipResult.Accepted(Roster.NONE);
+    private boolean isDrained;
 
     private LeaderPlacement place(LinkedNodes nodes) {
         LeaderPlacement placement = new LeaderPlacement(
                 id(1),
                 nodes.owner(1).placement,
-                (self, to, preferred, callback) -> successors.add(to.orElseThrow()),
+                (self, to, preferred, callback) -> {
+                    successors.add(isDrained ? to.orElse(ANY) : to.orElseThrow());
+                    callback.accept(result);
+                },
                 nodes.tracker(1),
-                () -> false,
+                () -> isDrained,
                 () -> new LogStatus(role, TERM, Optional.of(id(1)), 0, 0, 0, false),
                 nodes.time);
         nodes.alsoTick = placement::tick;
@@ -190,5 +199,72 @@ class LeaderPlacementTest {
         nodes.run(6);
 
         assertThat(successors).containsExactly(id(2));
+    }
+
+    @Test
+    void presentLeaderCanBeChosenAgainstThePreferredSite() {
+        LinkedNodes nodes = new LinkedNodes("fra", "ams", "hel*").stop(2);
+        LeaderPlacement placement = place(nodes);
+        nodes.run(1);
+        placement.prefer(site("ams", 1));
+
+        assertThat(placement.keepLeadership()).isTrue();
+        nodes.heal().run(60);
+        assertThat(successors).isEmpty();
+
+        placement.prefer(site("ams", 2));
+        nodes.run(1);
+        assertThat(successors).containsExactly(id(2));
+    }
+
+    @Test
+    void witnessCannotBeChosenToStay() {
+        LinkedNodes nodes = new LinkedNodes("hel*", "fra", "ams");
+
+        assertThat(place(nodes).keepLeadership()).isFalse();
+
+        nodes.run(1);
+        assertThat(successors).hasSize(1);
+    }
+
+    @Test
+    void witnessTriesAgainSoonIfItsFirstEntryWasNotCommittedYet() {
+        LinkedNodes nodes = new LinkedNodes("hel*", "fra", "ams");
+        place(nodes);
+        result = new MembershipResult.Rejected(MembershipRejection.NOT_NOW, "busy");
+        nodes.run(2);
+        successors.clear();
+
+        result = new MembershipResult.Accepted(Roster.NONE);
+        nodes.run(1);
+        assertThat(successors).hasSize(1);
+        nodes.run(5);
+        assertThat(successors).as("after the first pause").hasSize(2);
+    }
+
+    @Test
+    void drainedLeaderServesForASecondBetweenTransfersThatFailOverSlowLinks() {
+        LinkedNodes nodes = new LinkedNodes("fra", "ams", "hel*").delay(1, 2, 500);
+        place(nodes);
+        isDrained = true;
+
+        nodes.run(5);
+        assertThat(successors).as("a timeout of 4 s, and the pause").containsExactly(ANY);
+
+        nodes.run(1);
+        assertThat(successors).containsExactly(ANY, ANY);
+    }
+
+    @Test
+    void leaderDoesNotFollowToANodeWhoseMajorityCannotVote() {
+        LinkedNodes nodes = new LinkedNodes("fra", "ams", "fra", "hel", "hel")
+                .cut(2, 3)
+                .stall(4)
+                .loseData(5);
+        place(nodes).prefer(site("ams", 1));
+
+        nodes.run(60);
+
+        assertThat(successors).isEmpty();
     }
 }

@@ -93,6 +93,16 @@ public final class LinkedNodes {
         return this;
     }
 
+    public LinkedNodes stall(int node) {
+        changesOfInfo.put(node, info -> info.with(new NodeInfo.NodeProgress(Duration.ZERO, true)));
+        return this;
+    }
+
+    public LinkedNodes loseData(int node) {
+        changesOfInfo.put(node, info -> new NodeInfo(info.node(), new StorageId(77), 0, false).with(info.placement()));
+        return this;
+    }
+
     LinkedNodes heal() {
         blocked.clear();
         stopped.clear();

@@ -80,7 +80,7 @@ final class ExportedMetrics {
                 .updateLinks(
                         Duration.ofSeconds(1),
                         List.of(new LinkMetrics.MeasuredLink("n2", true, false, Optional.of(Duration.ofMillis(1)))));
-        metricsRegistry.links().updateSites(List.of(new LinkMetrics.SiteFigures("fra", true, 1, 1, 1, 1)));
+        metricsRegistry.links().updateSites(List.of(new LinkMetrics.SiteFigures("fra", true, 1, 1, 1, 1)), 0);
         metricsRegistry.registerDifferingAccessRules(() -> 0);
         metricsRegistry.registerStalls(() -> false, () -> 0);
         metricsRegistry.registerGauges(

@@ -184,7 +184,7 @@ public final class SiteCensus implements PoolScanner.PoolVisitor {
                     case LOST -> SiteQuorum.SITE_QUORUM_LOST;
                 });
         forecast.roundTrip().ifPresent(time -> site.setQuorumRoundTripUs(Math.max(1, time.toNanos() / 1_000)));
-        site.setSurvives(site.getQuorum() == SiteQuorum.SITE_QUORUM_KEPT && site.getPoolsWithoutStandby() == 0);
+        site.setSurvives(site.getQuorum() == SiteQuorum.SITE_QUORUM_KEPT && site.getPoolsWithStandby() == pools);
         return site.setVerdict(SiteVerdict.of(site, forecast, links)).build();
     }
 }

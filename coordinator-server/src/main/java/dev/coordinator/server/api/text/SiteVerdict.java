@@ -3,6 +3,7 @@ package dev.coordinator.server.api.text;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.membership.LinkMatrix;
+import dev.coordinator.server.membership.LinkState.VotingAbility;
 import dev.coordinator.server.membership.QuorumForecast;
 import dev.coordinator.server.membership.QuorumForecast.QuorumOutlook;
 import dev.coordinator.v1.Finding;
@@ -51,7 +52,9 @@ public final class SiteVerdict {
         if (forecast.outlook() == QuorumOutlook.KEPT) {
             return remedies.isEmpty() ? Severity.SEVERITY_INFO : Severity.SEVERITY_WARNING;
         }
-        return sitesOf(links.voters()).size() >= 3 ? Severity.SEVERITY_PROBLEM : Severity.SEVERITY_WARNING;
+        int sites =
+                sitesOf(links.voters()).size() + (links.votersOfUnknownSite().isEmpty() ? 0 : 1);
+        return sites >= 3 ? Severity.SEVERITY_PROBLEM : Severity.SEVERITY_WARNING;
     }
 
     private void describeKeptQuorum() {
@@ -66,16 +69,7 @@ public final class SiteVerdict {
         List<NodeId> survivors = forecast.survivors();
         String lead = forecast.outlook() == QuorumOutlook.LOST ? "no quorum, because " : "maybe no quorum, because ";
         if (survivors.size() < links.majority()) {
-            List<String> down = names(links.voters().stream()
-                    .filter(node -> !links.runs(node) && !site.getNodeIdsList().contains(node.value()))
-                    .toList());
-            parts.add(lead + survivors.size() + " of " + links.voters().size() + " voters "
-                    + (survivors.size() == 1 ? "remains" : "remain")
-                    + (down.isEmpty() ? "" : " while " + list(down) + (down.size() == 1 ? " is" : " are") + " down"));
-            remedies.add(
-                    survivors.size() + down.size() >= links.majority()
-                            ? "start or reconnect " + list(down)
-                            : "place the nodes in three sites, with fewer than half of them in each");
+            describeTooFewVoters(lead);
             return;
         }
         List<String> causes = new ArrayList<>();
@@ -85,12 +79,47 @@ public final class SiteVerdict {
             }
         }
         for (NodeId node : survivors) {
+            if (links.abilityOf(node) == VotingAbility.STALLED) {
+                causes.add(node + " is stalled");
+                remedy("check the disk and the log of " + node);
+            }
             if (links.siteOf(node).isEmpty()) {
                 causes.add(node + " names no site");
                 remedy("set node.site on every node");
             }
         }
         parts.add(lead + list(causes.subList(0, Math.min(MAX_NAMED, causes.size()))));
+    }
+
+    private void describeTooFewVoters(String lead) {
+        int remaining = forecast.survivors().size();
+        List<NodeId> missing = links.voters().stream()
+                .filter(node -> !forecast.survivors().contains(node)
+                        && !site.getNodeIdsList().contains(node.value()))
+                .toList();
+        List<String> down =
+                names(missing.stream().filter(node -> !links.runs(node)).toList());
+        List<String> empty = names(missing.stream().filter(links::runs).toList());
+        List<String> causes = new ArrayList<>();
+        if (!down.isEmpty()) {
+            causes.add(list(down) + (down.size() == 1 ? " is" : " are") + " down or cut off");
+        }
+        if (!empty.isEmpty()) {
+            causes.add(list(empty) + (empty.size() == 1 ? " has lost its data" : " have lost their data"));
+        }
+        parts.add(lead + remaining + " of " + links.voters().size() + " voters "
+                + (remaining == 1 ? "remains" : "remain")
+                + (causes.isEmpty() ? "" : " while " + list(causes)));
+        if (remaining + missing.size() < links.majority()) {
+            remedy("place the nodes in three sites, with fewer than half of them in each");
+            return;
+        }
+        if (!down.isEmpty()) {
+            remedy("start or reconnect " + list(down));
+        }
+        if (!empty.isEmpty()) {
+            remedy("add " + list(empty) + " again with coordctl cluster replace");
+        }
     }
 
     private Optional<String> flaw(NodeId one, NodeId other) {

@@ -192,6 +192,7 @@ public final class CoordinatorNode implements AutoCloseable {
                         log::isDraining,
                         log::status,
                         time);
+                clusterMembershipService.onChoiceOfLeader(leaderPlacement::keepLeadership);
                 LocalNodeStatus self = new LocalNodeStatus(
                         log,
                         leaderPlacement,

@@ -30,7 +30,7 @@ record LinkStatusCollector(
                                 link.roundTrip().filter(last -> link.reachable())))
                         .toList());
         if (status.get().role() != LogStatus.RaftRole.LEADER || !links.hasSites()) {
-            metrics.updateSites(List.of());
+            metrics.updateSites(List.of(), 0);
             then.run();
             return;
         }
@@ -39,7 +39,9 @@ record LinkStatusCollector(
                 reader,
                 () -> {
                     try {
-                        metrics.updateSites(census.figures(status.get().leader(), SiteFigures::new));
+                        metrics.updateSites(
+                                census.figures(status.get().leader(), SiteFigures::new),
+                                links.votersOfUnknownSite().size());
                     } finally {
                         then.run();
                     }

@@ -5,6 +5,7 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.membership.LinkReport;
 import dev.coordinator.server.membership.LinkState;
+import dev.coordinator.server.membership.LinkState.VotingAbility;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -12,15 +13,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A {@link LinkReport} as one field of the {@link NodeInfoProtocol}: {@code 1500:auto,n2:up:81234:120:60000:node:ams}.
+ * A {@link LinkReport} as one field of the {@link NodeInfoProtocol}: {@code 1500:auto,n2:up:81234:120:60000:node:ams:}.
  *
  * <p>The first item has the election timeout in milliseconds. Each further one has a node, the round trip in
- * microseconds, the silent and the steady time in milliseconds, and the node's placement. What is unknown is empty. Later
+ * microseconds, the silent and the steady time in milliseconds, the node's placement, and why it may be unable to vote. What is unknown is empty. Later
  * releases may append parts to each item.
  */
 final class LinkReportText {
 
     private static final String FIXED = "fixed";
+    private static final String DATA_LOST = "data-lost";
     private static final String UP = "up";
     private static final String WITNESS = "witness";
 
@@ -40,6 +42,7 @@ final class LinkReportText {
             link.placement().ifPresent(place -> text.append(place.witness() ? WITNESS : "node"));
             text.append(':');
             link.placement().flatMap(NodePlacement::site).ifPresent(text::append);
+            text.append(':').append(word(link.ability()));
         }
         return text.toString();
     }
@@ -69,7 +72,24 @@ final class LinkReportText {
                 duration(parts[4], ChronoUnit.MILLIS),
                 parts[5].isEmpty()
                         ? Optional.empty()
-                        : Optional.of(new NodePlacement(SiteName.parse(parts[6]), parts[5].equals(WITNESS))));
+                        : Optional.of(new NodePlacement(SiteName.parse(parts[6]), parts[5].equals(WITNESS))),
+                parts.length > 7 ? ability(parts[7]) : VotingAbility.ABLE);
+    }
+
+    private static String word(VotingAbility ability) {
+        return switch (ability) {
+            case ABLE -> "";
+            case STALLED -> "stalled";
+            case DATA_LOST -> DATA_LOST;
+        };
+    }
+
+    /** A reason of a later release counts as a stall: the node may be unable to vote. */
+    private static VotingAbility ability(String word) {
+        if (word.isEmpty()) {
+            return VotingAbility.ABLE;
+        }
+        return word.equals(DATA_LOST) ? VotingAbility.DATA_LOST : VotingAbility.STALLED;
     }
 
     /** At most twelve digits, so that no computation with it overflows. */

@@ -8,6 +8,7 @@ import dev.coordinator.server.api.TestNode;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.membership.ElectionTimeout;
+import dev.coordinator.server.membership.LinkState.VotingAbility;
 import dev.coordinator.server.membership.LinkedNodes;
 import dev.coordinator.server.membership.QuorumForecast;
 import dev.coordinator.v1.CheckInRequest;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** The verdicts on the loss of each site. n1 leads. {@code SiteCampaign} compares them with real nodes. */
@@ -77,9 +79,66 @@ final class SiteCensusTest {
     void nodeThatIsDownMakesBothOtherSitesNecessary() {
         assertThat(verdicts(new LinkedNodes("fra", "ams", "hel").run(3).stop(3)))
                 .containsExactly(
-                        "PROBLEM without ams: no quorum, because 1 of 3 voters remains while n3 is down",
-                        "PROBLEM without fra: no quorum, because 1 of 3 voters remains while n3 is down",
+                        "PROBLEM without ams: no quorum, because 1 of 3 voters remains while n3 is down or cut off",
+                        "PROBLEM without fra: no quorum, because 1 of 3 voters remains while n3 is down or cut off",
                         "INFO without hel: ams and fra keep a quorum (1.0ms)");
+    }
+
+    @Test
+    void stalledNodeMayBeUnableToVote() {
+        LinkedNodes nodes = new LinkedNodes("fra", "ams", "hel*").stall(3);
+
+        assertThat(verdicts(nodes))
+                .containsExactly(
+                        "PROBLEM without ams: maybe no quorum, because n3 is stalled",
+                        "PROBLEM without fra: maybe no quorum, because n3 is stalled",
+                        "INFO without hel: ams and fra keep a quorum (1.0ms)");
+        assertThat(nodes.seenBy(3).ableVoters())
+                .as("by the reports of the others")
+                .doesNotContain(new NodeId("n3"));
+    }
+
+    @Test
+    void nodeThatHasLostItsDataIsNoVoter() {
+        LinkedNodes nodes = new LinkedNodes("fra", "ams", "hel*").loseData(3);
+
+        assertThat(verdicts(nodes))
+                .containsExactly(
+                        "PROBLEM without ams: no quorum, because 1 of 3 voters remains while n3 has lost its data",
+                        "PROBLEM without fra: no quorum, because 1 of 3 voters remains while n3 has lost its data",
+                        "INFO without hel: ams and fra keep a quorum (1.0ms)");
+        assertThat(nodes.cut(1, 3).run(10).seenBy(1).abilityOf(new NodeId("n3")))
+                .as("by the report of n2")
+                .isEqualTo(VotingAbility.DATA_LOST);
+    }
+
+    @Test
+    void siteThatNoRunningNodeHasSeenStillCounts() {
+        assertThat(verdicts(new LinkedNodes("fra", "fra", "ams", "ams", "hel*").stop(5)))
+                .containsExactly(
+                        "PROBLEM without ams: no quorum, because 2 of 5 voters remain while n5 is down or cut off",
+                        "PROBLEM without fra: no quorum, because 2 of 5 voters remain while n5 is down or cut off");
+    }
+
+    @Test
+    void siteIsNotKnownToBeSurvivedWhileAPoolDependsOnInstancesWithoutOne() throws IOException {
+        try (TestNode node = TestNode.start()) {
+            checkIn(node, "spread", "ams", "fra");
+            assertThat(survivesLossOfAms(node)).isTrue();
+
+            checkIn(node, "half-named", "ams", "");
+
+            assertThat(survivesLossOfAms(node)).isFalse();
+        }
+    }
+
+    private static boolean survivesLossOfAms(TestNode pools) {
+        SiteCensus census =
+                new SiteCensus(new LinkedNodes("fra", "ams", "hel").run(6).seenBy(1));
+        CompletableFuture<Boolean> counted = new CompletableFuture<>();
+        census.countAll(pools.log, () -> counted.complete(true), () -> counted.complete(false));
+        assertThat(counted.join()).isTrue();
+        return census.response(Optional.empty()).getSites(0).getSurvives();
     }
 
     @Test
