@@ -5,6 +5,7 @@ import dev.coordinator.common.text.SiteName;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.NodePlacement;
+import dev.coordinator.server.link.LinkMatrix;
 import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult;
 import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult.MembershipRejection;
 import dev.coordinator.server.membership.NodeInfo.LeaderChoice;

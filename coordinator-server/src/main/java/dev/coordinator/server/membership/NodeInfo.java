@@ -4,6 +4,7 @@ import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.cluster.StorageId;
+import dev.coordinator.server.link.LinkReport;
 import dev.coordinator.server.replication.LogChecksumHistory.LogChecksum;
 import java.time.Duration;
 import java.util.Optional;

@@ -4,7 +4,7 @@
  * <p>A change is first committed as a roster. Whichever node leads then changes the voters to match the roster, one at
  * a time, so a change survives the leader that started it.
  *
- * <p><b>May import</b> {@code replication}, {@code replication.codec}, {@code lease} and {@code cluster}.
+ * <p><b>May import</b> {@code replication}, {@code replication.codec}, {@code link}, {@code lease} and {@code cluster}.
  *
  * <p><b>Invariants</b>
  * <ul>

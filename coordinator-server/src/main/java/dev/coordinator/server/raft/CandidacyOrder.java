@@ -1,7 +1,7 @@
 package dev.coordinator.server.raft;
 
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.membership.ElectionTimeout;
+import dev.coordinator.server.link.ElectionTimeout;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

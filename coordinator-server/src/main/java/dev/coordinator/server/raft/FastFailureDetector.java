@@ -1,7 +1,7 @@
 package dev.coordinator.server.raft;
 
 import com.alipay.sofa.jraft.entity.PeerId;
-import dev.coordinator.server.membership.ElectionTimeout;
+import dev.coordinator.server.link.ElectionTimeout;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.List;

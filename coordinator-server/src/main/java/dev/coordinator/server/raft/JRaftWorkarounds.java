@@ -16,7 +16,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.storage.LogManager;
 import com.google.protobuf.Message;
-import dev.coordinator.server.membership.ElectionTimeout;
+import dev.coordinator.server.link.ElectionTimeout;
 import dev.coordinator.server.membership.ProgressRule;
 import dev.coordinator.server.raft.transport.PeerClient;
 import dev.coordinator.time.Time;

@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
-import dev.coordinator.server.membership.ElectionTimeout;
+import dev.coordinator.server.link.ElectionTimeout;
 import dev.coordinator.server.raft.transport.PeerClient;
 import dev.coordinator.time.Time;
 import java.time.Duration;

@@ -3,7 +3,7 @@
  *
  * <p>Implements the log that {@code replication} uses. Only this package knows the JRaft library.
  *
- * <p><b>May import</b> {@code membership}, {@code replication}, {@code tls}, {@code cluster}, {@code lease} and
+ * <p><b>May import</b> {@code membership}, {@code link}, {@code replication}, {@code tls}, {@code cluster}, {@code lease} and
  * {@code common}.
  *
  * <p><b>Invariants</b>

@@ -2,6 +2,7 @@ package dev.coordinator.server.membership;
 
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.NodePlacement;
+import dev.coordinator.server.link.ElectionTimeout;
 import java.time.Duration;
 import java.util.Set;
 

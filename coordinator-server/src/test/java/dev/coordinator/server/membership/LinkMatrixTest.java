@@ -4,6 +4,7 @@ import static dev.coordinator.server.membership.FakeVoterConfiguration.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.common.text.SiteName;
+import dev.coordinator.server.link.LinkMatrix;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,6 +7,7 @@ import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodePlacement;
 import dev.coordinator.server.cluster.StorageId;
+import dev.coordinator.server.link.LinkMatrix;
 import dev.coordinator.server.raft.transport.NodeInfoProtocol;
 import dev.coordinator.server.replication.LogChecksumHistory;
 import dev.coordinator.testing.ManualTime;

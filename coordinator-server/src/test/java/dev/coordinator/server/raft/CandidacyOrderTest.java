@@ -3,7 +3,7 @@ package dev.coordinator.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.membership.ElectionTimeout;
+import dev.coordinator.server.link.ElectionTimeout;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -11,7 +11,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.membership.ElectionTimeout;
+import dev.coordinator.server.link.ElectionTimeout;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException.DirectoryProblem;
 import dev.coordinator.server.raft.RaftNode.RaftStartException;

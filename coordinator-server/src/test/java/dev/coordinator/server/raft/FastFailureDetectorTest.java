@@ -3,7 +3,7 @@ package dev.coordinator.server.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.entity.PeerId;
-import dev.coordinator.server.membership.ElectionTimeout;
+import dev.coordinator.server.link.ElectionTimeout;
 import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import java.util.ArrayList;

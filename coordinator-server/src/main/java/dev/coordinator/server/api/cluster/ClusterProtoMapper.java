@@ -8,7 +8,7 @@ import dev.coordinator.server.cluster.NodeChange;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHistory.RecordedChange;
-import dev.coordinator.server.membership.LinkMatrix;
+import dev.coordinator.server.link.LinkMatrix;
 import dev.coordinator.server.membership.MembershipReconciler.ChangeProgress;
 import dev.coordinator.server.replication.WriteLatency;
 import dev.coordinator.server.signing.KeyRing.PublishedKey;

@@ -26,7 +26,7 @@ import dev.coordinator.server.api.text.PreviewText;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.RequiredPermission;
 import dev.coordinator.server.config.RequiredPools;
-import dev.coordinator.server.membership.LinkMatrix;
+import dev.coordinator.server.link.LinkMatrix;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.FoundPool;
 import dev.coordinator.v1.GetActivityRequest;

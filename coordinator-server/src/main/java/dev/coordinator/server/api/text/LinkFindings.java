@@ -1,7 +1,7 @@
 package dev.coordinator.server.api.text;
 
 import dev.coordinator.common.text.DurationText;
-import dev.coordinator.server.membership.ElectionTimeout;
+import dev.coordinator.server.link.ElectionTimeout;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeLink;

@@ -2,10 +2,10 @@ package dev.coordinator.server.api.text;
 
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.membership.LinkMatrix;
-import dev.coordinator.server.membership.LinkState.VotingAbility;
-import dev.coordinator.server.membership.QuorumForecast;
-import dev.coordinator.server.membership.QuorumForecast.QuorumOutlook;
+import dev.coordinator.server.link.LinkMatrix;
+import dev.coordinator.server.link.LinkState.VotingAbility;
+import dev.coordinator.server.link.QuorumForecast;
+import dev.coordinator.server.link.QuorumForecast.QuorumOutlook;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.SiteOrBuilder;

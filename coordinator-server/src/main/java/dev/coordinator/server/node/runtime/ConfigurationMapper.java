@@ -14,7 +14,7 @@ import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.UnixSocket;
-import dev.coordinator.server.membership.ElectionTimeout;
+import dev.coordinator.server.link.ElectionTimeout;
 import dev.coordinator.server.node.command.ServerVersion;
 import dev.coordinator.server.raft.RaftNodeConfig;
 import dev.coordinator.server.replication.AdmissionPolicy;

@@ -1,8 +1,8 @@
 package dev.coordinator.server.node.runtime;
 
 import dev.coordinator.server.api.query.SiteCensus;
-import dev.coordinator.server.membership.LinkMatrix;
-import dev.coordinator.server.membership.LinkReport;
+import dev.coordinator.server.link.LinkMatrix;
+import dev.coordinator.server.link.LinkReport;
 import dev.coordinator.server.membership.PeerStatusTracker;
 import dev.coordinator.server.metrics.LinkMetrics;
 import dev.coordinator.server.metrics.LinkMetrics.MeasuredLink;

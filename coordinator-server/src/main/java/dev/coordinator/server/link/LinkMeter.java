@@ -1,8 +1,8 @@
-package dev.coordinator.server.membership;
+package dev.coordinator.server.link;
 
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.NodePlacement;
-import dev.coordinator.server.membership.LinkState.VotingAbility;
+import dev.coordinator.server.link.LinkState.VotingAbility;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -15,12 +15,12 @@ import java.util.Optional;
  * <p>A lost packet, a handshake or a busy machine only ever make a request slower. So the round trip is the shortest of
  * the latest ones.
  */
-final class LinkMeter {
+public final class LinkMeter {
 
     /** One request may time out on a link that loses packets. Two in a row take this long. */
     static final Duration UNREACHABLE_AFTER = Duration.ofSeconds(5);
 
-    static final int SAMPLES = 3;
+    public static final int SAMPLES = 3;
 
     private final NodeId to;
     private final Deque<Duration> samples = new ArrayDeque<>();
@@ -31,7 +31,7 @@ final class LinkMeter {
     private long steadySinceNanos;
 
     /** @param nowNanos when the first request was sent */
-    LinkMeter(NodeId to, long nowNanos) {
+    public LinkMeter(NodeId to, long nowNanos) {
         this.to = to;
         this.respondedNanos = nowNanos;
     }
@@ -42,7 +42,8 @@ final class LinkMeter {
      * @param isPrompt whether both nodes work without delay. Otherwise a long round trip says nothing about the link
      * @return whether the link may have become slower, which further requests should confirm at once
      */
-    synchronized boolean recordResponse(NodePlacement reported, Duration roundTrip, boolean isPrompt, long nowNanos) {
+    public synchronized boolean recordResponse(
+            NodePlacement reported, Duration roundTrip, boolean isPrompt, long nowNanos) {
         if (!isReachable(nowNanos)) {
             steadySinceNanos = nowNanos;
         }
@@ -64,20 +65,20 @@ final class LinkMeter {
         return roundTrip.compareTo(ElectionTimeout.DISTANT) >= 0 && (hasDoubled || samples.size() < SAMPLES);
     }
 
-    synchronized void recordAbility(VotingAbility reported) {
+    public synchronized void recordAbility(VotingAbility reported) {
         ability = reported;
     }
 
-    synchronized void recordFailure() {
+    public synchronized void recordFailure() {
         hasFailed = true;
     }
 
     /** Empty until enough requests confirm it. */
-    synchronized Optional<Duration> confirmedRoundTrip() {
+    public synchronized Optional<Duration> confirmedRoundTrip() {
         return samples.size() < SAMPLES ? Optional.empty() : roundTrip();
     }
 
-    synchronized LinkState state(long nowNanos) {
+    public synchronized LinkState state(long nowNanos) {
         boolean reachable = isReachable(nowNanos);
         return new LinkState(
                 to,

@@ -1,4 +1,4 @@
-package dev.coordinator.server.membership;
+package dev.coordinator.server.link;
 
 import static java.time.Duration.ofMillis;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package dev.coordinator.server.membership;
+package dev.coordinator.server.link;
 
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +16,8 @@ public record LinkReport(List<LinkState> links, Duration electionTimeout, boolea
         links = List.copyOf(links);
     }
 
-    LinkReport after(Duration age) {
+    /** The same report as another node sees it, which has received it some time ago. */
+    public LinkReport after(Duration age) {
         return new LinkReport(links.stream().map(link -> link.after(age)).toList(), electionTimeout, isTimeoutFixed);
     }
 }

@@ -1,4 +1,4 @@
-package dev.coordinator.server.membership;
+package dev.coordinator.server.link;
 
 import com.google.common.collect.Comparators;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.coordinator.server.membership;
+package dev.coordinator.server.link;
 
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.NodePlacement;

@@ -1,9 +1,9 @@
-package dev.coordinator.server.membership;
+package dev.coordinator.server.link;
 
 import com.google.common.collect.Sets;
 import dev.coordinator.common.text.SiteName;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.membership.LinkState.VotingAbility;
+import dev.coordinator.server.link.LinkState.VotingAbility;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashSet;

@@ -1,10 +1,10 @@
-package dev.coordinator.server.membership;
+package dev.coordinator.server.link;
 
 import dev.coordinator.common.text.SiteName;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.NodePlacement;
-import dev.coordinator.server.membership.LinkState.VotingAbility;
+import dev.coordinator.server.link.LinkState.VotingAbility;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -159,7 +159,7 @@ public record LinkMatrix(
     }
 
     /** Whether this node and those of the given ones with which its link works are a majority. */
-    boolean reachesMajority(NodeId node, List<NodeId> among) {
+    public boolean reachesMajority(NodeId node, List<NodeId> among) {
         return among.stream()
                         .filter(other -> other.equals(node) || works(node, other))
                         .count()
