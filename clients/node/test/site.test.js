@@ -9,7 +9,7 @@ const FILE = { urls: NODES.join(), nodeSites: ['fra', 'ams', 'hel'], site: 'ams'
 
 /**
  * @param {string} variable
- * @param {Parameters<typeof withSite>[0]} [given]
+ * @param {Map<string, string> | Record<string, string>} [given]
  */
 function firstRequest(variable, given) {
   process.env.COORDINATOR_SITE = variable;

@@ -29,7 +29,7 @@ final class ClientSettings {
 
     static Coordinator connect(CoordinatorProperties properties, Time time) {
         Optional<ConnectionFile> file = text(properties.connectionFile())
-                .map(value -> check("coordinator.connection-file", () -> connectionFile(value)));
+                .map(value -> check("coordinator.connection-file", () -> ConnectionFile.of(value)));
         CoordinatorBuilder builder = builder(properties, file);
         check("coordinator.attempt-timeout", () -> builder.attemptTimeout(properties.attemptTimeout()));
         check(
@@ -43,16 +43,6 @@ final class ClientSettings {
             builder.token(token);
         }
         return ClientTime.set(builder, time).connect();
-    }
-
-    /** The variable may have the content of the file. */
-    private static ConnectionFile connectionFile(String value) {
-        return value.strip()
-                        .equals(System.getenv()
-                                .getOrDefault(ConnectionFile.VARIABLE, "")
-                                .strip())
-                ? ConnectionFile.fromEnvironment()
-                : ConnectionFile.read(Path.of(value));
     }
 
     /** Returns a builder with the endpoints, and with the CA and the token if there is a connection file. */
