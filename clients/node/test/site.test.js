@@ -9,7 +9,7 @@ const FILE = { urls: NODES.join(), nodeSites: ['fra', 'ams', 'hel'], site: 'ams'
 
 /**
  * @param {string} variable
- * @param {Map<string, string> | Record<string, string>} [given]
+ * @param {Parameters<typeof withSite>[0]} [given]
  */
 function firstRequest(variable, given) {
   process.env.COORDINATOR_SITE = variable;
@@ -21,7 +21,7 @@ function firstRequest(variable, given) {
 
 test('the label precedes the variable and the file', () => {
   for (let i = 0; i < 20; i++) { // the other nodes are shuffled
-    assert.deepEqual(firstRequest('', new Map([['version', '2']])), [NODES[1], { site: 'ams', version: '2' }]);
+    assert.deepEqual(firstRequest('', /** @type {any} */ (new Map([['version', '2']]))), [NODES[1], { site: 'ams', version: '2' }]);
     assert.deepEqual(firstRequest(' hel\n'), [NODES[2], { site: 'hel' }]);
     assert.deepEqual(firstRequest('hel', { site: 'fra' }), [NODES[0], { site: 'fra' }]);
   }
