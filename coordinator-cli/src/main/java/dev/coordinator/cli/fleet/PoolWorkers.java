@@ -121,7 +121,7 @@ final class PoolWorkers {
     }
 
     /** Item whose task may run from this time on. */
-    private record Turn<T>(T item, long notBeforeNanos) {}
+    private record QueuedItem<T>(T item, long notBeforeNanos) {}
 
     /**
      * As {@link #forEach}, for tasks that return whether they have finished. An unfinished one gives way to all others,
@@ -129,19 +129,19 @@ final class PoolWorkers {
      */
     <T> void repeatEach(List<T> items, int parallel, Duration pause, BiPredicate<PatientClient, T> task) {
         Time time = context.time();
-        Queue<Turn<T>> waiting = new ConcurrentLinkedQueue<>();
-        items.forEach(item -> waiting.add(new Turn<>(item, time.nanoTime())));
+        Queue<QueuedItem<T>> waiting = new ConcurrentLinkedQueue<>();
+        items.forEach(item -> waiting.add(new QueuedItem<>(item, time.nanoTime())));
         AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
         Runnable work = () -> {
             try (ClusterClient cluster = connect()) {
                 PatientClient client = new PatientClient(cluster, stop);
-                for (Turn<T> turn = waiting.poll(); turn != null && !stop.isCancelled(); turn = waiting.poll()) {
-                    long earlyNanos = turn.notBeforeNanos() - time.nanoTime();
+                for (QueuedItem<T> next = waiting.poll(); next != null && !stop.isCancelled(); next = waiting.poll()) {
+                    long earlyNanos = next.notBeforeNanos() - time.nanoTime();
                     if (earlyNanos > 0) {
                         client.sleep(Duration.ofNanos(earlyNanos));
                     }
-                    if (!task.test(client, turn.item())) {
-                        waiting.add(new Turn<>(turn.item(), time.nanoTime() + pause.toNanos()));
+                    if (!task.test(client, next.item())) {
+                        waiting.add(new QueuedItem<>(next.item(), time.nanoTime() + pause.toNanos()));
                     }
                 }
             } catch (RuntimeException | Error e) {
