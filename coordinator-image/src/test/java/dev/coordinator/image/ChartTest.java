@@ -8,6 +8,7 @@ import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.TemplateCommand;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.NodeConfiguration;
+import dev.coordinator.testing.FullTier;
 import io.fabric8.certmanager.api.model.v1.Certificate;
 import io.fabric8.certmanager.api.model.v1.Issuer;
 import io.fabric8.kubernetes.api.model.Container;
@@ -144,6 +145,7 @@ final class ChartTest {
         assertThat(configuration(objects).webhooks()).hasSize(1);
     }
 
+    @FullTier("runs the pod's script with bash")
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         sites: [fra, 2, hel]                   | ha-0 | ''  | fra false
