@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Instance in a site that checks in once a second, and releases its lease when it is asked to. */
+/** Instance in a site that checks in when the cluster tells it to, and releases its lease when it is asked to. */
 final class SiteInstance {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -28,6 +28,10 @@ final class SiteInstance {
     private volatile long answeredRequestNanos = Long.MIN_VALUE;
     private volatile long epoch;
     private boolean releases;
+
+    /** It is short during a handover. A successor that ignores it is late, and loses its turn. */
+    private Duration untilNext = Duration.ZERO;
+
     private long seq;
     private int failures;
 
@@ -40,7 +44,7 @@ final class SiteInstance {
         this.reachableNodes = reachableNodes;
         thread = Threads.start(pool + "/" + id, () -> {
             while (!Thread.currentThread().isInterrupted()) {
-                Threads.pause(checkIn() && !releases ? Duration.ofSeconds(1) : RETRY);
+                Threads.pause(checkIn() ? untilNext : RETRY);
             }
         });
     }
@@ -66,6 +70,7 @@ final class SiteInstance {
                             .build());
             epoch = response.getEpoch();
             releases = response.getRole() == Role.ROLE_DRAINING;
+            untilNext = Duration.ofMillis(response.getNextCheckInMs());
             answeredRequestNanos = sent;
             return true;
         } catch (StatusRuntimeException failed) {
