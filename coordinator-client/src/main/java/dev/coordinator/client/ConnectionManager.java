@@ -25,7 +25,8 @@ import java.util.stream.Collectors;
  * Manager of the connection to the cluster: uses one node at a time, and fails over to the next.
  *
  * <p>After a failover the previous connection stays open until the new one has received a response or is replaced too,
- * because a late response still counts. Some minutes later the client returns to its first node, if that serves.
+ * because a late response still counts. The last connection that has responded stays open even then: over a link that
+ * loses packets, its response may come sooner than any new handshake ends. Some minutes later the client returns to its first node, if that serves.
  *
  * <p>Streams are preferred. Single calls are used for endpoints that don't support streams, and for every endpoint in
  * every second round of attempts while streams get no response or are aborted: something between may block streams, or
@@ -56,6 +57,8 @@ final class ConnectionManager implements ConnectionListener {
     private final OutageLog outages;
     private Optional<CheckInConnection> current = Optional.empty();
     private Optional<CheckInConnection> previous = Optional.empty();
+    /** The last connection that has responded, while the current one has not. */
+    private Optional<CheckInConnection> lastResponder = Optional.empty();
     /** The connection that was left for the first node, although it works. */
     private Optional<CheckInConnection> overlapping = Optional.empty();
 
@@ -188,6 +191,7 @@ final class ConnectionManager implements ConnectionListener {
         current.ifPresent(CheckInConnection::close);
         closePrevious();
         closeOverlapping();
+        closeLastResponder();
         probed.ifPresent(ManagedChannel::shutdownNow);
         current = Optional.empty();
     }
@@ -201,6 +205,7 @@ final class ConnectionManager implements ConnectionListener {
             streamRetry = connection instanceof StreamConnection ? FIRST_STREAM_RETRY : streamRetry;
             loggedTlsErrors.clear();
             closePrevious();
+            closeLastResponder();
         }
     }
 
@@ -244,7 +249,12 @@ final class ConnectionManager implements ConnectionListener {
     private void switchEndpoint(String reason) {
         LOG.log(Level.DEBUG, "leaving coordinator={0}: {1}", endpoint(), reason);
         closePrevious();
-        previous = current;
+        if (currentHasResponded) {
+            closeLastResponder();
+            lastResponder = current;
+        } else {
+            previous = current;
+        }
         current = Optional.empty();
         position++;
         listener.connectionReplaced();
@@ -253,6 +263,11 @@ final class ConnectionManager implements ConnectionListener {
     private void closePrevious() {
         previous.ifPresent(CheckInConnection::close);
         previous = Optional.empty();
+    }
+
+    private void closeLastResponder() {
+        lastResponder.ifPresent(CheckInConnection::close);
+        lastResponder = Optional.empty();
     }
 
     private CheckInConnection open() {

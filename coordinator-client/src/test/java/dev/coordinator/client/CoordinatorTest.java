@@ -159,6 +159,30 @@ final class CoordinatorTest {
         }
     }
 
+    /** Over a link that loses packets, it may come sooner than any new connection is established. */
+    @Test
+    void aLateResponseOfTheLastWorkingNodeCountsAfterSeveralSwitches() throws Exception {
+        try (FakeNode second = new FakeNode();
+                FakeNode third = new FakeNode();
+                Coordinator coordinator = client.connect(node.endpoint(), second.endpoint(), third.endpoint())) {
+            node.script = grant(7, 100_000);
+            coordinator.join(MEMBER, listener);
+            assertThat(FakeNode.taken(notified)).isEqualTo("primary 7");
+            node.script = request -> Optional.empty();
+            node.nextCheckIn();
+
+            client.advance(INTERVAL);
+            node.nextCheckIn();
+            client.advance(INTERVAL.dividedBy(3));
+            second.nextCheckIn();
+            client.advance(INTERVAL.dividedBy(3));
+            third.nextCheckIn();
+            node.respondLate(Scenario.draining(7, 100_000));
+
+            assertThat(FakeNode.taken(notified)).isEqualTo("standby STEP_DOWN");
+        }
+    }
+
     /** A stream may fail because there is no leader. Without a session, an instance learns late of a handover. */
     @Test
     void aNodeThatWasSilentSoonHasASessionAgain() throws InterruptedException {

@@ -44,6 +44,7 @@ public final class FakeNode implements AutoCloseable {
     volatile Optional<Status> refusal = Optional.empty();
 
     final BlockingQueue<StreamObserver<SessionResponse>> sessions = new LinkedBlockingQueue<>();
+    private final BlockingQueue<SessionRequest> sessionRequests = new LinkedBlockingQueue<>();
     private final Server server;
 
     public FakeNode() throws IOException {
@@ -84,6 +85,19 @@ public final class FakeNode implements AutoCloseable {
                 session,
                 SessionResponse.newBuilder()
                         .setNudge(Nudge.newBuilder().setPool(pool).setInstanceId(instanceId))
+                        .build());
+    }
+
+    /** Sends a response to the latest request of the first session, which the script has left unanswered. */
+    void respondLate(CheckInResponse response) throws InterruptedException {
+        SessionRequest request =
+                sessionRequests.stream().reduce((earlier, later) -> later).orElseThrow();
+        send(
+                taken(sessions),
+                SessionResponse.newBuilder()
+                        .setId(request.getId())
+                        .setCheckIn(
+                                response.toBuilder().setSeq(request.getCheckIn().getSeq()))
                         .build());
     }
 
@@ -156,6 +170,7 @@ public final class FakeNode implements AutoCloseable {
 
         @Override
         public void onNext(SessionRequest request) {
+            sessionRequests.add(request);
             SessionResponse.Builder response = SessionResponse.newBuilder().setId(request.getId());
             if (!streams) {
                 return;
