@@ -30,7 +30,8 @@ final class EnvironmentSource {
                     "TOKEN_FILE",
                     "SITE",
                     "URLS",
-                    "SITE",
+                    "DUE",
+                    "CHECKPOINT",
                     "CONNECTION_FILE")
             .map(PREFIX::concat)
             .collect(Collectors.toUnmodifiableSet());
