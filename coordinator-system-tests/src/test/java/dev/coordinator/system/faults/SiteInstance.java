@@ -10,6 +10,7 @@ import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /** Instance in a site that checks in when the cluster tells it to, and releases its lease when it is asked to. */
@@ -18,10 +19,14 @@ final class SiteInstance {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration RETRY = Duration.ofMillis(250);
 
+    /** The next layout uses the same pools and ids again. */
+    private static final AtomicLong INCARNATIONS = new AtomicLong();
+
     final String pool;
     final String site;
 
     private final String id;
+    private final long incarnation = INCARNATIONS.incrementAndGet();
     private final NodeCluster nodes;
     private final Supplier<List<Integer>> reachableNodes;
     private final Thread thread;
@@ -62,7 +67,7 @@ final class SiteInstance {
                     .checkIn(CheckInRequest.newBuilder()
                             .setPool(pool)
                             .setInstanceId(id)
-                            .setIncarnation(1)
+                            .setIncarnation(incarnation)
                             .setSeq(++seq)
                             .putLabels("site", site)
                             .setHoldingEpoch(epoch)
@@ -97,7 +102,8 @@ final class SiteInstance {
                 .leave(LeaveRequest.newBuilder()
                         .setPool(pool)
                         .setInstanceId(id)
-                        .setIncarnation(1)
+                        .setIncarnation(incarnation)
+                        .setSeq(++seq)
                         .build());
     }
 }
