@@ -1,5 +1,7 @@
 package dev.coordinator.system.clients;
 
+import java.util.ArrayList;
+import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,39 +29,63 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A node that {@code setup} and {@code install} have made, and clients that have only their connection file. They use IPv6 if this machine has it. */
+/**
+ * Three nodes that {@code setup} and {@code install} have made, and clients that have only their connection file. They
+ * use IPv6 if this machine has it.
+ */
 class ConnectionFileIT {
+
+    private static final List<String> NAMES = List.of("n1", "n2", "n3");
+    private static final List<ServerProcess> NODES = new ArrayList<>();
 
     @TempDir
     private static Path folder;
-
-    private static ServerProcess node;
 
     @BeforeAll
     static void start() throws IOException {
         String host =
                 NetworkInterface.getByInetAddress(InetAddress.getAllByName("::1")[0]) == null ? "127.0.0.1" : "[::1]";
-        setUpAndInstall("--node", host + ":" + FreePorts.drawConsecutive(3), "--app", "orders", "--reader", "monitor");
-        node = ServerProcess.start(folder.resolve("etc/coordinator.yaml"), folder.resolve("node.log"));
-        await("the node serves").until(() -> coordctl("admin", "pools").status() == 0);
+        String addresses = NAMES.stream()
+                .map(name -> host + ":" + FreePorts.drawConsecutive(3))
+                .collect(Collectors.joining(","));
+        setUpAndInstall("--node", addresses, "--app", "orders", "--reader", "monitor");
+        for (String name : NAMES) {
+            NODES.add(ServerProcess.start(configuration(name), folder.resolve(name + ".log")));
+        }
+        for (ServerProcess node : NODES) {
+            await("the start of a node").until(() -> node.output().contains("event=started"));
+        }
+        await("the nodes serve").until(() -> coordctl("admin", "pools").status() == 0);
     }
 
     @AfterAll
     static void stop() throws InterruptedException {
-        node.kill();
+        for (ServerProcess node : NODES) {
+            node.kill();
+        }
+    }
+
+    private static Path configuration(String name) {
+        return folder.resolve(name + "/etc/coordinator.yaml");
     }
 
     private static void setUpAndInstall(String... options) throws IOException {
         CliRunner.Result setup =
                 run(Stream.concat(Stream.of("setup", folder.resolve("prod").toString()), Stream.of(options)));
         assertThat(setup.status()).as(setup.err()).isZero();
-        Path log = folder.resolve("install.log");
+        for (String name : NAMES) {
+            install(name);
+        }
+    }
+
+    private static void install(String name) throws IOException {
+        Path log = folder.resolve("install-" + name + ".log");
         int status = CommandRun.logged(
                 log,
                 "install",
-                folder.resolve("prod/n1.node").toString(),
-                "--config=" + folder.resolve("etc/coordinator.yaml"),
-                "--data=" + folder.resolve("data"));
+                folder.resolve("prod/" + name + ".node").toString(),
+                "--config=" + configuration(name),
+                "--data=" + folder.resolve(name + "/data"));
         assertThat(status).as(Files.readString(log)).isZero();
     }
 
@@ -155,14 +181,14 @@ class ConnectionFileIT {
 
         setUpAndInstall("--app", "billing", "--renew");
 
-        assertThat(folder.resolve("install.log")).content().contains("The node is running");
+        assertThat(folder.resolve("install-n1.log")).content().contains("The node is running");
         await("the node admits the application")
                 .until(() -> coordctl("billing", "pools").status() == 0);
         await("the node has the certificate").until(() -> loadedCertificates() > loaded);
     }
 
     private static long loadedCertificates() throws IOException {
-        return node.output()
+        return NODES.get(0).output()
                 .lines()
                 .filter(line -> line.contains("event=certificate-")
                         && line.contains("loaded ")
