@@ -45,7 +45,7 @@ public final class LinkTable {
 
     /** Nodes can't tell a stopped node from one that none of them reaches. This machine can, if it gets a response. */
     private boolean isCutOff(NodeLink link) {
-        return !link.getReachable()
+        return !link.getUp()
                 && link.getSilentMs() >= SETTLED.toMillis()
                 && nodes.stream()
                         .filter(node -> node.nodeId().equals(link.getTo()) && !node.isOutsideCluster())
@@ -90,7 +90,7 @@ public final class LinkTable {
             return List.of();
         }
         return all().stream()
-                .filter(link -> link.getTo().equals(silent.nodeId()) && link.getReachable())
+                .filter(link -> link.getTo().equals(silent.nodeId()) && link.getUp())
                 .filter(link -> link.getSilentMs() < JUST_NOW.toMillis())
                 .map(NodeLink::getFrom)
                 .toList();
@@ -117,7 +117,7 @@ public final class LinkTable {
     }
 
     private static Cell cell(NodeLink link) {
-        if (!link.getReachable()) {
+        if (!link.getUp()) {
             return new Cell(link.getBroken() ? "broken" : "no response", Style.BAD);
         }
         return Cell.of(link.getRoundTripUs() == 0 ? "up" : DurationText.ofMicros(link.getRoundTripUs()));

@@ -77,7 +77,7 @@ public record QuorumStatus(
                         && node.status().isEmpty()
                         && (node.nodeId().equals(leader)
                                 || links.link(leader, node.nodeId())
-                                        .filter(NodeLink::getReachable)
+                                        .filter(NodeLink::getUp)
                                         .isPresent()));
     }
 

@@ -21,7 +21,7 @@ final class SiteChecks {
         List<NodeLink> links = table.all();
         long nodes =
                 data.later().stream().filter(node -> node.listed().isPresent()).count();
-        if (links.size() < nodes * (nodes - 1) || !links.stream().allMatch(NodeLink::getReachable)) {
+        if (links.size() < nodes * (nodes - 1) || !links.stream().allMatch(NodeLink::getUp)) {
             return broken(table.brokenUnknownToNodes());
         }
         return links.stream()

@@ -79,7 +79,7 @@ class DoctorChecksTest {
     @Test
     void readThroughAThirdNodeProvesTheQuorumOfALeaderThatThisMachineDoesNotReach() {
         StatusResponse.Builder bridge = status("n3")
-                .addLinks(NodeLink.newBuilder().setFrom("n3").setTo("n1").setReachable(true));
+                .addLinks(NodeLink.newBuilder().setFrom("n3").setTo("n1").setUp(true));
         StatusResponse.Builder cutOff =
                 status("n2").setRole(NodeRole.NODE_ROLE_CANDIDATE).setLeaderId("");
         NodeView leader = NodeView.unreachable("n1", "n1:7400", Optional.of(bridge.getNodes(0)), "timed out");

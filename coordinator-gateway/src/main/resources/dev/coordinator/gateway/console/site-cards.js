@@ -74,7 +74,7 @@ function worst(links) {
   if (links.some((link) => link.broken)) {
     return ['bad', 'broken'];
   }
-  const up = links.filter((link) => link.reachable);
+  const up = links.filter((link) => link.up);
   if (up.length === 0) {
     return ['bad', 'no response'];
   }
@@ -86,7 +86,7 @@ function worst(links) {
 function box({ site, x, y }, status) {
   const nodes = status.nodes.filter((node) => site.nodeIds.includes(node.nodeId));
   /** @param {string} id */
-  const runs = (id) => id === status.nodeId || status.links.some((link) => link.to === id && link.reachable);
+  const runs = (id) => id === status.nodeId || status.links.some((link) => link.to === id && link.up);
   const down = nodes.filter((node) => !runs(node.nodeId)).length;
   const roles = [
     nodes.length > 0 ? counted(nodes.length, 'node') : 'no node',

@@ -53,7 +53,7 @@
  * @typedef {{nodeId: string, apiAddress: string, raftAddress: string, standing: string, withinReach?: boolean,
  *   behind?: string, site: string, witness: boolean, electionTimeoutMs: string,
  *   electionTimeoutFixed: boolean}} ClusterNode
- * @typedef {{from: string, to: string, reachable: boolean, roundTripUs: string, broken: boolean}} NodeLink
+ * @typedef {{from: string, to: string, up: boolean, roundTripUs: string, broken: boolean}} NodeLink
  * @typedef {{name: string, nodeIds: string[], instances: number, primaries: number, verdict?: Finding}} Site
  * @typedef {{clusterId: string, clusterName: string, nodeId: string, role: string, term: string, leaderId: string,
  *   appliedIndex: string, committedIndex: string, instances: string, rulesVersion: string, wallTimeMs: string,

@@ -239,7 +239,7 @@ class PoolStoryIT {
         assertThat(cli.run("backup", "verify", damaged.toString()).status()).isNotZero();
     }
 
-    /** Runs the commands that {@code backup restore} prints, in their order. */
+    /** Runs the commands that {@code backup restore} prints for a cluster without {@code setup}, in their order. */
     private NodeCluster restoresAsPrinted(Path backup) throws Exception {
         List<String> commands = cli.runOk("backup", "restore", backup.toString())
                 .lines()
@@ -248,6 +248,7 @@ class PoolStoryIT {
                 .toList();
         assertThat(commands)
                 .containsExactly(
+                        "coordctl setup DIR --restore " + backup,
                         "coordinator-server new-cluster-id --restore " + backup,
                         "coordinator-server restore --config NODE.yaml " + backup,
                         "coordinator-server --config NODE.yaml",

@@ -1,7 +1,5 @@
 package dev.coordinator.system.clients;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,8 +17,10 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -188,7 +188,8 @@ class ConnectionFileIT {
     }
 
     private static long loadedCertificates() throws IOException {
-        return NODES.get(0).output()
+        return NODES.get(0)
+                .output()
                 .lines()
                 .filter(line -> line.contains("event=certificate-")
                         && line.contains("loaded ")

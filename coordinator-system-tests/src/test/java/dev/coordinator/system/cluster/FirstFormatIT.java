@@ -116,7 +116,7 @@ final class FirstFormatIT {
                     .contains("CHANGE_CAUSE_LEFT")
                     .doesNotContain("PROCESS_DIED");
             assertThat(historyAfterFailedRun("jobs-before")).doesNotContain("JOB_FAILED");
-            assertThat(post("/v1/pools/jobs-before:holdJobs", "{}")).contains("UPGRADE_NOT_FINALIZED");
+            assertThat(send("/v1/pools/jobs-before:holdJobs", "{}").body()).contains("UPGRADE_NOT_FINALIZED");
 
             assertThat(post("/v1/cluster:finalizeUpgrade", "{}"))
                     .contains("\"rulesVersion\":5", "\"previousRulesVersion\":" + release);

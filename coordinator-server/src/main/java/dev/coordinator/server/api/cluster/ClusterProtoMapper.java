@@ -86,7 +86,7 @@ final class ClusterProtoMapper {
                         .ifPresent(link -> all.add(NodeLink.newBuilder()
                                 .setFrom(from.value())
                                 .setTo(to.value())
-                                .setReachable(link.reachable())
+                                .setUp(link.reachable())
                                 .setRoundTripUs(link.roundTrip()
                                         .filter(last -> link.reachable())
                                         .map(last -> Math.max(1, micros(last)))

@@ -55,7 +55,7 @@ final class LinkFindings {
     private static Finding broken(NodeLink link, StatusResponseOrBuilder status) {
         String from = link.getFrom();
         String to = link.getTo();
-        boolean isOneWay = link(status, to, from).filter(NodeLink::getReachable).isPresent();
+        boolean isOneWay = link(status, to, from).filter(NodeLink::getUp).isPresent();
         String text = isOneWay
                 ? from + " does not reach " + to + ", although " + to + " runs and reaches " + from
                 : (from.compareTo(to) < 0 ? from + " and " + to : to + " and " + from)

@@ -47,7 +47,7 @@ final class LinkFindingsTest {
     @Test
     void firewallIsNamedWithItsDirection() {
         link("n3", "n2").setBroken(true);
-        link("n2", "n3").setReachable(true);
+        link("n2", "n3").setUp(true);
 
         assertThat(texts()).containsExactly("broken link: n3 does not reach n2, although n2 runs and reaches n3");
     }
@@ -64,8 +64,8 @@ final class LinkFindingsTest {
 
     @Test
     void setTimeoutThatIsTooShortGetsTheValueForTheSlowestLinkOfAll() {
-        link("n1", "n3").setReachable(true).setRoundTripUs(80_000);
-        link("n2", "n3").setReachable(true).setRoundTripUs(300_000);
+        link("n1", "n3").setUp(true).setRoundTripUs(80_000);
+        link("n2", "n3").setUp(true).setRoundTripUs(300_000);
         status.getNodesBuilder(0).setElectionTimeoutMs(600);
         assertThat(texts()).isEmpty();
 
