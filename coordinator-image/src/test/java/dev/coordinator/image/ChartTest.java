@@ -1,6 +1,5 @@
 package dev.coordinator.image;
 
-import dev.coordinator.testing.FullTier;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -154,7 +153,6 @@ final class ChartTest {
         siteLabel: topology.kubernetes.io/zone | ha-0 | hel | hel true
         siteLabel: topology.kubernetes.io/zone | ha-2 | ''  | none false
         """)
-    @FullTier("starts bash")
     void eachPodGetsItsSite(String value, String pod, String label, String expected, @TempDir Path folder)
             throws Exception {
         StatefulSet set = first(StatefulSet.class, render(folder, "insecure: true\nwitnessSite: hel\n" + value));
