@@ -1,5 +1,6 @@
 package dev.coordinator.server.revision;
 
+import com.google.common.hash.Hashing;
 import dev.coordinator.common.text.RevisionHistory;
 import dev.coordinator.common.text.RevisionHistory.RevisionEntry;
 import java.io.IOException;
@@ -43,7 +44,7 @@ public record InstalledAccessRules(
     private static final Pattern HEADING_PATTERN = Pattern.compile(HEADING.formatted("([0-9]{1,9})", "([0-9a-f]+)"));
     private static final Pattern COMMENTS =
             Pattern.compile("(?:" + ID + "([0-9a-f]{16})\n)?(?:" + REVOKED + "([0-9a-f ]+)\n)?");
-    private static final Pattern TOKEN = Pattern.compile("sha256:([0-9a-f]{12})");
+    private static final Pattern TOKEN = Pattern.compile("sha256:([0-9a-f]{12})[0-9a-f]*");
     private static final Pattern PRINCIPAL =
             Pattern.compile("- name: \"([\\w.-]+)\"\n +tokens:\n +- hash: (sha256:\\w+)");
     private static final Pattern GRANT = Pattern.compile("- \\{to: \\[\"([\\w.-]+)\"], (.*)");
@@ -81,11 +82,30 @@ public record InstalledAccessRules(
 
     /** The text of the file that replaces this one. */
     public String successor(int number, RevisionHistory history, String newRules) {
+        return successor(number, history.last().map(RevisionEntry::id), newRules);
+    }
+
+    /**
+     * The text of this file without certain tokens; empty if it has none of them. Their callers stay, each with a hash
+     * for which no token is known.
+     *
+     * @param beginnings of their hashes
+     */
+    Optional<String> withoutTokens(List<String> beginnings) {
+        Set<String> unwanted = Set.copyOf(beginnings);
+        String newRules = TOKEN.matcher(rules)
+                .replaceAll(token -> unwanted.contains(token.group(1))
+                        ? "sha256:" + Hashing.sha256().hashString("revoked " + token.group(), StandardCharsets.UTF_8)
+                        : token.group());
+        return newRules.equals(rules) ? Optional.empty() : Optional.of(successor(revision, id, newRules));
+    }
+
+    private String successor(int number, Optional<String> newId, String newRules) {
         Set<String> removed = new LinkedHashSet<>(revoked);
         removed.addAll(tokens(rules));
         removed.removeAll(tokens(newRules));
         List<String> latest = List.copyOf(removed).subList(Math.max(0, removed.size() - MAX_REVOKED), removed.size());
-        String rest = history.last().map(entry -> ID + entry.id() + "\n").orElse("")
+        String rest = newId.map(each -> ID + each + "\n").orElse("")
                 + (latest.isEmpty() ? "" : REVOKED + String.join(" ", latest) + "\n")
                 + newRules;
         return HEADING.formatted(number, RevisionHistory.checksum(rest)) + rest;

@@ -189,7 +189,9 @@ public record ManagedFiles(Path access, TlsFiles tls, Path dataDirectory) {
         overwrite(tls.certificate().path(), next.getCertificate());
         DurableFiles.writeAtomically(
                 dataDirectory.resolve(SIGNED), next.getSignedRevision().toByteArray(), "rw-------");
-        confirm();
+        if (isUnconfirmed() && !next.getSignedRevision().isEmpty()) {
+            markUnconfirmed(pushedHistory(dataDirectory));
+        }
         Files.delete(dataDirectory.resolve(PENDING));
         DurableFiles.syncDirectory(dataDirectory);
     }

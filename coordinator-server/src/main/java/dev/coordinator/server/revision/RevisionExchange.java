@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A node on a new machine may have the file of an outdated copy of the folder, with any number. So the response also
  * has the revision if the rules differ. The new node takes it if at least half of the others have these rules, and its
- * own history lacks it.
+ * own history lacks it. If they got these rules from {@code install}, there is no signed revision to take. The new node
+ * then only drops the tokens that they have revoked.
  */
 public final class RevisionExchange {
 
@@ -169,7 +170,7 @@ public final class RevisionExchange {
                 .setAccessDigest(rules.digest())
                 .setRevision(rules.revision());
         try {
-            report.setSignedRevision(installer.signedRevision());
+            report.setSignedRevision(installer.signedRevision()).addAllRevokedTokens(installer.revokedTokens());
         } catch (IOException failed) {
             LOG.error("event=revision-not-read why=\"{}\"", failed.toString());
         }
@@ -180,7 +181,7 @@ public final class RevisionExchange {
     private void ask(NodeId node, OtherNode other) {
         other.hasNews = false;
         other.isAwaited = true;
-        byte[] request = encode(own.toBuilder().clearSignedRevision().build());
+        byte[] request = encode(summary(own));
         transport.send(node, request, TIMEOUT, new PeerTransport.PeerCallback() {
             @Override
             public void responded(byte[] response) {
@@ -211,8 +212,7 @@ public final class RevisionExchange {
     private void received(NodeId node, OtherNode other, Optional<RevisionReport> report, Duration pause) {
         other.isAwaited = false;
         other.dueNanos = time.nanoTime() + pause.toNanos();
-        other.report =
-                report.map(found -> found.toBuilder().clearSignedRevision().build());
+        other.report = report.map(RevisionExchange::summary);
         if (report.isEmpty()) {
             return;
         }
@@ -234,8 +234,11 @@ public final class RevisionExchange {
         if (installer.isUnconfirmed() && isOfHalfTheOthers(report.getAccessDigest())) {
             if (report.getAccessDigest().equals(inForce.get().digest())) {
                 installer.confirm();
-            } else if (!offered.isEmpty()) {
-                Optional<RevisionOutcome> outcome = installer.installIfMissed(offered);
+            } else {
+                // First, because the last pushed revision may be older than a revocation by install.
+                installer.revoke(report.getRevokedTokensList());
+                Optional<RevisionOutcome> outcome =
+                        offered.isEmpty() ? Optional.empty() : installer.installIfMissed(offered);
                 if (outcome.isPresent()) {
                     return outcome;
                 }
@@ -270,8 +273,11 @@ public final class RevisionExchange {
                 .filter(report -> report.getRevision() < mine.getRevision()
                         || !report.getAccessDigest().equals(mine.getAccessDigest()))
                 .isPresent();
-        return encode(
-                mayNeedMine ? mine : mine.toBuilder().clearSignedRevision().build());
+        return encode(mayNeedMine ? mine : summary(mine));
+    }
+
+    private static RevisionReport summary(RevisionReport report) {
+        return report.toBuilder().clearSignedRevision().clearRevokedTokens().build();
     }
 
     /** Asks back only after a change, so that two nodes that disagree don't keep each other busy. */

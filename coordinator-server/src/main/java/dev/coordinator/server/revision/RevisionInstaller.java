@@ -147,6 +147,33 @@ public final class RevisionInstaller {
                 : Optional.empty();
     }
 
+    /**
+     * For an unconfirmed node: stops accepting the tokens that the cluster has revoked.
+     *
+     * @param tokens as in {@link #revokedTokens}
+     */
+    @SuppressWarnings("try") // The lock is only held.
+    void revoke(List<String> tokens) throws RevisionRefusedException, IOException {
+        ManagedFiles files = managed.orElseThrow();
+        try (Closeable unused = files.lock()) {
+            files.finish();
+            PendingFiles now = files.read();
+            InstalledAccessRules rules = InstalledAccessRules.parse(now.getAccessFile());
+            Optional<String> next = rules.withoutTokens(tokens);
+            if (next.isEmpty()) {
+                return;
+            }
+            requireChangeable(rules, files);
+            files.begin(now.toBuilder().setAccessFile(next.get()).build());
+            files.finish();
+            writes++;
+            reload.run();
+            LOG.warn(
+                    "event=revision-outdated callers=\"{}\" then=\"install this node's file from the current folder\"",
+                    String.join(", ", InstalledAccessRules.parse(next.get()).revokedCallers(rules.rules())));
+        }
+    }
+
     @SuppressWarnings("try") // The lock is only held.
     private RevisionOutcome install(ByteString signed, Optional<OperatorPush> push, boolean wasMissed)
             throws RevisionRefusedException, IOException {
@@ -174,6 +201,10 @@ public final class RevisionInstaller {
                     files.begin(next);
                     files.finish();
                     writes++;
+                }
+                // What a single node has passed on may be older than a revocation by install.
+                if (push.isPresent() || wasMissed) {
+                    files.confirm();
                 }
                 reload.run();
                 if (outcome.isChange()) {
@@ -320,5 +351,10 @@ public final class RevisionInstaller {
     /** The last revision that was pushed to this node, for nodes that have an older one; empty if there is none. */
     ByteString signedRevision() throws IOException {
         return managed.isPresent() ? managed.get().signedRevision() : ByteString.EMPTY;
+    }
+
+    /** The beginnings of the hashes of the tokens that were revoked on this node. */
+    List<String> revokedTokens() throws IOException {
+        return managed.isPresent() ? managed.get().rules().revoked() : List.of();
     }
 }

@@ -3,8 +3,10 @@ package dev.coordinator.server.revision;
 import static dev.coordinator.server.revision.RevisionFixture.OPERATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.common.text.RevisionHistory;
+import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
 import dev.coordinator.server.auth.AccessControl;
+import dev.coordinator.server.auth.AccessControl.AuthenticationResult;
+import dev.coordinator.server.auth.Authentication.CallerCredentials;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.metrics.MetricsRegistry;
@@ -21,10 +23,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes with their files, on a network without delay. */
 final class RevisionExchangeTest {
@@ -71,6 +76,21 @@ final class RevisionExchangeTest {
         void reload() {
             access.tick();
             access.tick();
+        }
+
+        void install(String... tokens) throws IOException {
+            Path file = files.resolve("access.yaml");
+            String rules = RevisionFixture.rules(tokens[tokens.length - 1]);
+            Files.writeString(
+                    file,
+                    InstalledAccessRules.read(file).successor(tokens.length, RevisionFixture.history(tokens), rules));
+            reload();
+        }
+
+        boolean accepts(String token) {
+            return access.authenticate(new CallerCredentials(
+                            Optional.of("Bearer " + token), PresentedCertificate.NONE, false, token))
+                    instanceof AuthenticationResult.Authenticated;
         }
 
         void push(String... tokens) throws Exception {
@@ -154,13 +174,9 @@ final class RevisionExchangeTest {
     /** A node whose folder's application has had these tokens, as {@code install} leaves it on a new machine. */
     private ExchangingNode addNode(String... tokens) throws IOException {
         ExchangingNode added = new ExchangingNode("n4");
-        RevisionHistory history = RevisionFixture.history(tokens);
-        Files.writeString(
-                added.files.resolve("access.yaml"),
-                InstalledAccessRules.parse("")
-                        .successor(tokens.length, history, RevisionFixture.rules(tokens[tokens.length - 1])));
-        added.reload();
-        added.managed.markUnconfirmed(history);
+        Files.delete(added.files.resolve("access.yaml"));
+        added.install(tokens);
+        added.managed.markUnconfirmed(RevisionFixture.history(tokens));
         nodes.put(new NodeId("n4"), added);
         return added;
     }
@@ -176,6 +192,44 @@ final class RevisionExchangeTest {
         assertThat(added.access.inForce()).isEqualTo(node("n1").access.inForce());
         assertThat(added.managed.isUnconfirmed()).isFalse();
         assertThat(audited).contains("n4 2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewNodeDropsATokenThatInstallHasRevokedOnTheOthers(boolean wasPushedEarlier) throws Exception {
+        if (wasPushedEarlier) {
+            node("n1").push("first", "first");
+            run(3);
+        }
+        for (ExchangingNode node : nodes.values()) {
+            node.install("first", "first", "second");
+        }
+        ExchangingNode added = addNode("first");
+        assertThat(added.accepts("first")).isTrue();
+
+        run(2);
+
+        assertThat(added.accepts("first")).isFalse();
+        assertThat(added.accepts(OPERATOR)).isTrue();
+        assertThat(added.exchange.differingNodes()).isEqualTo(3);
+        assertThat(added.managed.rules().hasRevoked(RevisionFixture.rules("first")))
+                .isTrue();
+
+        node("n1").push("first", "first", "second", "second");
+        run(5);
+
+        assertThat(added.accepts("second")).isTrue();
+        assertThat(added.exchange.differingNodes()).isZero();
+    }
+
+    @Test
+    void aNewNodeKeepsATokenThatOnlyASingleNodeHasRevoked() throws Exception {
+        node("n1").install("first", "other");
+        ExchangingNode added = addNode("first");
+
+        run(5);
+
+        assertThat(added.accepts("first")).isTrue();
     }
 
     @Test
