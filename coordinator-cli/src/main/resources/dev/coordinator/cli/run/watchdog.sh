@@ -18,6 +18,7 @@
 #
 # Times are hundredths of a second of /proc/uptime, which continues while the machine is suspended or coordctl is stopped.
 # The watchdog holds a lock on the file PRIMARY_GUARD_LOCK while it lives.
+# PRIMARY_GUARD_WORK is empty, or lists variables as NAME=VALUE: a process with all of them is work, even if it looks like a daemon.
 # It inherits no variable of coordctl's caller: see SystemTool.java.
 set -u
 LC_ALL=C
@@ -43,7 +44,7 @@ has_exited() { # FIELD... of /proc/PID/stat after the name: the first is the sta
 # one of them is no zombie. Adds each session whose leader is the child of a member, as under `su -c`: a signal may end that parent.
 scan() { # /proc/PID/stat...
   local entry stat id grown=1
-  local -a session_of=() files_of=() groups_of=() live_in=() parent_of=() start_of=() orphans_in=() older_in=()
+  local -a session_of=() files_of=() groups_of=() live_in=() parent_of=() start_of=() orphans_in=() older_in=() work_in=()
   for entry; do
     stat=''
     { IFS= read -r -d '' stat <"$entry"; } 2>/dev/null
@@ -54,13 +55,18 @@ scan() { # /proc/PID/stat...
     # The id of a session that has ended may belong to another process by now.
     [[ ${sessions[id]:-${20}} == "${20}" ]] || unset 'sessions[id]'
     ((id != $4)) || parent_of[id]=$2 start_of[id]=${20}
-    if ((adopts && ${20} < first_start)); then
+    if ((${20} < first_start)); then
       older_in[$4]=1
+    elif [[ -n ${PRIMARY_GUARD_WORK:-} && -z ${sessions[$4]:-} ]] && has_variables_of_work "$id"; then
+      work_in[$4]=1
     elif ((adopts)) && [[ ! -O ${entry%/stat} && ${entry%stat}fd/9 -ef $PRIMARY_GUARD_LOCK ]]; then
       orphans_in[$4]+=" $id:${31:-0}"
     fi
     session_of[id]=$4 files_of[$4]+=" $entry" groups_of[$4]+=" $3"
     [[ ${live_in[$4]:-} ]] || has_exited "$@" || live_in[$4]=1
+  done
+  for id in "${!work_in[@]}"; do
+    [[ -n ${older_in[id]:-} ]] || add_session "$id" "${start_of[id]:-0}"
   done
   # What `su -c 'work &'` has left behind, in case coordctl was stopped or killed before it could look.
   for id in "${!orphans_in[@]}"; do
@@ -88,6 +94,13 @@ scan() { # /proc/PID/stat...
 add_session() { # ID START
   sessions[$1]=$2
   ((!reports_sessions)) || echo "session $1:$2" 2>/dev/null
+}
+has_variables_of_work() { # PID
+  local variable missing=" $PRIMARY_GUARD_WORK "
+  while IFS= read -r -d '' variable; do
+    [[ $variable != COORDINATOR_* ]] || missing=${missing/" $variable "/ }
+  done 2>/dev/null <"/proc/$1/environ"
+  [[ $missing == ' ' ]]
 }
 # As in ProgramSessions.java. Unlike a test with -ef, readlink doesn't hang if the directory is on a dead file server.
 is_daemon() { # PID IGNORED_SIGNALS

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Main loop of {@code coordctl cron}: keeps one supervised job for each job of its crontabs, until a signal ends it. */
 final class CronDaemon {
@@ -139,7 +140,11 @@ final class CronDaemon {
             jobs.values().removeIf(SupervisedJob::hasEnded); // So a job that was evicted joins again.
             replaceJobs(crontabs.jobs(), wasRemoved);
         }
-        JobChannel.of(host.membership()).setProblems(crontabs.problems());
+        JobChannel.of(host.membership())
+                .setProblems(Stream.concat(
+                                jobs.values().stream().flatMap(job -> job.problem().stream()),
+                                crontabs.problems().stream())
+                        .toList());
         jobs.values().removeIf(job -> job.hasEnded() && !job.wasSuperseded());
         suspended.retainAll(jobs.keySet());
         wanted.forEach((key, spec) -> {

@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSortedMap;
 import dev.coordinator.cli.command.TzVariable;
 import dev.coordinator.cli.daemon.cron.Crontab.RejectedLine;
+import dev.coordinator.cli.daemon.run.CommandInspection;
 import dev.coordinator.cli.daemon.run.CronLine;
 import dev.coordinator.cli.daemon.run.RunSettings;
 import dev.coordinator.client.internal.job.JobSchedule;
@@ -37,13 +38,6 @@ final class CrontabParser {
     private static final Pattern TIME_LIMIT_COMMENT = Pattern.compile("(?s)#\\h*(?i:time[- _]?limit):(.*)");
     private static final Pattern VARIABLE = Pattern.compile("(?s)([A-Za-z_][^\\h=]*)\\h*=\\h*(.*)");
     private static final Pattern BLANKS = Pattern.compile("\\h+");
-
-    /** An ampersand that starts work in the background. In sh, {@code &>} does that too. */
-    private static final Pattern BACKGROUND = Pattern.compile("(?<![&<>|\\\\])&(?!&)");
-
-    private static final Pattern WAITING_SETSID = Pattern.compile("\\bsetsid\\h+(-w|--wait)\\b");
-    private static final Pattern SU_WITH_VARIABLES =
-            Pattern.compile("\\b(su|runuser)\\h+([^\\h'\";&|]+\\h+){0,5}(-[mp]|--preserve-environment)\\b");
 
     /** A word that is a field of a schedule rather than the start of a command. */
     private static final Pattern FIELD = Pattern.compile(
@@ -314,7 +308,10 @@ final class CrontabParser {
         warnIf(
                 parts.size() > 1 && parts.get(0).matches(".*\\+[\"']?"),
                 "as in cron, % ends the command and begins its input. For a percent sign, write \\%");
-        warnIfWorkMayEscape(parts.get(0));
+        warnIf(
+                CommandInspection.disguisesWork(parts.get(0)),
+                "work that & or &> starts with setsid -w or su -p looks like a daemon. So a daemon that this line starts"
+                        + " is taken for work, and is stopped with the lease");
         require(entries.size() < MAX_JOBS, "a crontab may have at most " + MAX_JOBS + " jobs");
         name.ifPresent(this::claim);
         entries.add(new CrontabEntry(
@@ -328,18 +325,6 @@ final class CrontabParser {
                 input(parts.subList(1, parts.size())),
                 ImmutableSortedMap.copyOf(variables),
                 timeLimit));
-    }
-
-    /** In these two forms, work in the background can look exactly like a daemon. */
-    private void warnIfWorkMayEscape(String command) {
-        if (!BACKGROUND.matcher(command).find()) {
-            return;
-        }
-        String danger = " may be taken for a daemon, and then runs on two hosts after a failover. Leave out ";
-        warnIf(WAITING_SETSID.matcher(command).find(), "with setsid -w, work that & or &> starts" + danger + "setsid");
-        warnIf(
-                SU_WITH_VARIABLES.matcher(command).find(),
-                "with su -p or -m, work that & or &> starts" + danger + "that option");
     }
 
     /** A file of another form would be accepted, and then each of its runs would fail. */

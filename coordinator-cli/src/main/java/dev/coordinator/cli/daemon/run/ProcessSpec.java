@@ -1,8 +1,10 @@
 package dev.coordinator.cli.daemon.run;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -74,11 +76,28 @@ record ProcessSpec(
         return detachment.map(Detachment::inheritsVariables).orElse(true);
     }
 
+    /** The variables, as NAME=VALUE, that together only the processes of this very start have. */
+    List<String> identifyingVariables() {
+        return Stream.of("POOL", "INSTANCE", "EPOCH", "REASON", "DUE")
+                .map("COORDINATOR_"::concat)
+                .filter(environment::containsKey)
+                .map(name -> name + "=" + environment.get(name))
+                .toList();
+    }
+
     /** Whether these variables, each between two null bytes, are those of this very start. */
     boolean isIdentifiedBy(String variables) {
-        return Stream.of("COORDINATOR_POOL", "COORDINATOR_INSTANCE", "COORDINATOR_EPOCH", "COORDINATOR_DUE")
-                .filter(environment::containsKey)
-                .allMatch(name -> variables.contains("\0" + name + "=" + environment.get(name) + "\0"));
+        return variables.contains("\0COORDINATOR_POOL=")
+                && identifyingVariables().stream().allMatch(variable -> variables.contains("\0" + variable + "\0"));
+    }
+
+    /** Whether its work can't be told from a daemon. Reads the scripts that the command names. */
+    boolean disguisesWork() {
+        // The line of a crontab is the last argument of the commands that start its shell.
+        String text = detachment.isPresent() ? command.get(command.size() - 1) : String.join(" ", command);
+        List<String> variables = new ArrayList<>(environment.values());
+        Stream.of("PATH", "HOME").map(System::getenv).filter(Objects::nonNull).forEach(variables::add);
+        return CommandInspection.disguisesWork(text, variables);
     }
 
     /** Also passes each line of standard error to the receiver, if the process has streams of its own. */

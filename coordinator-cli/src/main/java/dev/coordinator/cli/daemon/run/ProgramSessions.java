@@ -16,12 +16,13 @@ import java.util.stream.Collectors;
  * <p>The program starts in a session of its own. {@code su -c}, {@code runuser}, {@code sudo} and {@code setsid -w} start
  * further sessions and wait for them. A daemon starts one too, but its parent exits. So a session belongs to the program
  * while its leader is the child of one of the program's processes. It is <em>kept</em>, and then belongs to the program
- * until it is empty, in three cases:
+ * until it is empty, in four cases:
  *
  * <ul>
  * <li>The program is being stopped, which ends that parent.
  * <li>Its parent was seen {@linkplain #waitsForSession waiting for it}.
  * <li>It contains {@linkplain #isLeftBehindBySu what a command under su has left in the background}.
+ * <li>The program {@linkplain CommandInspection disguises work as a daemon}, and has started a process in it.
  * </ul>
  *
  * <p>{@code watchdog.sh} applies the first rule itself, and receives the other sessions from coordctl.
@@ -42,6 +43,7 @@ final class ProgramSessions {
 
     private final ProcessSession first;
     private final Predicate<ProcessStat> descendsAsOtherUser;
+    private final Predicate<ProcessStat> isDisguisedWork;
     private final Set<ProcessSession> kept = new LinkedHashSet<>();
 
     /**
@@ -67,8 +69,20 @@ final class ProgramSessions {
         }
     }
 
-    /** @param descendsAsOtherUser whether an orphan was started by the program, and runs as another user than that */
-    ProgramSessions(ProcessSession first, Predicate<ProcessStat> descendsAsOtherUser) {
+    /** Creates the sessions of a program whose orphans can't be recognized. */
+    ProgramSessions(ProcessSession first) {
+        this(first, orphan -> false, process -> false);
+    }
+
+    /**
+     * Creates the sessions of a program.
+     *
+     * @param descendsAsOtherUser whether an orphan was started by the program, and runs as another user than that
+     * @param isDisguisedWork whether a process belongs to the program even if it looks like a daemon
+     */
+    ProgramSessions(
+            ProcessSession first, Predicate<ProcessStat> descendsAsOtherUser, Predicate<ProcessStat> isDisguisedWork) {
+        this.isDisguisedWork = isDisguisedWork;
         this.first = first;
         this.descendsAsOtherUser = descendsAsOtherUser;
         kept.add(first);
@@ -101,7 +115,7 @@ final class ProgramSessions {
         kept.removeIf(session -> session.wasReplacedIn(table));
         Set<Long> sessions = kept.stream().map(ProcessSession::id).collect(Collectors.toCollection(HashSet::new));
         table.live()
-                .filter(process -> !sessions.contains(process.session()) && isLeftBehindBySu(process, table))
+                .filter(process -> !sessions.contains(process.session()) && isOrphanedWork(process, table))
                 .toList()
                 .forEach(process -> {
                     sessions.add(process.session());
@@ -150,15 +164,19 @@ final class ProgramSessions {
                         || (SHELLS_AND_WRAPPERS.contains(parent.program()) && !ignoresBackgroundSignals(leader)));
     }
 
-    /** {@code su -c 'work &'} ends too soon to be seen. It leaves a process of another user in a session without a leader. */
-    private boolean isLeftBehindBySu(ProcessStat process, ProcessTable table) {
+    private boolean isOrphanedWork(ProcessStat process, ProcessTable table) {
         return process.started() >= first.started()
                 && process.session() != 0
-                && table.find(process.session()).filter(ProcessStat::isAlive).isEmpty()
-                && descendsAsOtherUser.test(process)
-                && !isDaemon(process)
+                && (isDisguisedWork.test(process) || isLeftBehindBySu(process, table))
                 && table.live()
                         .noneMatch(other -> other.session() == process.session() && other.started() < first.started());
+    }
+
+    /** {@code su -c 'work &'} ends too soon to be seen. It leaves a process of another user in a session without a leader. */
+    private boolean isLeftBehindBySu(ProcessStat process, ProcessTable table) {
+        return table.find(process.session()).filter(ProcessStat::isAlive).isEmpty()
+                && descendsAsOtherUser.test(process)
+                && !isDaemon(process);
     }
 
     /**

@@ -100,6 +100,10 @@ final class RunExecution {
         joined.ifPresent(membership -> membership.update(changed));
     }
 
+    synchronized boolean hasJoined() {
+        return joined.isPresent();
+    }
+
     synchronized boolean isPrimaryWithoutStandby() {
         return joined.filter(membership -> membership.isPrimary()
                         && membership.status().nextInLine().isEmpty())

@@ -3,7 +3,7 @@ package dev.coordinator.cli.daemon.run;
 import dev.coordinator.cli.command.ExitStatus;
 
 /** Exception when the program can't be run; the message says why and what to do. */
-public final class RunRejectedException extends RuntimeException {
+public sealed class RunRejectedException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
@@ -21,5 +21,15 @@ public final class RunRejectedException extends RuntimeException {
     /** Exit status of coordctl. */
     public int status() {
         return status;
+    }
+
+    /** A process of an earlier coordctl process still lives, so this host must not start the program. */
+    static final class EarlierProgramLives extends RunRejectedException {
+
+        private static final long serialVersionUID = 1;
+
+        EarlierProgramLives(String message) {
+            super(ExitStatus.PRECONDITION, message);
+        }
     }
 }

@@ -373,8 +373,7 @@ final class StateDirectory implements AutoCloseable {
         List<Long> living = recordedProcesses();
         if (!living.isEmpty()
                 || record.filter(ProcessGroupRecord::isOfOtherContainer).isPresent()) {
-            throw new RunRejectedException(
-                    ExitStatus.PRECONDITION,
+            throw new RunRejectedException.EarlierProgramLives(
                     "An earlier program of " + instance + " of " + pool + " is still alive on this host: "
                             + (living.isEmpty()
                                     ? "it has " + programLock + " open in another container"

@@ -5,6 +5,7 @@ import dev.coordinator.cli.daemon.run.RunExecution.RunConfig;
 import dev.coordinator.cli.daemon.run.ScheduledProgram.JobVersion;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.internal.job.JobDefinition;
+import dev.coordinator.v1.HostProblem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,6 +50,7 @@ public final class SupervisedJob {
     private Member member;
     private Optional<RunExecution> execution = Optional.empty();
     private volatile boolean superseded;
+    private volatile Optional<String> survivorOfEarlierProcess = Optional.empty();
 
     SupervisedJob(
             JobHost host, JobSpec spec, StopTimeBudget budget, Consumer<String> reporter, Consumer<String> alerts) {
@@ -128,6 +130,13 @@ public final class SupervisedJob {
         return execution.filter(RunExecution::isPrimaryWithoutStandby).isPresent();
     }
 
+    /** Names the process of an earlier coordctl process because of which this host can't join the job's pool. */
+    public synchronized Optional<HostProblem> problem() {
+        return survivorOfEarlierProcess
+                .filter(text -> execution.filter(RunExecution::hasJoined).isEmpty())
+                .map(SurvivorReport::problem);
+    }
+
     public boolean hasEnded() {
         return !thread.isAlive();
     }
@@ -144,6 +153,9 @@ public final class SupervisedJob {
                 runOnce();
                 return;
             } catch (RunRejectedException e) {
+                survivorOfEarlierProcess = e instanceof RunRejectedException.EarlierProgramLives
+                        ? Optional.ofNullable(e.getMessage())
+                        : Optional.empty();
                 if (!lastFailure.equals(e.getMessage())) {
                     lastFailure = String.valueOf(e.getMessage());
                     alerts.accept(lastFailure + " Trying again.");

@@ -65,13 +65,16 @@ final class SurvivorReport {
         return "it has survived KILL, and may wait for a disk or a network file system";
     }
 
+    static HostProblem problem(String text) {
+        return HostProblem.newBuilder()
+                .setKind(HostProblemKind.HOST_PROBLEM_KIND_PROCESS_SURVIVES)
+                .setText(text)
+                .build();
+    }
+
     private void publish() {
         JobChannel.of(membership)
-                .setProblems(reported.values().stream()
-                        .map(text -> HostProblem.newBuilder()
-                                .setKind(HostProblemKind.HOST_PROBLEM_KIND_PROCESS_SURVIVES)
-                                .setText(text)
-                                .build())
-                        .toList());
+                .setProblems(
+                        reported.values().stream().map(SurvivorReport::problem).toList());
     }
 }

@@ -41,6 +41,7 @@ final class Watchdog {
 
     private static final String LOCK = "PRIMARY_GUARD_LOCK";
     private static final String CLOCK_OFFSET = "PRIMARY_GUARD_AHEAD";
+    private static final String WORK = "PRIMARY_GUARD_WORK";
     private static final String WATCHING = "watching";
     private static final String SESSION = "session ";
 
@@ -77,6 +78,7 @@ final class Watchdog {
      * Starts a watchdog for the session whose first process group this is.
      *
      * @param hasStarted whether the program has started already, so that its first group may have ended
+     * @param variablesOfWork a process with all of these belongs to the program even if it looks like a daemon; may be empty
      * @param sessions receives those that the watchdog finds
      * @param stopSignal sent when the time is over, or when coordctl has died
      * @param onWatching runs on another thread once the watchdog watches the group
@@ -85,6 +87,7 @@ final class Watchdog {
             long group,
             boolean hasStarted,
             boolean runsAsOwnUser,
+            List<String> variablesOfWork,
             ProgramSessions sessions,
             Path lock,
             String stopSignal,
@@ -97,6 +100,7 @@ final class Watchdog {
                 .isolated(SystemTool.BASH.path(), "-s", "--", NAME)
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().put(LOCK, lock.toString());
+        builder.environment().put(WORK, String.join(" ", variablesOfWork));
         builder.environment().put(CLOCK_OFFSET, Long.toString(uptimeClock.offset()));
         Watchdog watchdog = new Watchdog(builder.start(), uptimeClock);
         Thread reader = new Thread(() -> watchdog.read(onWatching, sessions), NAME);
@@ -269,7 +273,7 @@ final class Watchdog {
     /** Kills a process that has no watchdog, and all others of its sessions. */
     static void killAll(Process first) {
         long started = ProcessStat.of(first.pid()).map(ProcessStat::started).orElse(0L);
-        signalAll(new ProgramSessions(new ProcessSession(first.pid(), started), orphan -> false), "KILL");
+        signalAll(new ProgramSessions(new ProcessSession(first.pid(), started)), "KILL");
     }
 
     /** Sends a signal to one process group, without a watchdog. */

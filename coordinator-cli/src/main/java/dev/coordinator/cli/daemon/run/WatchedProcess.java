@@ -58,6 +58,7 @@ final class WatchedProcess {
 
     private final Process process;
     private final ProcessSpec spec;
+    private final boolean disguisesWork;
     private final ProgramSessions sessions;
     private final long createdAt;
     private final Path lock;
@@ -94,6 +95,7 @@ final class WatchedProcess {
     private WatchedProcess(
             Process process,
             ProcessSpec spec,
+            boolean disguisesWork,
             Path lock,
             String startToken,
             Duration toStop,
@@ -103,6 +105,7 @@ final class WatchedProcess {
             throws IOException {
         this.process = process;
         this.spec = spec;
+        this.disguisesWork = disguisesWork;
         this.lock = lock;
         this.startToken = startToken;
         this.stopSignal = spec.stopSignal();
@@ -112,8 +115,8 @@ final class WatchedProcess {
         this.deadlines = deadlines;
         this.watchedUntil = deadlines.stopAt();
         this.record = ProcessGroupRecord.of(process.pid());
-        this.sessions =
-                new ProgramSessions(new ProcessSession(record.group(), record.started()), this::descendsAsOtherUser);
+        this.sessions = new ProgramSessions(
+                new ProcessSession(record.group(), record.started()), this::descendsAsOtherUser, this::isDisguisedWork);
         this.createdAt = uptimeClock.hundredths();
         this.nextSearchAt = createdAt + MIN_SEARCH_INTERVAL;
         record.write(lock, "");
@@ -129,6 +132,7 @@ final class WatchedProcess {
     static WatchedProcess start(
             ProcessSpec spec, Path lock, Duration toStop, StopDeadlines deadlines, UptimeClock uptimeClock, Time time)
             throws IOException {
+        boolean disguisesWork = spec.disguisesWork();
         String startToken = UUID.randomUUID().toString();
         int lastArguments = InheritedProcessState.rawArgumentCount(spec.command());
         List<String> command = new ArrayList<>(List.of(SystemTool.SETSID.path()));
@@ -154,7 +158,8 @@ final class WatchedProcess {
         builder.environment().putAll(spec.environment());
         Process process = builder.start();
         try {
-            return new WatchedProcess(process, spec, lock, startToken, toStop, deadlines, uptimeClock, time);
+            return new WatchedProcess(
+                    process, spec, disguisesWork, lock, startToken, toStop, deadlines, uptimeClock, time);
         } catch (IOException e) {
             Watchdog.killAll(process); // The watchdog may have started it before it died.
             process.destroyForcibly();
@@ -221,20 +226,37 @@ final class WatchedProcess {
         return sessions.kept();
     }
 
-    /**
-     * Whether an orphan was started by this program through {@code su}. It has the program's variables, or after {@code
-     * su -} at least its open lock file. All runs of a job have that file, so it counts only while this one has a process.
-     */
+    /** Whether an orphan was started by this program through {@code su}. */
     private boolean descendsAsOtherUser(ProcessStat orphan) {
         try {
-            if (!spec.runsAsOwnUser()
-                    || Files.getOwner(orphan.file("")).equals(Files.getOwner(Path.of("/proc/self")))) {
-                return false;
-            }
-            String environment = orphan.environment();
+            return spec.runsAsOwnUser()
+                    && !Files.getOwner(orphan.file("")).equals(Files.getOwner(Path.of("/proc/self")))
+                    && descends(orphan);
+        } catch (IOException ended) {
+            return false;
+        }
+    }
+
+    /** Watchdogs, hooks and later runs have the lock file too. The leaders of their sessions are children of coordctl. */
+    private boolean isDisguisedWork(ProcessStat candidate) {
+        return disguisesWork
+                && descends(candidate)
+                && ProcessStat.of(candidate.session())
+                        .filter(leader ->
+                                leader.parent() == ProcessHandle.current().pid())
+                        .isEmpty();
+    }
+
+    /**
+     * Whether a process was started by this program. It has the program's variables, or after {@code su -} at least its
+     * open lock file. All runs of a job have that file, so it counts only while this one has a process.
+     */
+    private boolean descends(ProcessStat candidate) {
+        String environment = candidate.environment();
+        try {
             return environment.contains("\0COORDINATOR_POOL=")
                     ? spec.isIdentifiedBy(environment)
-                    : !wasFoundEmpty && Files.isSameFile(orphan.file("fd/9"), lock);
+                    : !wasFoundEmpty && Files.isSameFile(candidate.file("fd/9"), lock);
         } catch (IOException endedOrNotReadable) {
             return false;
         }
@@ -457,6 +479,7 @@ final class WatchedProcess {
                 process.pid(),
                 started,
                 spec.runsAsOwnUser(),
+                disguisesWork ? spec.identifyingVariables() : List.of(),
                 sessions,
                 lock,
                 orTerm(stopSignal),

@@ -153,7 +153,7 @@ final class CronCommandTest {
     @Test
     void checkWarnsOfWorkThatCanLookLikeADaemon() throws IOException {
         for (String line : List.of("setsid -w work &> /dev/null", "setsid --wait sh -c 'a &'", "su app -p -c 'a &'")) {
-            assertThat(warnings("@daily " + line)).contains("may be taken for a daemon");
+            assertThat(warnings("@daily " + line)).contains("is taken for work");
         }
         for (String line : List.of("cd / && setsid -w work >log 2>&1", "su app -c 'mkdir -p a &'", "setsid -f a &")) {
             assertThat(warnings("@daily " + line)).doesNotContain("daemon");

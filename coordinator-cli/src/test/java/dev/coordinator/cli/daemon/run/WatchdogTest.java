@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watchdogs and their programs, as real processes. */
@@ -249,7 +250,7 @@ class WatchdogTest {
         Path daemonFile = directory.resolve("daemon");
         String asNobody = "setpriv --reuid=65534 env --default-signal";
         WatchedProcess process = start(
-                "cd /; LOGNAME=root setsid -w sh -c '" + asNobody + " sleep 600 & echo $!' >'" + daemonFile + "'; "
+                "cd /; LOGNAME=root setsid sh -c '" + asNobody + " sleep 600 & echo $!' >'" + daemonFile + "'; "
                         + "su -s /bin/sh nobody -c 'timeout 600 sleep 600 & echo $!' >'" + directory.resolve("child")
                         + "'",
                 LONG);
@@ -263,7 +264,8 @@ class WatchdogTest {
                     process.process().pid(),
                     true,
                     true,
-                    new ProgramSessions(process.sessions().get(0), orphan -> false),
+                    List.of(),
+                    new ProgramSessions(process.sessions().get(0)),
                     lock,
                     "TERM",
                     TO_STOP,
@@ -281,11 +283,84 @@ class WatchdogTest {
         }
     }
 
+    static Stream<String> disguisedWork() {
+        String work = "sh -c 'echo $$; exec sleep 600'";
+        return Stream.concat(
+                Stream.of(
+                        "setsid -w " + work + " &",
+                        "setsid -w sh -c 'timeout 600 sleep 600 & echo $!'",
+                        "exec 9>/dev/null; setsid -f --wait " + work + " &"),
+                Stream.of("cd /; su -p -s /bin/sh nobody -c 'timeout 600 sleep 600 & echo $!'")
+                        .filter(script -> IS_ROOT));
+    }
+
+    @ParameterizedTest
+    @MethodSource("disguisedWork")
+    void workThatLooksLikeADaemonBelongsToTheProgram(String script) throws Exception {
+        WatchedProcess process = startFromFile(script);
+        long child = awaitChild();
+        try {
+            awaitEnd(process);
+            assertThat(process.hasLiveProcess()).isTrue();
+
+            process.finish();
+
+            assertThat(isAlive(child)).isFalse();
+            assertThat(process.wasBackgroundCutOff()).isTrue();
+        } finally {
+            ProcessHandle.of(child).ifPresent(ProcessHandle::destroy);
+        }
+    }
+
+    /** As if coordctl were frozen or killed before it has seen that work. */
+    @ParameterizedTest
+    @MethodSource("disguisedWork")
+    void theWatchdogAloneStopsWorkThatLooksLikeADaemon(String script) throws Exception {
+        WatchedProcess process = startFromFile(script);
+        long child = awaitChild();
+        try {
+            awaitEnd(process);
+
+            Watchdog watchdog = Watchdog.start(
+                    process.process().pid(),
+                    true,
+                    true,
+                    List.of("COORDINATOR_POOL=" + pool(), "COORDINATOR_EPOCH=17"),
+                    new ProgramSessions(process.sessions().get(0)),
+                    lock,
+                    "TERM",
+                    TO_STOP,
+                    limits(0),
+                    () -> {},
+                    uptimeClock);
+
+            await("the end of the work").until(() -> !isAlive(child));
+            watchdog.kill();
+            process.finish();
+        } finally {
+            ProcessHandle.of(child).ifPresent(ProcessHandle::destroy);
+        }
+    }
+
+    /** The script prints the id of its work. */
+    private WatchedProcess startFromFile(String script) throws Exception {
+        Path file = Files.writeString(
+                directory.resolve("job.sh"), "exec >'" + directory.resolve("child") + "'\n" + script + "\n");
+        Map<String, String> variables = Map.of("COORDINATOR_POOL", pool(), "HOME", directory.toString());
+        return start(
+                new ProcessSpec(List.of("sh", "-c", "sh ~/" + file.getFileName()), variables).forLease("17", "GRANTED"),
+                100 * LONG);
+    }
+
+    private String pool() {
+        return directory.getFileName().toString();
+    }
+
     @Test
     void aSessionThatTheShellWaitsForBelongsToTheProgramUntilItIsEmpty() throws Exception {
         WatchedProcess process = start(
                 "cd '" + directory + "'; "
-                        + "setsid -w sh -c 'sleep 600 & echo $! >child; until [ -e go ]; do sleep 0.01; done'; true",
+                        + "setsid sh -c 'sleep 600 & echo $! >child; until [ -e go ]; do sleep 0.01; done'; true",
                 LONG);
         long child = awaitChild();
         try {
