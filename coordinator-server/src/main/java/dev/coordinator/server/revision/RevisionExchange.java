@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -217,9 +219,7 @@ public final class RevisionExchange {
             return;
         }
         try {
-            installOffered(report.get())
-                    .filter(RevisionOutcome::isChange)
-                    .ifPresent(outcome -> audit.accept(node, outcome));
+            installOffered(node, report.get());
         } catch (RevisionRefusedException refused) {
             logRefusal(node, other, String.valueOf(refused.getMessage()));
         } catch (IOException failed) {
@@ -228,34 +228,42 @@ public final class RevisionExchange {
         }
     }
 
-    private Optional<RevisionOutcome> installOffered(RevisionReport report)
-            throws RevisionRefusedException, IOException {
+    private void installOffered(NodeId from, RevisionReport report) throws RevisionRefusedException, IOException {
         ByteString offered = report.getSignedRevision();
-        if (installer.isUnconfirmed() && isOfHalfTheOthers(report.getAccessDigest())) {
+        List<String> revoked = report.getRevokedTokensList();
+        Consumer<RevisionOutcome> record = outcome -> {
+            if (outcome.isChange()) {
+                audit.accept(from, outcome);
+            }
+        };
+        if (installer.isUnconfirmed()) {
+            long agreeing = countOthersWith(report.getAccessDigest());
+            long all = members.get().stream().filter(node -> !node.equals(self)).count();
             if (report.getAccessDigest().equals(inForce.get().digest())) {
-                installer.confirm();
-            } else {
-                // First, because the last pushed revision may be older than a revocation by install.
-                installer.revoke(report.getRevokedTokensList());
-                Optional<RevisionOutcome> outcome =
-                        offered.isEmpty() ? Optional.empty() : installer.installIfMissed(offered);
-                if (outcome.isPresent()) {
-                    return outcome;
+                // One of two others may be as outdated as this node.
+                if (2 * agreeing > all) {
+                    installer.confirm();
+                }
+            } else if (2 * agreeing >= all) {
+                installer.revoke(revoked).ifPresent(record);
+                Optional<RevisionOutcome> missed =
+                        offered.isEmpty() ? Optional.empty() : installer.installIfMissed(offered, revoked);
+                if (missed.isPresent()) {
+                    record.accept(missed.get());
+                    return;
                 }
             }
         }
-        return offered.isEmpty() || report.getRevision() <= inForce.get().revision()
-                ? Optional.empty()
-                : Optional.of(installer.installFromNode(offered));
+        if (!offered.isEmpty() && report.getRevision() > inForce.get().revision()) {
+            record.accept(installer.installFromNode(offered, revoked));
+        }
     }
 
-    private boolean isOfHalfTheOthers(String digest) {
-        long agreeing = others.values().stream()
+    private long countOthersWith(String digest) {
+        return others.values().stream()
                 .flatMap(other -> other.report.stream())
                 .filter(report -> report.getAccessDigest().equals(digest))
                 .count();
-        return 2 * agreeing
-                >= members.get().stream().filter(node -> !node.equals(self)).count();
     }
 
     private static void logRefusal(NodeId node, OtherNode other, String why) {

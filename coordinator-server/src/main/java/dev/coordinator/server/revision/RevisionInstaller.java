@@ -118,11 +118,13 @@ public final class RevisionInstaller {
         if (!push.node().equals(node)) {
             throw ofNode("node " + node + " responds at this address");
         }
-        return install(push.signed(), Optional.of(push), false);
+        return install(push.signed(), List.of(), Optional.of(push), false);
     }
 
-    RevisionOutcome installFromNode(ByteString signed) throws RevisionRefusedException, IOException {
-        return install(signed, Optional.empty(), false);
+    /** @param revoked tokens that are left out, because {@code install} has revoked them on that node since */
+    RevisionOutcome installFromNode(ByteString signed, List<String> revoked)
+            throws RevisionRefusedException, IOException {
+        return install(signed, revoked, Optional.empty(), false);
     }
 
     /** Whether this node is on a new machine, and its revision was not yet compared with that of the others. */
@@ -138,12 +140,13 @@ public final class RevisionInstaller {
      * For an unconfirmed node: installs the cluster's revision if the node's file is from a copy of the folder that has
      * missed it. Empty if it hasn't.
      */
-    Optional<RevisionOutcome> installIfMissed(ByteString signed) throws RevisionRefusedException, IOException {
+    Optional<RevisionOutcome> installIfMissed(ByteString signed, List<String> revoked)
+            throws RevisionRefusedException, IOException {
         ManagedFiles files = managed.orElseThrow();
         VerifiedRevision offered =
                 VerifiedRevision.of(signed, certificates(files.read().getCaCertificates()));
         return files.unconfirmedHistory().hasMissed(offered.history())
-                ? Optional.of(install(signed, Optional.empty(), true))
+                ? Optional.of(install(signed, revoked, Optional.empty(), true))
                 : Optional.empty();
     }
 
@@ -153,7 +156,7 @@ public final class RevisionInstaller {
      * @param tokens as in {@link #revokedTokens}
      */
     @SuppressWarnings("try") // The lock is only held.
-    void revoke(List<String> tokens) throws RevisionRefusedException, IOException {
+    Optional<RevisionOutcome> revoke(List<String> tokens) throws RevisionRefusedException, IOException {
         ManagedFiles files = managed.orElseThrow();
         try (Closeable unused = files.lock()) {
             files.finish();
@@ -161,21 +164,27 @@ public final class RevisionInstaller {
             InstalledAccessRules rules = InstalledAccessRules.parse(now.getAccessFile());
             Optional<String> next = rules.withoutTokens(tokens);
             if (next.isEmpty()) {
-                return;
+                return Optional.empty();
             }
             requireChangeable(rules, files);
             files.begin(now.toBuilder().setAccessFile(next.get()).build());
             files.finish();
             writes++;
             reload.run();
+            String callers =
+                    String.join(", ", InstalledAccessRules.parse(next.get()).revokedCallers(rules.rules()));
             LOG.warn(
-                    "event=revision-outdated callers=\"{}\" then=\"install this node's file from the current folder\"",
-                    String.join(", ", InstalledAccessRules.parse(next.get()).revokedCallers(rules.rules())));
+                    "event=revision-outdated callers=\"{}\" then=\"install this node's file from the current folder,"
+                            + " with --overwrite\"",
+                    callers);
+            return Optional.of(new RevisionOutcome(
+                    rules.revision(), rules.revision(), "-", List.of("revoked the token of " + callers), false));
         }
     }
 
     @SuppressWarnings("try") // The lock is only held.
-    private RevisionOutcome install(ByteString signed, Optional<OperatorPush> push, boolean wasMissed)
+    private RevisionOutcome install(
+            ByteString signed, List<String> revoked, Optional<OperatorPush> push, boolean wasMissed)
             throws RevisionRefusedException, IOException {
         ManagedFiles files = managed.orElseThrow(() -> ofNode(NOT_INSTALLED));
         if (files.rules().revision() == 0) {
@@ -187,11 +196,12 @@ public final class RevisionInstaller {
             InstalledAccessRules rules = InstalledAccessRules.parse(now.getAccessFile());
             VerifiedRevision revision = VerifiedRevision.of(signed, certificates(now.getCaCertificates()));
             requireAcceptable(revision, rules, files, push, wasMissed && files.isUnconfirmed());
+            String access = rules.successor(
+                    revision.number(), revision.history(), revision.content().getAccessRules());
             PendingFiles next = withCertificates(revision.content(), now, files, push).toBuilder()
-                    .setAccessFile(rules.successor(
-                            revision.number(),
-                            revision.history(),
-                            revision.content().getAccessRules()))
+                    .setAccessFile(InstalledAccessRules.parse(access)
+                            .withoutTokens(revoked)
+                            .orElse(access))
                     .setSignedRevision(signed)
                     .build();
             requireChangeable(rules, files);

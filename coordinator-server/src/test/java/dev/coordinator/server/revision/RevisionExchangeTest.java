@@ -222,6 +222,41 @@ final class RevisionExchangeTest {
         assertThat(added.exchange.differingNodes()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPushedTokenThatInstallHasRevokedIsNotPassedOn(boolean isOnNewMachine) throws Exception {
+        node("n3").isCutOff = true;
+        node("n1").push("first", "second");
+        run(3);
+        node("n1").install("first", "second", "third");
+        node("n2").install("first", "second", "third");
+        if (isOnNewMachine) {
+            node("n3").managed.markUnconfirmed(RevisionFixture.history("first"));
+        }
+
+        node("n3").isCutOff = false;
+        run(3);
+
+        assertThat(node("n3").access.inForce().revision()).isEqualTo(2);
+        assertThat(node("n3").accepts("first")).isFalse();
+        assertThat(node("n3").accepts("second")).isFalse();
+    }
+
+    @Test
+    void aForgottenNodeDoesNotEndTheComparisonOfANewOne() throws Exception {
+        node("n2").install("first", "second");
+        run(2);
+        node("n2").isCutOff = true;
+        node("n3").managed.markUnconfirmed(RevisionFixture.history("first"));
+        run(70);
+
+        node("n2").isCutOff = false;
+        run(3);
+
+        assertThat(node("n3").accepts("first")).isFalse();
+        assertThat(audited).containsExactly("n3 1");
+    }
+
     @Test
     void aNewNodeKeepsATokenThatOnlyASingleNodeHasRevoked() throws Exception {
         node("n1").install("first", "other");

@@ -171,7 +171,7 @@ final class RevisionInstallerTest {
         PendingFiles before = files.read();
         Revision.Builder renewed = withCertificate(revision("first", "second"), authority.node("n1"));
 
-        installer.installFromNode(signed(renewed, authority));
+        installer.installFromNode(signed(renewed, authority), List.of());
 
         assertThat(files.rules().rules()).isEqualTo(rules("second"));
         assertThat(files.read().getCertificate()).isEqualTo(before.getCertificate());

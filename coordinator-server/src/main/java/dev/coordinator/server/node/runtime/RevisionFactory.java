@@ -63,7 +63,7 @@ final class RevisionFactory {
         return new Audit.AuditEntry(
                 Audit.AuditKind.OPERATION,
                 "-",
-                "signature",
+                "certificate",
                 from.value(),
                 "raft",
                 "PushRevision",
