@@ -9,6 +9,7 @@ import dev.coordinator.v1.ActivityPeriod;
 import dev.coordinator.v1.ListenerCertificate;
 import dev.coordinator.v1.NodeReport;
 import dev.coordinator.v1.StatusResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -28,12 +29,17 @@ public final class NodeReporter {
     /** The info of a node must stay a small message. Findings may quote whole files. */
     private static final int MAX_BYTES = 4_096;
 
+    /** The findings are the main cost of a report, and the other nodes fetch it only every two seconds. */
+    private static final Duration MAX_STATUS_AGE = Duration.ofMillis(1_500);
+
     private final StateReader reader;
     private final ClusterContext nodes;
     private final ActivityLog activity;
     private final IntFunction<StatusResponse> status;
     private final Time time;
     private Optional<NodeReport> own = Optional.empty();
+    private Optional<StatusResponse> latestStatus = Optional.empty();
+    private long latestStatusNanos;
     private long lastCheckIns = -1;
     private long lastNanos;
 
@@ -71,7 +77,7 @@ public final class NodeReporter {
 
     /** Returns the id of the leader. */
     private synchronized String publish(int rules, int connections) {
-        StatusResponse now = status.apply(rules);
+        StatusResponse now = recentStatus(rules);
         NodeReport.Builder report = NodeReport.newBuilder()
                 .setNodeId(now.getNodeId())
                 .setVersion(now.getVersion())
@@ -91,6 +97,14 @@ public final class NodeReporter {
         own = Optional.of(report.build());
         nodes.self().publishReport(Base64.getEncoder().encodeToString(own.get().toByteArray()));
         return now.getLeaderId();
+    }
+
+    private StatusResponse recentStatus(int rules) {
+        if (latestStatus.isEmpty() || time.since(latestStatusNanos).compareTo(MAX_STATUS_AGE) > 0) {
+            latestStatus = Optional.of(status.apply(rules));
+            latestStatusNanos = time.nanoTime();
+        }
+        return latestStatus.get();
     }
 
     private synchronized void sample(long checkIns, String leader) {
