@@ -122,7 +122,7 @@ public final class SitePreferCommand extends FleetCommand {
                         .setComment(givenComment())
                         .build()));
         context.printNotice(site + " is the preferred site of " + SiteCommand.scope(prefix())
-                + (prefix().isEmpty() ? ", and of the leader." : "."));
+                + (prefix().isEmpty() ? ". The leader follows if a node there can lead." : "."));
     }
 
     /** Pools that wait for a job come last, so that they don't hold up the others. */
