@@ -57,6 +57,9 @@ prepare() { # LOCK WORD PARENT IGNORED LAST COMMAND...
     done <"/proc/$parent/cmdline"
     coordctl_command=("${coordctl_command[@]: -last}")
   fi
+  # Marks all processes of the program. `sudo su -` drops their variables and open files, but keeps the timer slack: by how many
+  # nanoseconds the kernel may delay a timer. The default is 50,000. Only root can read the mark, and stop work of other users.
+  ((EUID)) || { echo $((50000 + $$ % 50000 + 1)) >"/proc/$$/timerslack_ns"; } 2>/dev/null
   choose_interpreter
   coordctl_set_command "${coordctl_command[@]}"
   unblock_quit "$ignored"

@@ -59,7 +59,7 @@ scan() { # /proc/PID/stat...
       older_in[$4]=1
     elif [[ -n ${PRIMARY_GUARD_WORK:-} && -z ${sessions[$4]:-} ]] && has_variables_of_work "$id"; then
       work_in[$4]=1
-    elif ((adopts)) && [[ ! -O ${entry%/stat} && ${entry%stat}fd/9 -ef $PRIMARY_GUARD_LOCK ]]; then
+    elif ((adopts)) && [[ ! -O ${entry%/stat} ]] && has_mark "$id"; then
       orphans_in[$4]+=" $id:${31:-0}"
     fi
     session_of[id]=$4 files_of[$4]+=" $entry" groups_of[$4]+=" $3"
@@ -94,6 +94,13 @@ scan() { # /proc/PID/stat...
 add_session() { # ID START
   sessions[$1]=$2
   ((!reports_sessions)) || echo "session $1:$2" 2>/dev/null
+}
+# Whether the process has the program's lock file or timer slack: see program.sh.
+has_mark() { # PID
+  local slack=0
+  [[ ! /proc/$1/fd/9 -ef $PRIMARY_GUARD_LOCK ]] || return 0
+  read -r slack 2>/dev/null <"/proc/$1/timerslack_ns"
+  ((${slack:-0} == 50000 + group % 50000 + 1))
 }
 has_variables_of_work() { # PID
   local variable missing=" $PRIMARY_GUARD_WORK "

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
@@ -14,8 +15,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Search of a command, and of the shell scripts that it names, for work that will look exactly like a daemon.
@@ -26,12 +29,17 @@ import java.util.regex.Pattern;
 public final class CommandInspection {
 
     /** An ampersand that starts work in the background. In sh, {@code &>} does that too. */
-    private static final Pattern BACKGROUND = Pattern.compile("(?<![&<>|\\\\])&(?!&)");
+    private static final Pattern BACKGROUND = Pattern.compile("(?<![&<>|\\\\])&(?=[\\s>'\")]|$)");
 
     private static final Pattern WAITING_SETSID =
             Pattern.compile("\\bsetsid(\\h+--?\\w+){0,3}\\h+(-[cf]*w[cf]*|--wait)\\b");
-    private static final Pattern SU_WITH_VARIABLES =
-            Pattern.compile("\\b(su|runuser)\\h+([^\\s'\";&|]+\\h+){0,5}(-[mp]c?|--preserve-environment)\\b");
+
+    /** After {@code --}, an option belongs to the command that is run. */
+    private static final Pattern SU_WITH_VARIABLES = Pattern.compile(
+            "\\b(su|runuser)\\h+((?!--\\h)([^\\s'\";&|]++|'[^']*+'|\"[^\"]*+\")\\h+){0,8}(-[mp]c?|--preserve-environment)\\b");
+
+    private static final Pattern READ_BY_SHELL = Pattern.compile(
+            "(?<![^\\s/;&|('\"])(?:(?:ba|da|k|z)?sh|source|\\.)\\h+(?:-\\w+\\h+){0,3}['\"]?([^\\s'\";&|)]+)");
 
     private static final Pattern WORD = Pattern.compile("[^\\s'\"`;&|<>(){}=:$]+");
     private static final Pattern COMMENT = Pattern.compile("(?m)^\\h*#.*");
@@ -39,7 +47,8 @@ public final class CommandInspection {
 
     private static final int MAX_SCRIPTS = 16;
     private static final int MAX_SCRIPT_BYTES = 256 * 1024;
-    private static final int MAX_LOOKUPS = 2_000;
+    private static final int MAX_DIRECTORIES = 50;
+    private static final int MAX_NAMES = 1_000;
 
     /** Where a relative name is looked for. */
     private final Set<Path> directories = new LinkedHashSet<>();
@@ -47,6 +56,7 @@ public final class CommandInspection {
     private final Set<Path> visited = new HashSet<>();
     private final Deque<String> unread = new ArrayDeque<>();
     private int scripts;
+    private int names;
 
     private CommandInspection() {}
 
@@ -58,7 +68,7 @@ public final class CommandInspection {
     }
 
     /**
-     * Like {@link #disguisesWork(String)}, for the command together with its scripts.
+     * Like {@link #disguisesWork(String)}, for the command together with its scripts. It may block on a file system.
      *
      * @param variables values that may name directories, such as those of PATH and HOME
      */
@@ -68,7 +78,7 @@ public final class CommandInspection {
         for (String value : variables) {
             words(value).stream()
                     .filter(word -> word.startsWith("/"))
-                    .forEach(word -> toPath(word).ifPresent(inspection.directories::add));
+                    .forEach(word -> toPath(word).ifPresent(inspection::addDirectory));
         }
         return disguisesWork(inspection.withScripts(command));
     }
@@ -76,44 +86,61 @@ public final class CommandInspection {
     /** Only the words of the command itself may be bare names. Most such words of a script are the system's tools. */
     private String withScripts(String command) {
         StringBuilder all = new StringBuilder(command);
-        words(command).forEach(this::lookUp);
+        lookUpWords(command, word -> true);
         while (!unread.isEmpty()) {
             String script = unread.remove();
             all.append('\n').append(script);
-            words(script).stream()
-                    .filter(word -> word.contains("/") || word.endsWith(".sh"))
-                    .forEach(this::lookUp);
+            lookUpWords(script, word -> word.contains("/"));
         }
         return all.toString();
     }
 
-    /** A leading slash may follow a variable or a tilde, so such a name is also tried as a relative one. */
-    private void lookUp(String word) {
-        toPath(word).filter(Path::isAbsolute).ifPresent(this::visit);
-        toPath(word.replaceFirst("^(~|HOME)?/", ""))
-                .filter(path -> !path.isAbsolute() && !word.startsWith("-"))
-                .ifPresent(path -> List.copyOf(directories).forEach(directory -> visit(directory.resolve(path))));
+    private void lookUpWords(String text, Predicate<String> mayBeProgram) {
+        Set<String> readByShell = READ_BY_SHELL
+                .matcher(text)
+                .results()
+                .flatMap(match -> words(match.group(1)).stream())
+                .collect(Collectors.toSet());
+        for (String word : words(text)) {
+            boolean isScript = readByShell.contains(word) || word.endsWith(".sh");
+            if ((isScript || mayBeProgram.test(word)) && names++ < MAX_NAMES) {
+                candidates(word).forEach(path -> visit(path, isScript));
+            }
+        }
     }
 
-    private void visit(Path path) {
-        if (visited.size() == MAX_LOOKUPS || scripts == MAX_SCRIPTS || !visited.add(path.normalize())) {
-            return;
-        }
+    /** A leading slash may follow a variable or a tilde, so such a name is also tried as a relative one. */
+    private List<Path> candidates(String word) {
+        List<Path> paths = new ArrayList<>();
+        toPath(word).filter(Path::isAbsolute).ifPresent(paths::add);
+        toPath(word.replaceFirst("^(~|HOME)?/", ""))
+                .filter(path -> !path.isAbsolute() && !word.startsWith("-"))
+                .ifPresent(path -> directories.forEach(directory -> paths.add(directory.resolve(path))));
+        return paths;
+    }
+
+    private void visit(Path path, boolean isScript) {
         if (Files.isDirectory(path)) {
-            directories.add(path); // The command may change to it.
-        } else {
+            addDirectory(path); // The command may change to it.
+        } else if (scripts < MAX_SCRIPTS && (isScript || Files.isExecutable(path)) && visited.add(path.normalize())) {
             readScript(path).ifPresent(script -> {
                 scripts++;
                 unread.add(script);
-                directories.add(path.resolveSibling(""));
+                addDirectory(path.resolveSibling(""));
             });
+        }
+    }
+
+    private void addDirectory(Path directory) {
+        if (directories.size() < MAX_DIRECTORIES) {
+            directories.add(directory.normalize());
         }
     }
 
     /** Returns the text without comments; empty for anything but a shell script. */
     private static Optional<String> readScript(Path file) {
-        boolean hasSuffix = file.toString().endsWith(".sh");
-        if (!Files.isRegularFile(file) || !(hasSuffix || Files.isExecutable(file))) {
+        // Files of the kernel have the size 0, and a read may take data from them.
+        if (!Files.isRegularFile(file) || file.toFile().length() == 0) {
             return Optional.empty();
         }
         try (InputStream in = Files.newInputStream(file)) {

@@ -91,13 +91,17 @@ record ProcessSpec(
                 && identifyingVariables().stream().allMatch(variable -> variables.contains("\0" + variable + "\0"));
     }
 
-    /** Whether its work can't be told from a daemon. Reads the scripts that the command names. */
-    boolean disguisesWork() {
-        // The line of a crontab is the last argument of the commands that start its shell.
-        String text = detachment.isPresent() ? command.get(command.size() - 1) : String.join(" ", command);
-        List<String> variables = new ArrayList<>(environment.values());
-        Stream.of("PATH", "HOME").map(System::getenv).filter(Objects::nonNull).forEach(variables::add);
-        return CommandInspection.disguisesWork(text, variables);
+    /** The command as the user has written it. The line of a crontab is the last argument of what starts its shell. */
+    String commandText() {
+        return detachment.isPresent() ? command.get(command.size() - 1) : String.join(" ", command);
+    }
+
+    /** Values in which the directories of its scripts may be named. */
+    List<String> variableValues() {
+        List<String> values = new ArrayList<>();
+        Stream.of("PATH", "HOME").map(System::getenv).filter(Objects::nonNull).forEach(values::add);
+        values.addAll(environment.values());
+        return values;
     }
 
     /** Also passes each line of standard error to the receiver, if the process has streams of its own. */

@@ -103,6 +103,15 @@ final class ProcessTable {
             return path.isEmpty() ? name : path.substring(path.lastIndexOf('/') + 1);
         }
 
+        /** In nanoseconds; 0 without the capability CAP_SYS_NICE, which root lacks in most containers. */
+        long timerSlack() {
+            try {
+                return Long.parseLong(Files.readString(file("timerslack_ns")).strip());
+            } catch (IOException | NumberFormatException endedOrHidden) {
+                return 0;
+            }
+        }
+
         /** Its variables, each between two null bytes. Empty for a process of another user, unless root reads them. */
         String environment() {
             try {

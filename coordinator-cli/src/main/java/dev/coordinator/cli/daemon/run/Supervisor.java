@@ -55,6 +55,7 @@ final class Supervisor implements PrimaryListener {
     private final UptimeClock uptimeClock;
     private final Consumer<String> reporter;
     private final Consumer<String> alerts;
+    private final TimedInspection inspection;
     private final Deque<String> signals = new ArrayDeque<>();
 
     private Optional<Epoch> grantedEpoch = Optional.empty();
@@ -66,6 +67,7 @@ final class Supervisor implements PrimaryListener {
     private boolean superseded;
     private Optional<String> rejection = Optional.empty();
     private boolean serving;
+    private boolean disguisesWork;
     private LeaseDurationEstimate leaseDurations = new LeaseDurationEstimate();
     private StopTimeBudget budget;
 
@@ -76,6 +78,7 @@ final class Supervisor implements PrimaryListener {
         this.runConfig = runConfig;
         this.time = time;
         this.uptimeClock = new UptimeClock(time);
+        this.inspection = new TimedInspection(time);
         this.reporter = reporter;
         this.budget = runConfig.budget();
     }
@@ -323,7 +326,7 @@ final class Supervisor implements PrimaryListener {
 
         /** Runs the on-primary hook. The program is started whatever its result. */
         void runOnPrimaryHook(ProcessSpec hook) {
-            Optional<WatchedProcess> ended = runProcess(hook, runConfig.hookTimeout());
+            Optional<WatchedProcess> ended = keepTrying(() -> processes.runToEnd(hook, false, runConfig.hookTimeout()));
             ended.filter(process -> process.exitStatus() != 0)
                     .ifPresent(process ->
                             reporter.accept("The on-primary hook exited with " + process.exitStatus() + "."));
@@ -334,8 +337,9 @@ final class Supervisor implements PrimaryListener {
             String cause = "GRANTED";
             while (true) {
                 long started = uptimeClock.hundredths();
+                ProcessSpec program = runConfig.program().forLease(epoch.toString(), cause);
                 Optional<WatchedProcess> ended =
-                        runProcess(runConfig.program().forLease(epoch.toString(), cause), NO_TIMEOUT);
+                        keepTrying(() -> processes.runToEnd(program, inspect(program), NO_TIMEOUT));
                 // If this process was frozen, it notices the end of the lease and an earlier exit at the same time.
                 boolean hasExitedByItself =
                         ended.filter(process -> !process.wasCutOff()).isPresent() && !superseded && !isLast();
@@ -379,7 +383,7 @@ final class Supervisor implements PrimaryListener {
         @Override
         public Optional<ScheduledProgram.Exit> runCommand(
                 ProcessSpec program, ActiveRun run, Consumer<Boolean> onBackgroundEnd) {
-            return keepTrying(() -> processes.runCommand(program, run, onBackgroundEnd))
+            return keepTrying(() -> processes.runCommand(program, inspect(program), run, onBackgroundEnd))
                     .map(ended ->
                             new ScheduledProgram.Exit(ended.exitStatus(), ended.wasCutOff(), backgroundOf(ended)));
         }
@@ -408,8 +412,18 @@ final class Supervisor implements PrimaryListener {
             return true;
         }
 
-        private Optional<WatchedProcess> runProcess(ProcessSpec spec, Duration longest) {
-            return keepTrying(() -> processes.runToEnd(spec, longest));
+        /** Returns whether even the daemons of the program belong to it, and reports when that begins. */
+        private boolean inspect(ProcessSpec program) {
+            String text = program.commandText();
+            boolean before = disguisesWork;
+            disguisesWork = CommandInspection.disguisesWork(text)
+                    || inspection.resultOf(() -> CommandInspection.disguisesWork(text, program.variableValues()));
+            if (disguisesWork && !before) {
+                reporter.accept(
+                        "The command or one of its scripts uses & with setsid -w or su -p. So everything that it"
+                                + " starts is stopped with the lease, also a daemon.");
+            }
+            return disguisesWork;
         }
 
         /**

@@ -110,9 +110,9 @@ final class TermProcesses {
      *
      * @throws IOException if this host can't start it now
      */
-    WatchedProcess runToEnd(ProcessSpec spec, Duration longest) throws IOException {
+    WatchedProcess runToEnd(ProcessSpec spec, boolean disguisesWork, Duration longest) throws IOException {
         long[] end = {time.nanoTime() + longest.toNanos()};
-        return run(spec, process -> {
+        return run(spec, disguisesWork, process -> {
             follow(process, () -> {
                 if (!process.hasStarted()) {
                     end[0] = time.nanoTime() + longest.toNanos();
@@ -130,8 +130,9 @@ final class TermProcesses {
      * @param onBackgroundEnd called later, if the process {@linkplain #isInBackground is in the background}
      * @throws IOException if this host can't start it now
      */
-    WatchedProcess runCommand(ProcessSpec spec, ActiveRun run, Consumer<Boolean> onBackgroundEnd) throws IOException {
-        return run(spec, process -> {
+    WatchedProcess runCommand(ProcessSpec spec, boolean disguisesWork, ActiveRun run, Consumer<Boolean> onBackgroundEnd)
+            throws IOException {
+        return run(spec, disguisesWork, process -> {
             follow(
                     process,
                     () -> run.mustStop()
@@ -149,13 +150,14 @@ final class TermProcesses {
         return background.stream().anyMatch(run -> run.process().equals(process));
     }
 
-    private WatchedProcess run(ProcessSpec spec, Consumer<WatchedProcess> supervision) throws IOException {
+    private WatchedProcess run(ProcessSpec spec, boolean disguisesWork, Consumer<WatchedProcess> supervision)
+            throws IOException {
         try {
             if (providedFiles.isEmpty()) {
                 providedFiles = Optional.of(files.provide());
             }
-            WatchedProcess process =
-                    WatchedProcess.start(spec, lock, term.stopTime(), term.currentDeadlines(), uptimeClock, time);
+            WatchedProcess process = WatchedProcess.start(
+                    spec, disguisesWork, lock, term.stopTime(), term.currentDeadlines(), uptimeClock, time);
             foreground = Optional.of(process);
             try {
                 supervision.accept(process);

@@ -56,6 +56,9 @@ final class WatchedProcess {
 
     private static final int MAX_SEARCH_INTERVAL = 6_000;
 
+    /** The kernel's default, in nanoseconds. */
+    private static final long BASE_TIMER_SLACK = 50_000;
+
     private final Process process;
     private final ProcessSpec spec;
     private final boolean disguisesWork;
@@ -127,12 +130,18 @@ final class WatchedProcess {
     /**
      * Starts the shell; the program itself starts as soon as a watchdog watches.
      *
+     * @param disguisesWork whether even its daemons belong to it: see {@link CommandInspection}
      * @throws IOException when this host can't start it now
      */
     static WatchedProcess start(
-            ProcessSpec spec, Path lock, Duration toStop, StopDeadlines deadlines, UptimeClock uptimeClock, Time time)
+            ProcessSpec spec,
+            boolean disguisesWork,
+            Path lock,
+            Duration toStop,
+            StopDeadlines deadlines,
+            UptimeClock uptimeClock,
+            Time time)
             throws IOException {
-        boolean disguisesWork = spec.disguisesWork();
         String startToken = UUID.randomUUID().toString();
         int lastArguments = InheritedProcessState.rawArgumentCount(spec.command());
         List<String> command = new ArrayList<>(List.of(SystemTool.SETSID.path()));
@@ -249,17 +258,28 @@ final class WatchedProcess {
 
     /**
      * Whether a process was started by this program. It has the program's variables, or after {@code su -} at least its
-     * open lock file. All runs of a job have that file, so it counts only while this one has a process.
+     * timer slack (see {@code program.sh}) or its open lock file.
      */
     private boolean descends(ProcessStat candidate) {
         String environment = candidate.environment();
+        if (environment.contains("\0COORDINATOR_POOL=")) {
+            return spec.isIdentifiedBy(environment);
+        }
         try {
-            return environment.contains("\0COORDINATOR_POOL=")
-                    ? spec.isIdentifiedBy(environment)
-                    : !wasFoundEmpty && Files.isSameFile(candidate.file("fd/9"), lock);
+            return candidate.timerSlack() == BASE_TIMER_SLACK + record.group() % BASE_TIMER_SLACK + 1
+                    || (!wasFoundEmpty
+                            && Files.isSameFile(candidate.file("fd/9"), lock)
+                            && !mayBeOfLaterRun(candidate));
         } catch (IOException endedOrNotReadable) {
             return false;
         }
+    }
+
+    /** All runs of a job have the same lock file. */
+    private boolean mayBeOfLaterRun(ProcessStat candidate) throws IOException {
+        return ProcessGroupRecord.read(lock)
+                .filter(latest -> !latest.equals(record) && latest.started() <= candidate.started())
+                .isPresent();
     }
 
     /** Whether the program itself was started. Before that, only the waiting shell exists. */

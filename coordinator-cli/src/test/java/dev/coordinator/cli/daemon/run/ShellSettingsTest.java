@@ -104,6 +104,7 @@ final class ShellSettingsTest {
 
         WatchedProcess program = WatchedProcess.start(
                 spec,
+                false,
                 Files.createFile(folder.resolve("lock")),
                 Duration.ofMillis(50),
                 new StopDeadlines(end, end),
@@ -179,7 +180,7 @@ final class ShellSettingsTest {
             long end = CLOCK.hundredths() + 60_000;
             ProcessSpec spec = new ProcessSpec(List.of("/bin/sleep", "600"), Map.of(), Optional.of("WINCH"), false);
             WatchedProcess program = WatchedProcess.start(
-                    spec, lock, Duration.ofMillis(50), new StopDeadlines(end, end), CLOCK, Time.system());
+                    spec, false, lock, Duration.ofMillis(50), new StopDeadlines(end, end), CLOCK, Time.system());
             Path commandLine = Path.of("/proc/" + program.process().pid() + "/cmdline");
             await().pollInterval(Duration.ofMillis(10))
                     .atMost(PATIENCE)

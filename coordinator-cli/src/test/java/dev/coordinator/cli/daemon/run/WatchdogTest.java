@@ -243,6 +243,30 @@ class WatchdogTest {
         }
     }
 
+    /** As under {@code sudo su -}, the work has neither the variables nor the open files of its run. */
+    @Test
+    void workOfAnotherUserBelongsOnlyToTheRunThatHasStartedIt() throws Exception {
+        assumeTrue(IS_ROOT, "only root can use su without a password");
+        assumeTrue(ProcessStat.of(ProcessHandle.current().pid()).orElseThrow().timerSlack() > 0, "no CAP_SYS_NICE");
+        WatchedProcess earlier = start("sleep 600 &", LONG);
+        awaitEnd(earlier);
+        WatchedProcess later = start(
+                "env -i su -s /bin/sh nobody -c 'sleep 600 & echo $!' 9<&- >'" + directory.resolve("child") + "'",
+                LONG);
+        long child = awaitChild();
+        try {
+            awaitEnd(later);
+
+            earlier.finish();
+            assertThat(isAlive(child)).isTrue();
+
+            later.finish();
+            assertThat(isAlive(child)).isFalse();
+        } finally {
+            ProcessHandle.of(child).ifPresent(ProcessHandle::destroy);
+        }
+    }
+
     /** The watchdog decides alone, as if coordctl were frozen. */
     @Test
     void atTheDeadlineWorkOfAnotherUserEndsAndADaemonThatForksTwiceStays() throws Exception {
@@ -488,8 +512,10 @@ class WatchdogTest {
     }
 
     private WatchedProcess start(ProcessSpec processSpec, long within) throws Exception {
-        WatchedProcess process =
-                WatchedProcess.start(processSpec, lock, TO_STOP, limits(within), uptimeClock, Time.system());
+        boolean disguisesWork =
+                CommandInspection.disguisesWork(processSpec.commandText(), processSpec.variableValues());
+        WatchedProcess process = WatchedProcess.start(
+                processSpec, disguisesWork, lock, TO_STOP, limits(within), uptimeClock, Time.system());
         started.add(process);
         return process;
     }
