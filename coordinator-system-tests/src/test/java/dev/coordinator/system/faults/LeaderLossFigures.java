@@ -21,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Benchmark of how long check-ins fail when the leader of a resting cluster is lost, beside an earlier release. The two
- * clusters take turns. Prints the figures and asserts no time.
+ * clusters take turns. It also measures the CPU time that the detection of such a loss costs at rest. Prints the figures and asserts no time.
  *
  * <p>{@code docs/operate/reliability.md} says how it is run: {@code -Plong -Drun=leader-loss}
  */
@@ -38,6 +39,7 @@ final class LeaderLossFigures {
     private static final int TIMES = Integer.getInteger("leader-loss.times", 9);
     private static final String LOSSES = System.getProperty("leader-loss.kinds", "KILLED,FROZEN,DISK_HANGS");
     private static final long PROBE_MILLIS = 10;
+    private static final int IDLE_MINUTES = Integer.getInteger("leader-loss.idle-minutes", 8);
 
     @TempDir
     Path folder;
@@ -50,8 +52,9 @@ final class LeaderLossFigures {
 
     @Test
     void leaderIsKilledOrFrozenOrItsDiskHangs() throws Exception {
-        try (Cluster earlier = new Cluster(Stage.earlierRelease(), folder);
-                Cluster present = new Cluster(ServerProcess.THIS_RELEASE, folder)) {
+        try (Cluster earlier = new Cluster(Stage.earlierRelease(), folder, LOSSES.contains(Loss.DISK_HANGS.name()));
+                Cluster present =
+                        new Cluster(ServerProcess.THIS_RELEASE, folder, LOSSES.contains(Loss.DISK_HANGS.name()))) {
             for (Loss loss : Stream.of(LOSSES.split(",")).map(Loss::valueOf).toList()) {
                 List<Long> before = new ArrayList<>();
                 List<Long> now = new ArrayList<>();
@@ -74,6 +77,25 @@ final class LeaderLossFigures {
         }
     }
 
+    /** Both clusters rest at the same time, so they share the machine's noise. */
+    @Test
+    void nodesAreIdle() throws Exception {
+        try (Cluster earlier = new Cluster(Stage.earlierRelease(), folder, false);
+                Cluster present = new Cluster(ServerProcess.THIS_RELEASE, folder, false)) {
+            // In the first minutes, Java still compiles the code that runs only every few seconds.
+            for (int minute = 1; minute <= IDLE_MINUTES; minute++) {
+                Duration earlierBefore = earlier.cpuTime();
+                Duration presentBefore = present.cpuTime();
+                Time.system().sleep(Duration.ofMinutes(1));
+                long before = earlier.cpuTime().minus(earlierBefore).toMillis();
+                long now = present.cpuTime().minus(presentBefore).toMillis();
+                System.out.printf(
+                        "LEADER CPU time of three idle nodes in minute %d: earlier release %d ms; this one %d ms (%.2f)%n",
+                        minute, before, now, (double) now / before);
+            }
+        }
+    }
+
     private static String summary(List<Long> millis) {
         List<Long> sorted = millis.stream().sorted().toList();
         return "median %d ms of %s".formatted(sorted.get(sorted.size() / 2), sorted);
@@ -88,7 +110,7 @@ final class LeaderLossFigures {
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         private final NodeCluster nodes;
 
-        Cluster(Path release, Path parent) throws IOException, InterruptedException {
+        Cluster(Path release, Path parent, boolean hasDebugger) throws IOException, InterruptedException {
             nodes = ClusterSpec.nodes(3)
                     .ofRelease(release)
                     .withRaftTls(new TestAuthority("An authority"))
@@ -98,7 +120,7 @@ final class LeaderLossFigures {
                                     release,
                                     configuration,
                                     output,
-                                    patients.get(node).debuggerOption()))
+                                    hasDebugger ? patients.get(node).debuggerOption() : ""))
                     .start(Files.createTempDirectory(parent, "nodes"));
         }
 
@@ -111,6 +133,16 @@ final class LeaderLossFigures {
                         .pollInterval(Duration.ofMillis(PROBE_MILLIS))
                         .until(() -> probe.checkIn("warm-up") && probe.answered() >= 20);
             }
+        }
+
+        Duration cpuTime() {
+            return IntStream.range(0, 3)
+                    .mapToObj(node -> nodes.process(node)
+                            .handle()
+                            .info()
+                            .totalCpuDuration()
+                            .orElseThrow())
+                    .reduce(Duration.ZERO, Duration::plus);
         }
 
         /** Returns the longest time without a successful check-in at either follower. The leader ends. */

@@ -85,27 +85,51 @@ final class RecordingClient {
     private final Path folder;
     private final History history;
     private final List<String> command;
+    private final List<String> pools;
     private final Map<String, Event.Held> latest = new ConcurrentHashMap<>();
     private volatile Optional<Event.ClientCheckIn> latestRenewal = Optional.empty();
+    private volatile long latestAnsweredRequestNanos = Long.MIN_VALUE;
     private Optional<HostAgent> agent = Optional.empty();
     private Optional<Running> running = Optional.empty();
     private volatile OptionalLong startingSince = OptionalLong.empty();
 
     private record Running(Process process, Thread reader) {}
 
-    /** @param wrapper beginning of its command line */
+    /** Creates a client with a pool of its own, and the pools for which all clients of a fault run contend. */
     RecordingClient(Language language, int host, List<String> wrapper, Path folder, History history) {
+        this(
+                language,
+                host,
+                wrapper,
+                folder,
+                history,
+                List.of(Probes.PREFIX + "steady-" + instanceId(language, host), Probes.CONTESTED, Probes.MOVING));
+    }
+
+    /**
+     * Creates a client.
+     *
+     * @param wrapper beginning of its command line
+     * @param pools the steady one first
+     */
+    RecordingClient(
+            Language language, int host, List<String> wrapper, Path folder, History history, List<String> pools) {
+        this.pools = pools;
         this.language = language;
         this.host = host;
         this.folder = folder;
         this.history = history;
-        instance = language.name().toLowerCase(Locale.ROOT) + "-" + host;
+        instance = instanceId(language, host);
         command = new ArrayList<>(wrapper);
     }
 
-    /** Pool of this instance alone. */
+    private static String instanceId(Language language, int host) {
+        return language.name().toLowerCase(Locale.ROOT) + "-" + host;
+    }
+
+    /** Pool in which it writes no checkpoints. In a fault run, it has no rival there. */
     String steadyPool() {
-        return Probes.PREFIX + "steady-" + instance;
+        return pools.get(0);
     }
 
     void start(NodeCluster nodes, List<Integer> all, Optional<Path> authority) throws IOException {
@@ -127,8 +151,8 @@ final class RecordingClient {
 
     private void start(String endpoints, String authority, String stateDirectory) throws IOException {
         command.addAll(language.command());
-        command.addAll(
-                List.of(instance, endpoints, authority, stateDirectory, steadyPool(), Probes.CONTESTED, Probes.MOVING));
+        command.addAll(List.of(instance, endpoints, authority, stateDirectory));
+        command.addAll(pools);
         startAgain();
     }
 
@@ -155,6 +179,9 @@ final class RecordingClient {
             Duration valid = Duration.ofMillis(Long.parseLong(words.get(6)));
             Event.ClientCheckIn checkIn = new Event.ClientCheckIn(sent, at, pool, instance, index, epoch, valid);
             history.add(checkIn);
+            if (index > 0) {
+                latestAnsweredRequestNanos = sent;
+            }
             if (epoch > 0 && pool.equals(steadyPool())) {
                 latestRenewal = Optional.of(checkIn);
             }
@@ -191,6 +218,11 @@ final class RecordingClient {
     boolean holds(String pool) {
         Event.Held held = latest.get(pool);
         return held != null && System.nanoTime() - held.at() < RECENT.toNanos();
+    }
+
+    /** Whether the cluster has answered a check-in that it has sent after this time. */
+    boolean hasCheckedIn(long since) {
+        return latestAnsweredRequestNanos > since;
     }
 
     /** Whether it is primary of its steady pool by a check-in that it has sent after this time. */

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,7 +28,8 @@ final class SiteCampaign {
 
     @Test
     void verdictsOfDoctorComeTrueAndADrillTakesTwoCommands() throws Exception {
-        LivenessRun.requireNetwork();
+        Set<Ability> needed = Set.of(Ability.NETWORK, Ability.PYTHON, Ability.NODE, Ability.GO);
+        assumeTrue(Ability.prepare(needed).containsAll(needed), "the layouts need root, Python, Node.js and Go");
         List<List<String>> groups = new ArrayList<>(Stream.of(SiteLayout.values())
                 .filter(layout -> CHOSEN.matcher(layout.name()).find())
                 .collect(groupingBy(layout -> layout.nodes, TreeMap::new, mapping(SiteLayout::name, toList())))

@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Process that compares doctor's verdicts with the real loss of sites, or runs a drill. {@link SiteCampaign} starts it. */
 public final class SiteDriver {
@@ -68,7 +67,7 @@ public final class SiteDriver {
     }
 
     private void loseEachSite(SiteLayout layout) throws Exception {
-        stage.addPool("orders", "fra", "ams");
+        stage.addPoolsOfAllLanguages();
         layout.arrangement.apply(stage);
         boolean agrees = true;
         for (String site : stage.siteNames()) {
@@ -104,15 +103,21 @@ public final class SiteDriver {
                 .orElseThrow(() -> new AssertionError("no verdict on " + site + ": " + doctor));
     }
 
-    private static Outcome predicted(String verdict) {
+    /** Leaves out pools of earlier layouts. A check-in that a cut link has delayed can create a deleted pool again. */
+    private Outcome predicted(String verdict) {
         assertThat(verdict).containsPattern(": no quorum|keeps? a quorum");
         boolean hasQuorum = !verdict.contains("no quorum");
-        Matcher pools = WITHOUT_STANDBY.matcher(verdict);
-        return new Outcome(
-                hasQuorum,
-                hasQuorum && pools.find()
-                        ? Set.of(String.valueOf(pools.group(1)).split(", | and ", -1))
-                        : Set.of());
+        Matcher named = WITHOUT_STANDBY.matcher(verdict);
+        Set<String> pools = pools();
+        pools.retainAll(
+                hasQuorum && named.find()
+                        ? List.of(String.valueOf(named.group(1)).split(", | and ", -1))
+                        : List.of());
+        return new Outcome(hasQuorum, pools);
+    }
+
+    private Set<String> pools() {
+        return stage.instances.stream().map(RecordingClient::steadyPool).collect(toCollection(TreeSet::new));
     }
 
     /** A pool that gets a primary at all has one a lease after the cluster has a leader. The rest is for a busy machine. */
@@ -139,17 +144,16 @@ public final class SiteDriver {
     }
 
     private Set<String> poolsWithoutPrimary(long since) {
-        Set<String> pools =
-                stage.instances.stream().map(instance -> instance.pool).collect(toCollection(TreeSet::new));
+        Set<String> pools = pools();
         stage.instances.stream()
-                .filter(instance -> instance.isPrimary(since))
-                .forEach(primary -> pools.remove(primary.pool));
+                .filter(instance -> instance.hasRenewed(since))
+                .forEach(primary -> pools.remove(primary.steadyPool()));
         return pools;
     }
 
     /** There and back with two commands. In a second drill, the preferred site fails and returns. */
     private void drill() throws Exception {
-        Stream.of("orders", "billing", "reports").forEach(pool -> stage.addPool(pool, "fra", "ams"));
+        stage.addPoolsOfAllLanguages();
         stage.operate("cluster", "transfer-leader", "--to", "n0");
 
         prefer("ams");
@@ -186,8 +190,8 @@ public final class SiteDriver {
                 "primaries in " + ofPrimaries + " and the leader in " + ofLeader + " after " + after,
                 () -> leaderSite().equals(Optional.of(ofLeader))
                         && stage.instances.stream()
-                                .filter(instance -> instance.site.equals(ofPrimaries))
-                                .allMatch(instance -> instance.isPrimary(since)));
+                                .filter(instance -> stage.siteOf(instance.host).equals(ofPrimaries))
+                                .allMatch(instance -> instance.hasRenewed(since)));
         write("%s %d ms after %s: primaries in %s, leader in %s"
                 .formatted(
                         DRILL, Duration.ofNanos(System.nanoTime() - since).toMillis(), after, ofPrimaries, ofLeader));

@@ -7,12 +7,11 @@ import java.util.Set;
 /** A cluster in several sites, with something that has been wrong for a while. Layouts with the same nodes share them. */
 enum SiteLayout {
     HEALTHY(SiteNodes.WITH_WITNESS, stage -> {}),
-    ALL_INSTANCES_OF_A_POOL_IN_ONE_SITE(SiteNodes.WITH_WITNESS, stage -> stage.addPool("billing", "fra", "fra")),
+    ALL_INSTANCES_OF_A_POOL_IN_ONE_SITE(SiteNodes.WITH_WITNESS, stage -> stage.addPool("fra", "fra")),
     CORDONED_STANDBY_AND_PAUSED_POOL(SiteNodes.WITH_WITNESS, stage -> {
-        stage.addPool("cordoned", "ams", "fra");
-        stage.operate("cordon", "cordoned", "i1");
-        stage.addPool("paused", "fra", "ams");
-        stage.operate("pause", "paused");
+        RecordingClient standby = stage.addPool("ams", "fra").get(1);
+        stage.operate("cordon", standby.steadyPool(), standby.instance);
+        stage.operate("pause", stage.addPool("fra", "ams").get(0).steadyPool());
     }),
     WITNESS_IS_DOWN(SiteNodes.WITH_WITNESS, stage -> stage.stop(2)),
 

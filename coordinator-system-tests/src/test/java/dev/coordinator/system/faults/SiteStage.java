@@ -3,7 +3,9 @@ package dev.coordinator.system.faults;
 import dev.coordinator.cli.CliRunner;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.system.faults.Network.Link;
+import dev.coordinator.system.faults.RecordingClient.Language;
 import dev.coordinator.system.faults.SiteLayout.SiteNodes;
+import dev.coordinator.system.faults.check.History;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.system.harness.ServerProcess;
@@ -15,36 +17,53 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
-/** Nodes in sites that are 30 ms apart, each on its own host and with TLS, and pools with instances in these sites. */
+/**
+ * Nodes in sites that are 30 ms apart, each on its own host and with TLS, and pools with instances in these sites.
+ *
+ * <p>Each of the two data centres also has a host for each language. Every language uses an agent in one of them.
+ */
 final class SiteStage {
 
     static final Duration TTL = Duration.ofSeconds(8);
 
     private static final Duration BETWEEN_SITES = Duration.ofMillis(30);
 
+    private static final List<String> DATA_CENTRES = List.of("fra", "ams");
+    private static final List<Language> LANGUAGES = List.of(Language.values());
+
     final List<Integer> all;
     final NodeCluster nodes;
-    final List<SiteInstance> instances = new CopyOnWriteArrayList<>();
+    final List<RecordingClient> instances = new CopyOnWriteArrayList<>();
 
+    /** The site of each host: first those of the nodes, then those of the clients. */
     private final List<String> sites;
+
+    private final List<Integer> hosts;
+    private final Map<Integer, HostAgent> agents = new HashMap<>();
     private final Path folder;
     private final Network network;
     private final Deque<AutoCloseable> repairs = new ArrayDeque<>();
     private volatile String lostSite = "";
+    private int addedPools;
 
     SiteStage(Path folder, SiteNodes layout) throws IOException, InterruptedException {
         this.folder = folder;
-        sites = layout.sites();
+        sites = new ArrayList<>(layout.sites());
         all = IntStream.range(0, sites.size()).boxed().toList();
-        network = new Network(folder, all, 0);
-        Set<Link> distant = Link.between(all, all);
+        DATA_CENTRES.forEach(site -> sites.addAll(Collections.nCopies(LANGUAGES.size(), site)));
+        hosts = IntStream.range(0, sites.size()).boxed().toList();
+        network = new Network(folder, hosts, 0);
+        Set<Link> distant = Link.between(all, hosts);
         distant.removeIf(link -> sites.get(link.from()).equals(sites.get(link.to())));
         network.impair(distant, Impairment.delay(BETWEEN_SITES.dividedBy(2), Duration.ZERO));
         ClusterSpec spec = ClusterSpec.onHosts(
@@ -66,33 +85,78 @@ final class SiteStage {
                                     "-XX:CompileThresholdScaling=1");
                 });
         nodes = (layout == SiteNodes.WITH_SET_TIMEOUT ? spec.withRaft("election_timeout: 600ms") : spec).start(folder);
+        for (int language = 0; language < LANGUAGES.size(); language++) {
+            int host = hostOf(DATA_CENTRES.get(language % 2), language);
+            agents.put(
+                    host,
+                    new HostAgent("agent-" + host, on(host), ServerProcess.THIS_RELEASE, folder, nodes, authority()));
+        }
+        agents.values().forEach(HostAgent::awaitStart);
+    }
+
+    private int hostOf(String dataCentre, int language) {
+        return all.size() + DATA_CENTRES.indexOf(dataCentre) * LANGUAGES.size() + language;
+    }
+
+    private List<String> on(int host) {
+        List<String> wrapper = new ArrayList<>(network.on(host));
+        wrapper.addAll(List.of("env", "COORDINATOR_SITE=" + siteOf(host)));
+        return wrapper;
+    }
+
+    private Optional<Path> authority() {
+        return Optional.of(folder.resolve("ca.crt"));
     }
 
     List<String> siteNames() {
         return sites.stream().distinct().toList();
     }
 
-    String siteOf(int node) {
-        return sites.get(node);
+    String siteOf(int host) {
+        return sites.get(host);
     }
 
-    /** Adds a pool until the next repair. The instance in the first site becomes the primary. */
-    void addPool(String pool, String... instanceSites) {
+    /** Adds pools until the next repair, so that each language is a primary in fra and a standby in ams. */
+    void addPoolsOfAllLanguages() throws IOException {
+        for (int pool = 0; pool < LANGUAGES.size(); pool++) {
+            addPool("fra", "ams");
+        }
+    }
+
+    /** Adds a pool until the next repair, and returns its instances. The first is the primary. Languages take turns. */
+    List<RecordingClient> addPool(String... instanceSites) throws IOException {
+        String pool = "pool-" + ++addedPools;
         nodes.settings(pool, 1_000, TTL.toMillis());
         long since = System.nanoTime();
-        for (int at = 0; at < instanceSites.length; at++) {
-            String site = instanceSites[at];
-            SiteInstance instance = new SiteInstance(
-                    pool, "i" + at, site, nodes, () -> site.equals(lostSite) ? List.of() : survivors());
-            instances.add(instance);
-            repairs.addLast(() -> {
-                instances.remove(instance);
-                instance.leave();
-            });
-            boolean isFirst = at == 0;
+        List<RecordingClient> added = new ArrayList<>();
+        for (String site : instanceSites) {
+            RecordingClient instance = startInstance(pool, site, (addedPools + added.size()) % LANGUAGES.size());
+            boolean isFirst = added.isEmpty();
+            added.add(instance);
             Threads.waitFor(
-                    "a check-in in " + pool, () -> isFirst ? instance.isPrimary(since) : instance.hasCheckedIn(since));
+                    "a check-in in " + pool, () -> isFirst ? instance.hasRenewed(since) : instance.hasCheckedIn(since));
         }
+        instances.addAll(added);
+        repairs.addLast(() -> {
+            instances.removeAll(added);
+            for (RecordingClient instance : added) {
+                instance.kill();
+            }
+        });
+        return added;
+    }
+
+    private RecordingClient startInstance(String pool, String site, int language) throws IOException {
+        int host = hostOf(site, language);
+        RecordingClient instance =
+                new RecordingClient(LANGUAGES.get(language), host, on(host), folder, new History(), List.of(pool));
+        HostAgent agent = agents.get(host);
+        if (agent == null) {
+            instance.start(nodes, all, authority());
+        } else {
+            instance.startBehind(agent);
+        }
+        return instance;
     }
 
     void cut(Set<Integer> some, Set<Integer> others) throws IOException, InterruptedException {
@@ -116,17 +180,20 @@ final class SiteStage {
 
     /** Ends the layout. */
     void repair() throws Exception {
+        List<String> pools =
+                instances.stream().map(RecordingClient::steadyPool).distinct().toList();
         while (!repairs.isEmpty()) {
             repairs.pop().close();
         }
+        pools.forEach(pool -> operate("pool", "delete", pool, "--yes"));
     }
 
     /** Cuts off the nodes and instances of a site, until the result is closed. */
     AutoCloseable lose(String site) throws IOException, InterruptedException {
         List<Integer> inside =
-                all.stream().filter(node -> siteOf(node).equals(site)).toList();
+                hosts.stream().filter(host -> siteOf(host).equals(site)).toList();
         List<Integer> outside =
-                all.stream().filter(node -> !inside.contains(node)).toList();
+                hosts.stream().filter(host -> !inside.contains(host)).toList();
         lostSite = site;
         Network.Impaired cut = network.impair(Link.between(inside, outside), Impairment.CUT);
         return () -> {
