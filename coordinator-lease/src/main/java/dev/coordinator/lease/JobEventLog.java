@@ -30,12 +30,13 @@ final class JobEventLog {
         JobEvent event = eventOf(change);
         List<Change> similar = events(history).stream()
                 .filter(each -> eventOf(each).isSimilarTo(event))
-                .filter(each -> Math.abs(change.wallMillis() - each.wallMillis()) < RECENT_MILLIS)
+                .filter(each -> isRecent(each, change))
                 .toList();
         if (similar.stream().anyMatch(each -> eventOf(each).covers(event))) {
             return false;
         }
-        boolean isOwnChange = similar.size() < MAX_RECENT_SIMILAR;
+        boolean isOwnChange =
+                similar.isEmpty() || (similar.size() < MAX_RECENT_SIMILAR && !displacesRecentEvent(history, change));
         if (isOwnChange) {
             history.addLast(change);
         } else {
@@ -46,6 +47,17 @@ final class JobEventLog {
         limitEvents(history);
         limitErrorOutput(history);
         return isOwnChange;
+    }
+
+    private static boolean isRecent(Change earlier, Change now) {
+        return Math.abs(now.wallMillis() - earlier.wallMillis()) < RECENT_MILLIS;
+    }
+
+    /** The limit counts the recent events in the history, so it would never be reached if they displaced each other. */
+    private static boolean displacesRecentEvent(Deque<Change> history, Change change) {
+        List<Change> events = new ArrayList<>(events(history));
+        events.add(change);
+        return events.size() > MAX_EVENTS && isRecent(leastUseful(events), change);
     }
 
     static List<Change> events(Collection<Change> history) {

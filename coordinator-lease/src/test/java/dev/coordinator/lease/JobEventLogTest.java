@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The room of the events of jobs in a pool's history. */
 class JobEventLogTest {
@@ -51,6 +53,20 @@ class JobEventLogTest {
         assertThat(events().get(4))
                 .extracting(JobEvent::firstDue, JobEvent::due)
                 .containsExactly(5 * 60L, 20 * 60L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4, 7, JobEventLog.MAX_EVENTS})
+    void theLimitHoldsIfSeveralJobsFailEveryMinute(int jobs) {
+        for (int hour = 0; hour < 3; hour++) {
+            int[] announced = new int[jobs];
+            for (int minute = 60 * hour; minute < 60 * hour + 60; minute++) {
+                for (int job = 0; job < jobs; job++) {
+                    announced[job] += history.addJobEvent(event("job" + job, RunOutcome.FAILED, minute, "")) ? 1 : 0;
+                }
+            }
+            assertThat(IntStream.of(announced)).allMatch(count -> count <= JobEventLog.MAX_RECENT_SIMILAR);
+        }
     }
 
     @Test

@@ -191,9 +191,19 @@ function runs(job, now) {
   return [
     strip(job.runs, now),
     list(first),
-    (failed || job.findings.length > 0) && errorOutput(job.lastIncident),
+    (failed || job.findings.length > 0) && labelledErrorOutput(job.lastIncident, failed, now),
     job.runs.length > first.length && h('details', {}, h('summary', {}, `The last ${job.runs.length} runs`), list(job.runs)),
   ];
+}
+
+/**
+ * Names the run to which the output belongs, unless that is the failed run just above it.
+ *
+ * @type {(incident: Job['lastIncident'], failed: JobRun | undefined, now: number) => unknown}
+ */
+function labelledErrorOutput(incident, failed, now) {
+  const isOfOtherRun = incident?.errorOutput && incident.due && incident.due !== failed?.due;
+  return [isOfOtherRun && h('div', {}, `Error output of the run due ${clock(incident.due, now)}:`), errorOutput(incident)];
 }
 
 /**

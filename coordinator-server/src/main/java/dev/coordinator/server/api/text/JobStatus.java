@@ -203,7 +203,13 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
             if (!origin.equals(JobOrigin.UNKNOWN)) {
                 job.setSource(JobMessages.source(origin));
             }
-            latest(event -> event.outcome() != RunOutcome.MISSED)
+            // An interruption without output must not hide the error of the failure before it.
+            Optional<JobEvent> last = latest(event -> event.outcome() != RunOutcome.MISSED);
+            last.filter(event -> event.outcome() == RunOutcome.INTERRUPTED
+                            && event.errorOutput().isEmpty())
+                    .flatMap(interruption -> latest(event -> event.outcome() == RunOutcome.FAILED))
+                    .filter(failure -> !failure.errorOutput().isEmpty())
+                    .or(() -> last)
                     .ifPresent(event -> job.setLastIncident(JobMessages.incident(event)));
             pool.jobs().reports().stream()
                     .filter(InstanceReport::holdsLease)
