@@ -241,7 +241,7 @@ public final class CronCommand extends CliCommand {
     private void requireSomeJob(CrontabFile file, Dialect dialect, JobSpecs specs) {
         Crontab crontab = requireValid(
                 path,
-                () -> specs.of(CrontabParser.parseValidLines(file.read(), dialect, name -> true), path)
+                () -> specs.of(CrontabParser.parseValidLines(file.read(), dialect), path)
                         .crontab());
         if (crontab.jobs().isEmpty() && !crontab.rejections().isEmpty()) {
             throw new UsageException(path + ": " + crontab.describeRejections() + ".");

@@ -43,6 +43,18 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings, List<Rejec
 
         private static final Pattern SCHEDULE_FIELDS = Pattern.compile("(?!.*[0-9]{3})[-,/*?~0-9 ]*");
 
+        /** A schedule and a user, even if they are wrong. */
+        private static final Pattern COLUMNS = Pattern.compile("\\s*(\\S+\\s+){1,7}");
+
+        boolean hasCommand(String command) {
+            int start = text.endsWith(command) ? text.length() - command.length() : text.indexOf(command + "%");
+            return start > 0 && COLUMNS.matcher(text.substring(0, start)).matches();
+        }
+
+        boolean isVariable() {
+            return text.matches("(?s)\\s*(export\\s+)?[A-Za-z_][^\\s=]*\\s*=.*");
+        }
+
         /** For the cluster. If a column is missing, the quoted word is part of the command, and may be a password. */
         String withoutQuotedWords() {
             return QUOTATION
@@ -107,8 +119,7 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings, List<Rejec
             String base =
                     hint(entry.command()) + "-" + digest(isRepeated ? identityAmong(alike, entry) : entry.action());
             Optional<RejectedLine> twin = wrongLines.stream()
-                    .filter(wrong -> wrong.text().endsWith(entry.command())
-                            || wrong.text().contains(entry.command() + "%"))
+                    .filter(wrong -> wrong.hasCommand(entry.command()))
                     .findFirst();
             if (twin.isPresent() && !isRepeated) {
                 // The name depends on whether that line counts. Under a new name, the job would run beside its old
@@ -130,6 +141,17 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings, List<Rejec
             String name = base;
             for (int copy = 2; jobs.containsKey(name) || given.contains(name); copy++) {
                 name = base + "-" + copy;
+            }
+            // Only variables or the order tell such lines apart, so a wrong line may have changed the name.
+            Optional<RejectedLine> cause = wrongLines.stream()
+                    .filter(wrong -> wrong.isVariable() || wrong.hasCommand(entry.command()))
+                    .findFirst();
+            if (cause.isPresent() && withSameSchedule(alike, entry).size() > 1 && !isKnown.test(name)) {
+                rejections.add(new RejectedLine(
+                        entry.line(),
+                        "",
+                        "its name depends on the wrong line " + cause.get().line()));
+                continue;
             }
             jobs.put(name, entry);
         }
@@ -172,9 +194,7 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings, List<Rejec
      * an entry that has the same schedule too.
      */
     private static String identityAmong(List<CrontabEntry> alike, CrontabEntry entry) {
-        List<CrontabEntry> twins = alike.stream()
-                .filter(other -> other.scheduleText().equals(entry.scheduleText()))
-                .toList();
+        List<CrontabEntry> twins = withSameSchedule(alike, entry);
         Map<String, String> differing = new TreeMap<>(entry.variables());
         differing
                 .entrySet()
@@ -182,6 +202,12 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings, List<Rejec
                         .allMatch(twin ->
                                 variable.getValue().equals(twin.variables().get(variable.getKey()))));
         return String.join("\0", entry.action(), entry.scheduleText(), differing.toString());
+    }
+
+    private static List<CrontabEntry> withSameSchedule(List<CrontabEntry> entries, CrontabEntry entry) {
+        return entries.stream()
+                .filter(other -> other.scheduleText().equals(entry.scheduleText()))
+                .toList();
     }
 
     /** Digest by which hosts compare their files. Comments, line ends and the order of jobs don't change it. */

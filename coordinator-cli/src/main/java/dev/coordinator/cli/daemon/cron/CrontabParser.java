@@ -37,6 +37,7 @@ final class CrontabParser {
             Pattern.compile("(?:[A-Za-z]{3,}|<[^>]+>)([+-]?)(0?[0-9]|1[0-4])(?::([0-5][0-9]))?");
     private static final Pattern TIME_LIMIT_COMMENT = Pattern.compile("(?s)#\\h*(?i:time[- _]?limit):(.*)");
     private static final Pattern VARIABLE = Pattern.compile("(?s)([A-Za-z_][^\\h=]*)\\h*=\\h*(.*)");
+    private static final Pattern NAME_CHARACTERS = Pattern.compile("[A-Za-z0-9._:-]+");
     private static final Pattern BLANKS = Pattern.compile("\\h+");
 
     /** A word that is a field of a schedule rather than the start of a command. */
@@ -65,6 +66,10 @@ final class CrontabParser {
     private final List<String> warnings = new ArrayList<>();
     private final Map<String, String> variables = new TreeMap<>();
     private final Map<String, Integer> linesOfNames = new HashMap<>();
+
+    /** By line, the first word of each comment that names no job. */
+    private final Map<Integer, String> invalidNames = new TreeMap<>();
+
     private Optional<String> nextName = Optional.empty();
     private int lineOfNextName;
     private boolean isNameOfTool;
@@ -84,9 +89,14 @@ final class CrontabParser {
 
     /** @throws IllegalArgumentException if the text is invalid. The message names the wrong lines */
     static Crontab parse(String text, Dialect dialect) {
-        Crontab crontab = parseValidLines(text, dialect, name -> true);
+        Crontab crontab = parseValidLines(text, dialect);
         require(crontab.rejections().isEmpty(), crontab.describeRejections());
         return crontab;
+    }
+
+    /** For a check without a state directory. It reports no line whose derived name is only in doubt. */
+    static Crontab parseValidLines(String text, Dialect dialect) {
+        return parseValidLines(text, dialect, name -> name.matches(".*-[0-9a-f]{8}(-[0-9]+)?"));
     }
 
     /**
@@ -113,7 +123,28 @@ final class CrontabParser {
             }
         }
         parser.dropName("no job follows it");
+        rejections.addAll(parser.removeJobsWithDamagedNames(isKnown));
         return Crontab.of(parser.entries, parser.warnings, rejections, isKnown);
+    }
+
+    /**
+     * A comment with an invalid name is usually prose. But if it begins with the name of a job that would otherwise leave
+     * the file, it has a typo: the job would lose its record and its pause, and run under a derived name.
+     */
+    private List<RejectedLine> removeJobsWithDamagedNames(Predicate<String> isKnown) {
+        List<RejectedLine> rejections = new ArrayList<>();
+        invalidNames.forEach((line, name) -> {
+            if (isKnown.test(name) && !linesOfNames.containsKey(name)) {
+                rejections.add(
+                        new RejectedLine(line, "", "a name is one word of up to 64 characters of A-Za-z0-9._:-"));
+                entries.stream()
+                        .filter(entry -> entry.line() > line)
+                        .findFirst()
+                        .filter(entry -> entry.givenName().isEmpty())
+                        .ifPresent(entries::remove);
+            }
+        });
+        return rejections;
     }
 
     private void read(String line) {
@@ -175,6 +206,11 @@ final class CrontabParser {
         }
         if (name.isEmpty()) {
             warn("this comment names no job, because a name is one word of up to 64 characters of A-Za-z0-9._:-");
+            NAME_CHARACTERS
+                    .matcher(comment.text())
+                    .results()
+                    .findFirst()
+                    .ifPresent(word -> invalidNames.put(number, word.group()));
             return;
         }
         nextName = name;

@@ -7,6 +7,8 @@ import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.HostProblem;
 import dev.coordinator.v1.HostProblemKind;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * What {@code coordctl cron} runs: one crontab, or those of a directory. A job's key is its name, and in a directory
@@ -34,6 +35,8 @@ final class CrontabSet {
 
     /** Files that the last listing lacked. An editor may replace a file in two steps, so it takes two listings to remove one. */
     private final Set<String> absent = new HashSet<>();
+
+    private final SortedMap<String, HostProblem> unusableNames = new TreeMap<>();
 
     private Optional<HostProblem> directoryProblem = Optional.empty();
     private List<String> loggedWarnings = List.of();
@@ -79,10 +82,7 @@ final class CrontabSet {
             if (directoryProblem.isEmpty()) {
                 log.alert(SanitizedText.of(text) + ". Nothing has changed.");
             }
-            directoryProblem = Optional.of(HostProblem.newBuilder()
-                    .setKind(HostProblemKind.HOST_PROBLEM_KIND_FILE_UNREADABLE)
-                    .setText(text)
-                    .build());
+            directoryProblem = Optional.of(unreadable(text));
             return false;
         }
         directoryProblem = Optional.empty();
@@ -90,18 +90,35 @@ final class CrontabSet {
                 .filter(warning -> !loggedWarnings.contains(warning))
                 .forEach(warning -> log.report(SanitizedText.of(folder.path() + ": " + warning) + "."));
         loggedWarnings = listing.warnings();
-        for (String name : listing.crontabs()) {
-            files.computeIfAbsent(
-                    name,
-                    added -> new FollowedCrontab(
-                            new CrontabFile(folder.path().resolve(name), true, time), specs.forFile(name), log));
-        }
+        listing.crontabs().forEach(name -> follow(name, folder.path().resolve(name)));
+        unusableNames.keySet().retainAll(listing.crontabs());
         listing.crontabs().forEach(absent::remove);
         boolean hasRemoved = files.keySet().removeAll(absent);
         absent.clear();
         absent.addAll(files.keySet());
         listing.crontabs().forEach(absent::remove);
         return hasRemoved;
+    }
+
+    private void follow(String name, Path file) {
+        if (files.containsKey(name) || unusableNames.containsKey(name)) {
+            return;
+        }
+        try {
+            files.put(name, new FollowedCrontab(new CrontabFile(file, true, time), specs.forFile(name), log));
+        } catch (IllegalArgumentException tooLong) {
+            String text =
+                    file.toAbsolutePath().normalize() + ": its name can't be part of a pool's: " + tooLong.getMessage();
+            log.alert(SanitizedText.of(text) + ". None of its jobs runs.");
+            unusableNames.put(name, unreadable(text));
+        }
+    }
+
+    private static HostProblem unreadable(String text) {
+        return HostProblem.newBuilder()
+                .setKind(HostProblemKind.HOST_PROBLEM_KIND_FILE_UNREADABLE)
+                .setText(text)
+                .build();
     }
 
     /** The jobs that this host runs, by key. */
@@ -145,9 +162,10 @@ final class CrontabSet {
     }
 
     List<HostProblem> problems() {
-        return Stream.concat(
-                        directoryProblem.stream(), files.values().stream().flatMap(file -> file.problems().stream()))
-                .toList();
+        List<HostProblem> all = new ArrayList<>(directoryProblem.stream().toList());
+        all.addAll(unusableNames.values());
+        files.values().forEach(file -> all.addAll(file.problems()));
+        return all;
     }
 
     /** All jobs as one crontab, by key. Hosts compare its fingerprint. */

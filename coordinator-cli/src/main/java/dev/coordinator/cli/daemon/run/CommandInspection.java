@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 public final class CommandInspection {
 
     /** An ampersand that starts work in the background. In sh, {@code &>} does that too. */
-    private static final Pattern BACKGROUND = Pattern.compile("(?<![&<>|\\\\])&(?=[\\s>'\")]|$)");
+    private static final Pattern BACKGROUND = Pattern.compile("(?<![&<>|\\\\])&(?=[\\s>'\")]|$)|(?<=\\s)&(?!&)");
 
     private static final Pattern WAITING_SETSID =
             Pattern.compile("\\bsetsid(\\h+--?\\w+){0,3}\\h+(-[cf]*w[cf]*|--wait)\\b");
@@ -80,19 +80,23 @@ public final class CommandInspection {
                     .filter(word -> word.startsWith("/"))
                     .forEach(word -> toPath(word).ifPresent(inspection::addDirectory));
         }
-        return disguisesWork(inspection.withScripts(command));
+        return inspection.search(command);
     }
 
     /** Only the words of the command itself may be bare names. Most such words of a script are the system's tools. */
-    private String withScripts(String command) {
-        StringBuilder all = new StringBuilder(command);
-        lookUpWords(command, word -> true);
+    private boolean search(String command) {
+        StringBuilder all = new StringBuilder();
+        unread.add(command);
         while (!unread.isEmpty()) {
-            String script = unread.remove();
-            all.append('\n').append(script);
-            lookUpWords(script, word -> word.contains("/"));
+            boolean isCommand = all.isEmpty();
+            String text = unread.remove();
+            // Before the next lookups, which may hang.
+            if (disguisesWork(all.append(text).append('\n').toString())) {
+                return true;
+            }
+            lookUpWords(text, word -> isCommand || word.contains("/"));
         }
-        return all.toString();
+        return false;
     }
 
     private void lookUpWords(String text, Predicate<String> mayBeProgram) {

@@ -310,6 +310,36 @@ final class CrontabParserTest {
                 .isEmpty();
     }
 
+    @Test
+    void aWrongLineThatOnlyEndsWithTheSameWordsCostsNoOtherJob() {
+        String text = "5 * * * * /opt/sync\n61 3 * * * flock -n /tmp/lock /opt/sync";
+
+        assertThat(CrontabParser.parseValidLines(text, PLAIN, name -> false).jobs())
+                .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\nDB=c\n@daily backup"})
+    void aWrongVariableGivesNoJobANewName(String more) {
+        String text = "DB=a\n@daily backup\nDB=%s\n@daily backup" + more;
+        Set<String> known = parse(text.formatted("b")).jobs().keySet();
+
+        Crontab crontab = CrontabParser.parseValidLines(text.formatted("'b' # shop"), PLAIN, known::contains);
+
+        assertThat(known).containsAll(crontab.jobs().keySet());
+        assertThat(crontab.rejections()).map(Crontab.RejectedLine::line).contains(3, 4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"invoices,", "'invoices'", "invoices # nightly"})
+    void aTypoInTheNameOfAKnownJobIsAWrongLine(String name) {
+        Crontab crontab = CrontabParser.parseValidLines(
+                "# name: " + name + "\n@daily send\n@daily other", PLAIN, "invoices"::equals);
+
+        assertThat(crontab.jobs().values()).map(CrontabEntry::command).containsExactly("other");
+        assertThat(crontab.rejections()).map(Crontab.RejectedLine::line).containsExactly(1);
+    }
+
     private static Crontab parse(String text) {
         return CrontabParser.parse(text, PLAIN);
     }

@@ -23,6 +23,7 @@ final class CommandInspectionTest {
     @ValueSource(
             strings = {
                 "setsid -w work &",
+                "setsid -w work &disown",
                 "/usr/bin/setsid -fw work &>/dev/null",
                 "setsid --fork --wait sh -c 'work &'",
                 "runuser -m app -c 'work &'",
