@@ -92,12 +92,17 @@ public record InstalledAccessRules(
      * @param beginnings of their hashes
      */
     Optional<String> withoutTokens(List<String> beginnings) {
+        String newRules = withoutTokens(rules, beginnings);
+        return newRules.equals(rules) ? Optional.empty() : Optional.of(successor(revision, id, newRules));
+    }
+
+    /** Like {@link #withoutTokens(List)}, for rules without the comments of an installed file. */
+    static String withoutTokens(String rules, List<String> beginnings) {
         Set<String> unwanted = Set.copyOf(beginnings);
-        String newRules = TOKEN.matcher(rules)
+        return TOKEN.matcher(rules)
                 .replaceAll(token -> unwanted.contains(token.group(1))
                         ? "sha256:" + Hashing.sha256().hashString("revoked " + token.group(), StandardCharsets.UTF_8)
                         : token.group());
-        return newRules.equals(rules) ? Optional.empty() : Optional.of(successor(revision, id, newRules));
     }
 
     private String successor(int number, Optional<String> newId, String newRules) {

@@ -195,7 +195,9 @@ public final class RevisionInstaller {
             PendingFiles now = files.read();
             InstalledAccessRules rules = InstalledAccessRules.parse(now.getAccessFile());
             VerifiedRevision revision = VerifiedRevision.of(signed, certificates(now.getCaCertificates()));
-            requireAcceptable(revision, rules, files, push, wasMissed && files.isUnconfirmed());
+            String newRules =
+                    InstalledAccessRules.withoutTokens(revision.content().getAccessRules(), revoked);
+            requireAcceptable(revision, newRules, rules, files, push, wasMissed && files.isUnconfirmed());
             String access = rules.successor(
                     revision.number(), revision.history(), revision.content().getAccessRules());
             PendingFiles next = withCertificates(revision.content(), now, files, push).toBuilder()
@@ -205,7 +207,7 @@ public final class RevisionInstaller {
                     .setSignedRevision(signed)
                     .build();
             requireChangeable(rules, files);
-            RevisionOutcome outcome = outcome(revision, rules, now, next);
+            RevisionOutcome outcome = outcome(revision, rules.changesTo(newRules), rules, now, next);
             if (push.filter(OperatorPush::isDryRun).isEmpty()) {
                 if (!next.equals(now)) {
                     files.begin(next);
@@ -232,6 +234,7 @@ public final class RevisionInstaller {
 
     private void requireAcceptable(
             VerifiedRevision revision,
+            String newRules,
             InstalledAccessRules rules,
             ManagedFiles files,
             Optional<OperatorPush> push,
@@ -246,13 +249,12 @@ public final class RevisionInstaller {
                     "the revision is for cluster " + content.getClusterId() + ", and this is cluster " + clusterId
                             + ". If it was restored, run: coordctl setup DIR --cluster-id " + clusterId + " --push");
         }
-        Optional<String> objection =
-                rules.objection(revision.number(), revision.history(), content.getAccessRules(), false);
-        if (objection.isPresent() && (!wasMissed || rules.hasRevoked(content.getAccessRules()))) {
+        Optional<String> objection = rules.objection(revision.number(), revision.history(), newRules, false);
+        if (objection.isPresent() && (!wasMissed || rules.hasRevoked(newRules))) {
             throw ofRevision("revision " + revision.number() + " " + objection.get());
         }
         try {
-            ProposedRules proposed = ProposedRules.parse(files.access(), content.getAccessRules(), time);
+            ProposedRules proposed = ProposedRules.parse(files.access(), newRules, time);
             if (push.filter(given -> !proposed.letAdminister(given.operatorToken()))
                     .isPresent()) {
                 throw ofRevision(
@@ -308,9 +310,12 @@ public final class RevisionInstaller {
     }
 
     private static RevisionOutcome outcome(
-            VerifiedRevision revision, InstalledAccessRules rules, PendingFiles now, PendingFiles next) {
-        List<String> changes =
-                new ArrayList<>(rules.changesTo(revision.content().getAccessRules()));
+            VerifiedRevision revision,
+            List<String> ofCallers,
+            InstalledAccessRules rules,
+            PendingFiles now,
+            PendingFiles next) {
+        List<String> changes = new ArrayList<>(ofCallers);
         List<X509Certificate> cas = certificates(now.getCaCertificates());
         List<X509Certificate> newCas = certificates(next.getCaCertificates());
         if (!cas.containsAll(newCas)) {

@@ -240,6 +240,9 @@ final class RevisionExchangeTest {
         assertThat(node("n3").access.inForce().revision()).isEqualTo(2);
         assertThat(node("n3").accepts("first")).isFalse();
         assertThat(node("n3").accepts("second")).isFalse();
+        audited.clear();
+        run(120);
+        assertThat(audited).isEmpty();
     }
 
     @Test
