@@ -513,6 +513,8 @@
             <excludedEnvironmentVariables>${test.hidden}</excludedEnvironmentVariables>
             <environmentVariables>
               <HOME>${test.home}</HOME>
+              <!-- No test may leave the process behind that writes a class archive. -->
+              <XDG_CACHE_HOME>${test.home}/no-cache</XDG_CACHE_HOME>
               <LANG>C.UTF-8</LANG>
               <TZ>UTC</TZ>
             </environmentVariables>
@@ -531,6 +533,8 @@
             <excludedEnvironmentVariables>${test.hidden}</excludedEnvironmentVariables>
             <environmentVariables>
               <HOME>${test.home}</HOME>
+              <!-- No test may leave the process behind that writes a class archive. -->
+              <XDG_CACHE_HOME>${test.home}/no-cache</XDG_CACHE_HOME>
               <LANG>C.UTF-8</LANG>
               <TZ>UTC</TZ>
             </environmentVariables>

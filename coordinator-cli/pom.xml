@@ -248,7 +248,7 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Class data sharing archive, which shortens the start by a quarter: target/coordctl-*.jsa -->
+            <!-- Class data sharing archive, which halves the time of a start: target/coordctl-*.jsa -->
             <id>archive</id>
             <phase>package</phase>
             <goals>

@@ -10,6 +10,8 @@ COPY deploy/container/coordinator.yaml /etc/coordinator/coordinator.yaml
 RUN install -d -m 0777 /var/lib/coordinator
 # COPY keeps the permissions with which the archive was unpacked.
 RUN chmod -R a+rX /opt/coordinator /etc/coordinator
+# Class data sharing archives, which halve the time of a start. Both commands also work without them.
+RUN COORDCTL_ARCHIVE=make /opt/coordinator/bin/coordctl; COORDINATOR_ARCHIVE=make /opt/coordinator/bin/coordinator-server || true
 RUN command -v curl >/dev/null || { echo "The base image has no curl, which the health checks need." >&2; exit 1; }
 
 ENV PATH=/opt/coordinator/bin:/opt/java/openjdk/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \

@@ -83,33 +83,6 @@ final class DistributionIT {
     }
 
     @Test
-    void coordctlCreatesAndUsesItsClassArchive() throws Exception {
-        String coordctl = product.file("bin/coordctl").toString();
-
-        Ended made = product.runWith("COORDCTL_ARCHIVE=make", coordctl);
-        assertThat(made.status()).isZero();
-        assertThat(made.output()).startsWith("Made ").hasLineCount(1);
-
-        assertThat(product.file("lib/coordctl-" + System.getProperty("java.version") + ".jsa"))
-                .isNotEmptyFile();
-        Ended loading = product.runWith("COORDCTL_JAVA_OPTS=-Xlog:class+load:stdout", coordctl, "version");
-        assertThat(loading.output())
-                .containsPattern("dev\\.coordinator\\.cli\\.Coordctl source: shared objects file")
-                .containsPattern("picocli\\.CommandLine source: shared objects file");
-    }
-
-    @Test
-    void serverCreatesAndUsesItsClassArchive() throws Exception {
-        String server = product.file("bin/coordinator-server").toString();
-
-        assertThat(product.runWith("COORDINATOR_ARCHIVE=make", server)).isEqualTo(new Ended(0, ""));
-
-        Ended loading = product.runWith("COORDINATOR_JAVA_OPTS=-Xlog:class+load:stdout", server, "--version");
-        assertThat(loading.output())
-                .containsPattern("dev\\.coordinator\\.server\\.node\\.Main source: shared objects file");
-    }
-
-    @Test
     void serverRunsAndStopsGracefully() throws Exception {
         List<Integer> ports = FreePorts.draw(2);
         Path log = scratch.resolve("dev.log");

@@ -16,7 +16,8 @@ import java.util.List;
 
 /**
  * Runs a cluster of three nodes in one process until each has responded, so that {@code -XX:DumpLoadedClassList} lists
- * the classes that a node needs. The launch script creates a class archive from the list.
+ * the classes that a node needs. {@code ClassArchiveIT} keeps that list in {@code classes.txt}, from which the launch
+ * script builds a class archive.
  */
 final class ServerCdsWarmup {
 

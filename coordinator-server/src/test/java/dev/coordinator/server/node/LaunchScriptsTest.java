@@ -234,7 +234,7 @@ final class LaunchScriptsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"run", "cron"})
+    @ValueSource(strings = {"run", "cron", "agent"})
     void aCommandThatWaitsStartsWithASmallHeapUnlessTheUserSizesIt(String command) throws Exception {
         assertThat(startOf("coordctl", Map.of(), "--endpoints", "n1:7400", command)
                         .get(0))

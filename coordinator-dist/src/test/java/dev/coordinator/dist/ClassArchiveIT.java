@@ -1,0 +1,155 @@
+package dev.coordinator.dist;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.coordinator.dist.Unpacked.Ended;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The class data sharing archives of an installed release. {@code -Dclasses=write} updates the lists of classes. */
+final class ClassArchiveIT {
+
+    private static final String OWN_CLASS_IS_SHARED = "dev.coordinator.cli.Coordctl source: shared objects file";
+
+    @TempDir
+    private Path scratch;
+
+    private Unpacked product;
+
+    @BeforeEach
+    void unpack() throws Exception {
+        product = new Unpacked(scratch);
+    }
+
+    @Test
+    void coordctlCreatesItsArchiveInTheBackgroundAndLoadsOnlyASafeAndCurrentOne() throws Exception {
+        Path cache = scratch.resolve("coordinator");
+
+        assertThat(classesOfCoordctl("manual")).doesNotContain(OWN_CLASS_IS_SHARED);
+        assertThat(cache).isEmptyDirectory();
+
+        assertThat(classesOfCoordctl("automatic")).doesNotContain(OWN_CLASS_IS_SHARED);
+        // It is written at the lowest priority, beside other tests.
+        await("the archive")
+                .atMost(Duration.ofMinutes(8))
+                .until(() -> !filesIn(cache, ".jsa").isEmpty()
+                        && filesIn(cache, ".list").isEmpty());
+        Path archive = filesIn(cache, ".jsa").get(0);
+        assertThat(classesOfCoordctl("manual"))
+                .contains(OWN_CLASS_IS_SHARED, "picocli.CommandLine source: shared objects file");
+
+        for (Path writable : List.of(archive, cache, scratch)) {
+            var before = Files.getPosixFilePermissions(writable);
+            Files.setPosixFilePermissions(writable, PosixFilePermissions.fromString("rwxrwx---"));
+            assertThat(classesOfCoordctl("manual")).as("%s", writable).doesNotContain(OWN_CLASS_IS_SHARED);
+            Files.setPosixFilePermissions(writable, before);
+        }
+
+        // Java itself wouldn't notice an update that keeps the size and the time of the jar.
+        assertThat(classesOfCoordctl("manual")).contains(OWN_CLASS_IS_SHARED);
+        String jar = product.file("lib/coordctl.jar").toString();
+        assertThat(product.run("sh", "-c", "cp -p \"$0\" \"$0.new\" && mv \"$0.new\" \"$0\"", jar)
+                        .status())
+                .isZero();
+        assertThat(classesOfCoordctl("manual")).doesNotContain(OWN_CLASS_IS_SHARED);
+    }
+
+    private String classesOfCoordctl(String mode) throws Exception {
+        Ended ended = product.run(
+                "env",
+                "XDG_CACHE_HOME=" + scratch,
+                "COORDCTL_ARCHIVE=" + mode,
+                "COORDCTL_JAVA_OPTS=-Xlog:class+load:stdout",
+                product.file("bin/coordctl").toString(),
+                "version");
+        assertThat(ended.status()).isZero();
+        return ended.output();
+    }
+
+    private static List<Path> filesIn(Path folder, String ending) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.filter(file -> file.toString().endsWith(ending)).toList();
+        }
+    }
+
+    @Test
+    void coordctlCreatesAnArchiveNextToItsJarOnRequest() throws Exception {
+        Ended made = product.runWith(
+                "COORDCTL_ARCHIVE=make", product.file("bin/coordctl").toString());
+
+        assertThat(made.status()).isZero();
+        assertThat(made.output()).startsWith("Made ").hasLineCount(1);
+        assertThat(product.file("lib/coordctl-" + System.getProperty("java.version") + ".jsa"))
+                .isNotEmptyFile();
+        assertThat(classesOfCoordctl("manual")).contains(OWN_CLASS_IS_SHARED);
+    }
+
+    @Test
+    void serverCreatesAnArchiveNextToItsJarsOnRequest() throws Exception {
+        String server = product.file("bin/coordinator-server").toString();
+
+        assertThat(product.runWith("COORDINATOR_ARCHIVE=make", server)).isEqualTo(new Ended(0, ""));
+
+        Ended loading = product.runWith("COORDINATOR_JAVA_OPTS=-Xlog:class+load:stdout", server, "--version");
+        assertThat(loading.output()).contains("dev.coordinator.server.node.Main source: shared objects file");
+    }
+
+    /** A main class among the options takes the place of the script's own. */
+    @Test
+    void theListOfCoordctlHasTheClassesThatCommandsLoad() throws Exception {
+        compareWithTraining(
+                "COORDCTL_JAVA_OPTS=%s -cp " + product.file("lib/coordctl.jar") + " dev.coordinator.cli.CliCdsWarmup",
+                "bin/coordctl",
+                "coordinator-cli/src/main/resources/dev/coordinator/cli/classes.txt");
+    }
+
+    @Test
+    void theListOfTheServerHasTheClassesThatANodeLoads() throws Exception {
+        compareWithTraining(
+                "COORDINATOR_JAVA_OPTS=%s -cp " + product.file("lib/server") + "/*"
+                        + " dev.coordinator.server.node.ServerCdsWarmup "
+                        + Files.createDirectory(scratch.resolve("nodes")),
+                "bin/coordinator-server",
+                "coordinator-server/src/main/resources/dev/coordinator/server/node/classes.txt");
+    }
+
+    private void compareWithTraining(String variable, String script, String listInSource) throws Exception {
+        Path recorded = scratch.resolve("classes");
+        Ended training = product.runWith(
+                variable.formatted("-XX:DumpLoadedClassList=" + recorded),
+                product.file(script).toString());
+        assertThat(training.status()).as(training.output()).isZero();
+        // An archived lambda that refers to a class as old as those of picocli would exclude its own class.
+        List<String> lines = Files.readAllLines(recorded).stream()
+                .filter(line -> !line.matches("#.*|@cp .*|@lambda-proxy .*picocli/.*"))
+                .map(line -> line.replaceFirst(" id: .*", ""))
+                .distinct()
+                .sorted(Comparator.comparing((String line) -> line.startsWith("@"))
+                        .thenComparing(Comparator.naturalOrder()))
+                .toList();
+        Path list = Path.of("..", listInSource);
+        if (System.getProperty("classes", "").equals("write")) {
+            Files.write(list, lines);
+        }
+
+        // Which classes are loaded varies a little with the timing, and those of the JDK vary with its version.
+        Set<String> listed = Set.copyOf(Files.readAllLines(list));
+        List<String> loaded = lines.stream()
+                .filter(line -> !line.matches("(@|java/|javax/|jdk/|sun/|com/sun/).*"))
+                .toList();
+        assertThat(loaded.stream().filter(name -> !listed.contains(name)))
+                .as("classes that %s lacks; update it with -Dclasses=write", listInSource)
+                .hasSizeLessThan(loaded.size() / 20);
+    }
+}
