@@ -44,13 +44,9 @@ public record JobEvent(
         return job.equals(other.job) && outcome == other.outcome && background == other.background;
     }
 
-    /** Whether it already tells of the latest run of the other event. A repeated run has the same due time. */
+    /** Whether it already tells of the latest run of the other event. */
     boolean covers(JobEvent other) {
-        boolean isRepetition = due == other.due
-                && instance.isPresent()
-                && other.instance.isPresent()
-                && !instance.equals(other.instance);
-        return isSimilarTo(other) && firstDue <= other.due && other.due <= due && !isRepetition;
+        return isSimilarTo(other) && firstDue <= other.due && other.due <= due;
     }
 
     /** Returns this event together with the runs of an earlier, similar one. */
