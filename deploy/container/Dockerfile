@@ -10,7 +10,7 @@ COPY deploy/container/coordinator.yaml /etc/coordinator/coordinator.yaml
 RUN install -d -m 0777 /var/lib/coordinator
 # COPY keeps the permissions with which the archive was unpacked.
 RUN chmod -R a+rX /opt/coordinator /etc/coordinator
-# Class data sharing archives, which halve the time of a start. Both commands also work without them.
+# Class data sharing archives, which shorten the start. Both commands also work without them.
 RUN COORDCTL_ARCHIVE=make /opt/coordinator/bin/coordctl; COORDINATOR_ARCHIVE=make /opt/coordinator/bin/coordinator-server || true
 RUN command -v curl >/dev/null || { echo "The base image has no curl, which the health checks need." >&2; exit 1; }
 
