@@ -284,18 +284,7 @@ class WatchdogTest {
             awaitEnd(process);
             await("the daemon").until(() -> nameOf(daemon).equals("sleep"));
             await("the work").until(() -> nameOf(child).equals("timeout"));
-            Watchdog watchdog = Watchdog.start(
-                    process.process().pid(),
-                    true,
-                    true,
-                    List.of(),
-                    new ProgramSessions(process.sessions().get(0)),
-                    lock,
-                    "TERM",
-                    TO_STOP,
-                    limits(0),
-                    () -> {},
-                    uptimeClock);
+            Watchdog watchdog = startOverdueWatchdog(process, List.of());
 
             await("the end of the work").until(() -> !isAlive(child));
             watchdog.kill();
@@ -345,18 +334,8 @@ class WatchdogTest {
         try {
             awaitEnd(process);
 
-            Watchdog watchdog = Watchdog.start(
-                    process.process().pid(),
-                    true,
-                    true,
-                    List.of("COORDINATOR_POOL=" + pool(), "COORDINATOR_EPOCH=17"),
-                    new ProgramSessions(process.sessions().get(0)),
-                    lock,
-                    "TERM",
-                    TO_STOP,
-                    limits(0),
-                    () -> {},
-                    uptimeClock);
+            Watchdog watchdog =
+                    startOverdueWatchdog(process, List.of("COORDINATOR_POOL=" + pool(), "COORDINATOR_EPOCH=17"));
 
             await("the end of the work").until(() -> !isAlive(child));
             watchdog.kill();
@@ -401,6 +380,22 @@ class WatchdogTest {
         } finally {
             ProcessHandle.of(child).ifPresent(ProcessHandle::destroy);
         }
+    }
+
+    /** Starts a further watchdog, whose deadlines have passed and which knows only the first session. */
+    private Watchdog startOverdueWatchdog(WatchedProcess process, List<String> variablesOfWork) throws IOException {
+        return Watchdog.start(
+                process.process().pid(),
+                true,
+                true,
+                variablesOfWork,
+                new ProgramSessions(process.sessions().get(0)),
+                lock,
+                "TERM",
+                TO_STOP,
+                limits(0),
+                () -> {},
+                uptimeClock);
     }
 
     private static String nameOf(long process) {
