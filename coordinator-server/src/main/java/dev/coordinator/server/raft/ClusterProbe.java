@@ -14,7 +14,6 @@ import dev.coordinator.server.raft.transport.PeerClient;
 import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
 import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcResponse;
 import dev.coordinator.server.raft.transport.PeerServer;
-import dev.coordinator.server.raft.transport.PeerServer.PeerHostVerifier;
 import dev.coordinator.server.replication.PeerTransport;
 import dev.coordinator.time.Time;
 import java.io.IOException;
@@ -149,7 +148,7 @@ public final class ClusterProbe {
     private PeerClient newClient() {
         JRaftProcessSetup.setSystemProperties();
         PeerClient client = new PeerClient(time);
-        settings.tls().ifPresent(client::enableTls);
+        settings.tls().ifPresent(client::enableTlsOfTheJdk);
         return client;
     }
 
@@ -229,8 +228,8 @@ public final class ClusterProbe {
         int others = settings.members().size() - 1;
         int minResponses = Math.min(others, settings.members().size() / 2 + 1);
         JRaftProcessSetup.setSystemProperties();
-        PeerServer server = new PeerServer(
-                PeerAddressResolver.endpoint(settings.bind()), settings.tls(), PeerHostVerifier.ANY, () -> {}, time);
+        PeerServer server =
+                PeerServer.withoutDataDirectory(PeerAddressResolver.endpoint(settings.bind()), settings.tls(), time);
         server.registerProcessor(new EmptyNodeProcessor());
         AtomicBoolean isOpen = new AtomicBoolean(true);
         // A running node would try to send its log here, without a pause.

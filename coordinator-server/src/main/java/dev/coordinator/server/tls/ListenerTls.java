@@ -45,8 +45,12 @@ public final class ListenerTls {
     private Instant sessionsForgotten;
     private boolean isDistrustLogged;
 
-    /** Key of the contexts of one listener. */
-    private record ContextKey(boolean server, List<String> protocols) {}
+    /**
+     * Key of the contexts of one listener.
+     *
+     * @param prefersBoringSsl whether it uses BoringSSL if the keys in the files allow that
+     */
+    private record ContextKey(boolean server, List<String> protocols, boolean prefersBoringSsl) {}
 
     /**
      * What was made from the files.
@@ -131,10 +135,26 @@ public final class ListenerTls {
     /**
      * The context for incoming connections.
      *
-     * @param protocols for ALPN, the preferred one first; empty: no ALPN, for the Raft port
+     * @param protocols for ALPN, the preferred one first; empty: for the Raft port, without ALPN and with the JDK, which
+     *     accepts whatever key another node has
      */
     public SslContext serverContext(List<String> protocols) {
-        return context(new ContextKey(true, List.copyOf(protocols)));
+        return context(new ContextKey(true, List.copyOf(protocols), !protocols.isEmpty()));
+    }
+
+    /** Whether BoringSSL is available, and supports the keys in use. Never blocks once such a context exists. */
+    public boolean allowsBoringSsl() {
+        return TlsProviders.of(files.value().material()) == SslProvider.OPENSSL;
+    }
+
+    /** The context for a connection from another node, with BoringSSL while this {@link #allowsBoringSsl}. */
+    public SslContext boringSslServerContext() {
+        return context(new ContextKey(true, List.of(), true));
+    }
+
+    /** Like {@link #clientContext}, with BoringSSL while this {@link #allowsBoringSsl}. It offers this name by ALPN. */
+    public SslContext boringSslClientContext(String protocol) {
+        return context(new ContextKey(false, List.of(protocol), true));
     }
 
     /**
@@ -142,7 +162,7 @@ public final class ListenerTls {
      * called.
      */
     public SslContext clientContext() {
-        return context(new ContextKey(false, List.of()));
+        return context(new ContextKey(false, List.of(), false));
     }
 
     /** The certificate in use, and whether the last change of the files was accepted. Never blocks. */
@@ -278,10 +298,8 @@ public final class ListenerTls {
     }
 
     private SslContext build(ContextKey kind, TlsMaterial from) throws ConfigurationException {
-        // Nodes have few connections to each other, and the JDK accepts whatever key another node has.
-        boolean servesClients = !kind.protocols().isEmpty();
-        SslProvider provider = servesClients ? TlsProviders.of(from) : SslProvider.JDK;
-        if (servesClients && !provider.equals(loggedProvider)) {
+        SslProvider provider = kind.prefersBoringSsl() ? TlsProviders.of(from) : SslProvider.JDK;
+        if (kind.prefersBoringSsl() && !provider.equals(loggedProvider)) {
             loggedProvider = provider;
             LOG.info(
                     "event=tls-provider listener={} provider={}",
@@ -290,9 +308,18 @@ public final class ListenerTls {
                             .map(why -> "JDK why=\"" + why + "\"")
                             .orElse("BoringSSL"));
         }
+        try {
+            return build(kind, from, provider);
+        } catch (ConfigurationException rejected) {
+            // BoringSSL parses certificates more strictly.
+            return build(kind, from, SslProvider.JDK);
+        }
+    }
+
+    private SslContext build(ContextKey kind, TlsMaterial from, SslProvider provider) throws ConfigurationException {
         return kind.server()
                 ? SslContextFactory.server(sources, from, kind.protocols(), provider, time)
-                : SslContextFactory.client(sources, from, time);
+                : SslContextFactory.client(sources, from, kind.protocols(), provider, time);
     }
 
     /**
@@ -344,6 +371,11 @@ public final class ListenerTls {
         @Override
         protected SslHandler newHandler(ByteBufAllocator allocator, boolean startTls) {
             return current.newHandler(allocator);
+        }
+
+        @Override
+        protected SslHandler newHandler(ByteBufAllocator allocator, String peerHost, int peerPort, boolean startTls) {
+            return current.newHandler(allocator, peerHost, peerPort);
         }
 
         @Override

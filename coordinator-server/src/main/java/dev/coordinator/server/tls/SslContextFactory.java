@@ -4,6 +4,7 @@ import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.time.Time;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.OpenSslSessionContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -41,6 +42,31 @@ final class SslContextFactory {
                             case OPTIONAL -> ClientAuth.OPTIONAL;
                             case REQUIRED -> ClientAuth.REQUIRE;
                         });
+        return build(sources, builder.sslProvider(provider), tlsMaterial, protocols, time);
+    }
+
+    static SslContext client(
+            TlsFiles sources, TlsMaterial tlsMaterial, List<String> protocols, SslProvider provider, Time time)
+            throws ConfigurationException {
+        SslContext context = build(
+                sources,
+                SslContextBuilder.forClient()
+                        .sslProvider(provider)
+                        .keyManager(tlsMaterial.key(), chain(tlsMaterial))
+                        .endpointIdentificationAlgorithm("HTTPS"),
+                tlsMaterial,
+                protocols,
+                time);
+        // Nodes rarely connect to each other, so they check the certificate each time.
+        if (context.sessionContext() instanceof OpenSslSessionContext sessions) {
+            sessions.setSessionCacheEnabled(false);
+        }
+        return context;
+    }
+
+    private static SslContext build(
+            TlsFiles sources, SslContextBuilder builder, TlsMaterial tlsMaterial, List<String> protocols, Time time)
+            throws ConfigurationException {
         if (!protocols.isEmpty()) {
             builder.applicationProtocolConfig(new ApplicationProtocolConfig(
                     ApplicationProtocolConfig.Protocol.ALPN,
@@ -48,22 +74,6 @@ final class SslContextFactory {
                     ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
                     protocols));
         }
-        return build(sources, builder.sslProvider(provider), tlsMaterial, time);
-    }
-
-    static SslContext client(TlsFiles sources, TlsMaterial tlsMaterial, Time time) throws ConfigurationException {
-        return build(
-                sources,
-                SslContextBuilder.forClient()
-                        .sslProvider(SslProvider.JDK)
-                        .keyManager(tlsMaterial.key(), chain(tlsMaterial))
-                        .endpointIdentificationAlgorithm("HTTPS"),
-                tlsMaterial,
-                time);
-    }
-
-    private static SslContext build(TlsFiles sources, SslContextBuilder builder, TlsMaterial tlsMaterial, Time time)
-            throws ConfigurationException {
         try {
             if (!tlsMaterial.authorities().isEmpty()) {
                 builder.trustManager(new RecentChains(TlsMaterial.trustManager(tlsMaterial.authorities()), time));

@@ -21,7 +21,6 @@ import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
 import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcResponse;
 import dev.coordinator.server.raft.transport.PeerServer;
 import dev.coordinator.server.raft.transport.PeerServer.PeerHostVerifier;
-import dev.coordinator.server.raft.transport.PeerTls;
 import dev.coordinator.server.raft.transport.RecordingReplyCallback;
 import dev.coordinator.server.raft.transport.ReplacementNotice;
 import dev.coordinator.server.tls.CertificateRoles;
@@ -30,8 +29,6 @@ import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.server.tls.TlsFiles;
 import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;
 import dev.coordinator.testing.ManualTime;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,6 +45,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Mutual TLS between nodes: both sides reject any other peer before they read its first message. */
 final class PeerTlsTest {
@@ -85,6 +84,36 @@ final class PeerTlsTest {
         HostPort there = serve(Optional.of(tls(authority.node("n1"), "n1")));
 
         assertReached(client(Optional.of(tls(authority.node("n2"), "n2"))), there);
+    }
+
+    /** The other node and the authority have keys that BoringSSL accepts, so that node tries it first. */
+    @ParameterizedTest
+    @ValueSource(strings = {"Ed25519", "P-521"})
+    void aNodeWithAKeyThatBoringSslRejectsReachesTheOthersAndIsReached(String key) throws Exception {
+        TestAuthority.Leaf leaf = authority.node("n1");
+        ListenerTls unusual = tls(key.equals("P-521") ? leaf.p521() : leaf.ed25519(), "n1");
+        ListenerTls usual = tls(authority.node("n2"), "n2");
+
+        assertReached(client(Optional.of(usual)), serve(Optional.of(unusual)));
+        assertReached(client(Optional.of(unusual)), serve(Optional.of(usual)));
+        assertThat(refused).hasValue(0);
+    }
+
+    @Test
+    void aNodeIsReachedAfterItsKeyWasReplacedByOneThatBoringSslRejects() throws Exception {
+        ListenerTls changing = tls(authority.node("n1"), "n1");
+        ListenerTls usual = tls(authority.node("n2"), "n2");
+        HostPort there = serve(Optional.of(changing));
+        PeerClient ofChanging = client(Optional.of(changing));
+
+        authority.node("n1").ed25519().writeTo(folder, "n1");
+        changing.tick();
+        changing.tick();
+
+        assertThat(changing.allowsBoringSsl()).isFalse();
+        assertReached(client(Optional.of(usual)), there);
+        assertReached(ofChanging, serve(Optional.of(usual)));
+        assertThat(refused).hasValue(0);
     }
 
     @Test
@@ -148,24 +177,6 @@ final class PeerTlsTest {
         PeerClient client = client(Optional.empty());
 
         assertRejected(client, there);
-    }
-
-    @Test
-    void connectionThatClosesWithoutAByteIsNotReported() throws Exception {
-        PeerTls server =
-                PeerTls.forServer(tls(authority.node("n1"), "n1"), any -> true, refused::incrementAndGet, time);
-        EmbeddedChannel silent = new EmbeddedChannel();
-        server.addTo(silent.pipeline());
-        silent.pipeline().firstContext().close().sync();
-        silent.runPendingTasks();
-        assertThat(refused).hasValue(0);
-
-        EmbeddedChannel aborted = new EmbeddedChannel();
-        server.addTo(aborted.pipeline());
-        aborted.writeInbound(Unpooled.wrappedBuffer(new byte[] {0x16}));
-        aborted.pipeline().firstContext().close().sync();
-        aborted.runPendingTasks();
-        assertThat(refused).hasValue(1);
     }
 
     @Test

@@ -13,8 +13,8 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.common.net.EventLoops;
 import dev.coordinator.server.cluster.RoutedAddress;
+import dev.coordinator.server.raft.transport.PeerAuthHandler.Verdict;
 import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
-import dev.coordinator.server.raft.transport.PeerTls.PeerAuthHandler;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.time.Time;
 import io.netty.bootstrap.Bootstrap;
@@ -96,7 +96,7 @@ public final class PeerClient implements RpcClient {
 
     private Function<Endpoint, Optional<Endpoint>> addressResolver = Optional::of;
     private Consumer<Endpoint> connectedListener = peer -> {};
-    private Optional<PeerTls> tls = Optional.empty();
+    private Optional<PeerClientTls> tls = Optional.empty();
     private Function<Object, CompletableFuture<Boolean>> permission = request -> ALLOWED;
     private Interceptor interceptor = Interceptor.NONE;
     private volatile boolean closed;
@@ -139,7 +139,12 @@ public final class PeerClient implements RpcClient {
 
     /** Enables TLS: peers must authenticate before anything is sent to them. To be called before the first request. */
     public void enableTls(ListenerTls listener) {
-        tls = Optional.of(PeerTls.forClient(listener, time));
+        tls = Optional.of(new PeerClientTls(listener, true, time));
+    }
+
+    /** Like {@link #enableTls}, for a process that has no data directory into which BoringSSL could be unpacked. */
+    public void enableTlsOfTheJdk(ListenerTls listener) {
+        tls = Optional.of(new PeerClientTls(listener, false, time));
     }
 
     @Override
@@ -165,7 +170,7 @@ public final class PeerClient implements RpcClient {
         try {
             Optional<Endpoint> target = closed ? Optional.empty() : addressResolver.apply(peer);
             if (target.isPresent() && !connections.containsKey(target.get())) {
-                refused = !tryConnect(peer, target.get());
+                refused = !tryConnect(peer, target.get(), true);
             }
             if (checkConnection(peer)) {
                 connectedListener.accept(peer);
@@ -186,7 +191,7 @@ public final class PeerClient implements RpcClient {
     }
 
     /** False if the remote side is not a peer. */
-    private boolean tryConnect(Endpoint peer, Endpoint target) throws InterruptedException {
+    private boolean tryConnect(Endpoint peer, Endpoint target, boolean isFirstAttempt) throws InterruptedException {
         InetSocketAddress address = RoutedAddress.of(target.getIp(), target.getPort());
         if (address.isUnresolved()) {
             LOG.debug("event=not-connected place={} why=\"unknown host name\"", target);
@@ -198,7 +203,7 @@ public final class PeerClient implements RpcClient {
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-                .handler(new ClientChannelInitializer(target))
+                .handler(new ClientChannelInitializer(target, isFirstAttempt))
                 .connect(address)
                 .await();
         if (!connecting.isSuccess()) {
@@ -209,9 +214,10 @@ public final class PeerClient implements RpcClient {
             return true;
         }
         Channel channel = connecting.channel();
-        if (!awaitAuthentication(channel)) {
+        Verdict verdict = awaitAuthentication(channel);
+        if (verdict != Verdict.ACCEPTED) {
             ChannelFuture unused = channel.close();
-            return false;
+            return verdict == Verdict.TRY_THE_JDK && !closed && tryConnect(peer, target, false);
         }
         PeerConnection connection = channel.pipeline().get(PeerConnection.class);
         connections.put(target, connection);
@@ -236,12 +242,13 @@ public final class PeerClient implements RpcClient {
     }
 
     /** Waits for the handshake, so that nothing is sent into one with an unknown result. */
-    private boolean awaitAuthentication(Channel channel) throws InterruptedException {
+    private Verdict awaitAuthentication(Channel channel) throws InterruptedException {
         try {
             return tls.isEmpty()
-                    || time.get(PeerAuthHandler.authenticated(channel), Duration.ofMillis(PeerTls.HANDSHAKE_MILLIS));
+                    ? Verdict.ACCEPTED
+                    : time.get(PeerAuthHandler.verdict(channel), Duration.ofMillis(PeerClientTls.HANDSHAKE_MILLIS));
         } catch (TimeoutException | ExecutionException failed) {
-            return false;
+            return Verdict.REJECTED;
         }
     }
 
@@ -353,15 +360,17 @@ public final class PeerClient implements RpcClient {
     private final class ClientChannelInitializer extends ChannelInitializer<Channel> {
 
         private final Endpoint target;
+        private final boolean isFirstAttempt;
 
-        ClientChannelInitializer(Endpoint target) {
+        ClientChannelInitializer(Endpoint target, boolean isFirstAttempt) {
             this.target = target;
+            this.isFirstAttempt = isFirstAttempt;
         }
 
         @Override
         protected void initChannel(Channel channel) {
             ChannelPipeline pipeline = channel.pipeline();
-            tls.ifPresent(peerTls -> peerTls.addTo(pipeline, target));
+            tls.ifPresent(peerTls -> peerTls.addTo(pipeline, target, isFirstAttempt));
             pipeline.addLast(
                     new IdleStateHandler(KEEPALIVE_SECONDS, 0, 0),
                     PeerFrameCodec.decoder(),

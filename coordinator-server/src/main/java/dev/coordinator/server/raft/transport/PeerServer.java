@@ -11,7 +11,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.common.net.EventLoops;
 import dev.coordinator.common.net.RateLimiter;
 import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
-import dev.coordinator.server.raft.transport.PeerTls.PeerAuthHandler;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.server.tls.SubjectAlternativeNames;
 import dev.coordinator.time.Time;
@@ -26,7 +25,6 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
@@ -74,7 +72,7 @@ public final class PeerServer implements RpcServer {
     private final EventLoops acceptLoop = EventLoops.start("raft-accept", 1);
     private final EventLoops ioLoops = EventLoops.start("raft-in", THREADS);
     private final PeerHostVerifier hosts;
-    private final Optional<PeerTls> tls;
+    private final Optional<PeerServerTls> tls;
     private final Runnable meter;
 
     /** Certificates of connected peers, and whether each was ever that of a known node. */
@@ -91,13 +89,28 @@ public final class PeerServer implements RpcServer {
      * @param meter runs for each rejected peer
      */
     public PeerServer(Endpoint bind, Optional<ListenerTls> tls, PeerHostVerifier hosts, Runnable meter, Time time) {
+        this(bind, tls, true, hosts, meter, time);
+    }
+
+    /** A server that accepts any host, for a process that has no data directory into which BoringSSL could be unpacked. */
+    public static PeerServer withoutDataDirectory(Endpoint bind, Optional<ListenerTls> tls, Time time) {
+        return new PeerServer(bind, tls, false, PeerHostVerifier.ANY, () -> {}, time);
+    }
+
+    private PeerServer(
+            Endpoint bind,
+            Optional<ListenerTls> tls,
+            boolean prefersBoringSsl,
+            PeerHostVerifier hosts,
+            Runnable meter,
+            Time time) {
         this.address = new InetSocketAddress(bind.getIp(), bind.getPort());
         this.hosts = hosts;
         this.logLimiter = RateLimiter.ofLogLines(time);
         this.noticeLogLimiter = RateLimiter.ofLogLines(time);
         this.meter = meter;
-        this.tls = tls.map(ours ->
-                PeerTls.forServer(ours, certificate -> isAdmitted(certificate) || notice.isPresent(), meter, time));
+        this.tls = tls.map(ours -> new PeerServerTls(
+                ours, prefersBoringSsl, certificate -> isAdmitted(certificate) || notice.isPresent(), meter, time));
     }
 
     /**
@@ -143,11 +156,9 @@ public final class PeerServer implements RpcServer {
     }
 
     private static boolean isOf(X509Certificate certificate, Channel channel) {
-        SslHandler handler = channel.pipeline().get(SslHandler.class);
-        return handler != null
-                && PeerAuthHandler.peerCertificate(handler)
-                        .filter(certificate::equals)
-                        .isPresent();
+        return PeerAuthHandler.peerCertificate(channel)
+                .filter(certificate::equals)
+                .isPresent();
     }
 
     @Override
@@ -257,13 +268,11 @@ public final class PeerServer implements RpcServer {
         /** Without a notice, only members get through the handshake. */
         private boolean isMember() {
             if (!isMember) {
-                SslHandler handler = channel.pipeline().get(SslHandler.class);
                 isMember = tls.isEmpty()
                         || notice.isEmpty()
-                        || (handler != null
-                                && PeerAuthHandler.peerCertificate(handler)
-                                        .filter(PeerServer.this::isAdmitted)
-                                        .isPresent());
+                        || PeerAuthHandler.peerCertificate(channel)
+                                .filter(PeerServer.this::isAdmitted)
+                                .isPresent();
             }
             return isMember;
         }
@@ -337,7 +346,7 @@ public final class PeerServer implements RpcServer {
         }
 
         /**
-         * Ordinary ends of connections, and rejected ones, which {@link PeerTls.PeerAuthHandler} has already logged.
+         * Ordinary ends of connections, and rejected ones, which {@link PeerAuthHandler} has already logged.
          */
         private static boolean isOrdinaryDisconnect(Throwable cause) {
             return cause.getCause() instanceof SSLException

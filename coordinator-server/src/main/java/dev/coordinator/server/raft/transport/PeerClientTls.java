@@ -1,0 +1,51 @@
+package dev.coordinator.server.raft.transport;
+
+import com.alipay.sofa.jraft.util.Endpoint;
+import dev.coordinator.common.net.RateLimiter;
+import dev.coordinator.server.cluster.HostPort;
+import dev.coordinator.server.tls.ListenerTls;
+import dev.coordinator.time.Time;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import java.util.Optional;
+
+/**
+ * TLS of the connections that this node opens to others.
+ *
+ * <p>BoringSSL needs less CPU than the JDK, but rejects some keys, and a node can't know the key of another one before
+ * the handshake. So the first attempt uses BoringSSL, and says so to {@link PeerServerTls}. If its handshake fails, a
+ * second one uses the JDK.
+ */
+final class PeerClientTls {
+
+    /** Limit for the whole handshake; a machine short of CPU needs a second. */
+    static final long HANDSHAKE_MILLIS = 5_000;
+
+    /** Offered by ALPN, and never selected. Nodes of release 1.1.0 and earlier ignore it. */
+    static final String USES_BORINGSSL = "coordinator-boringssl";
+
+    private final ListenerTls tls;
+    private final SslContext jdk;
+    private final Optional<SslContext> boringSsl;
+    private final RateLimiter logLimiter;
+
+    /** @param prefersBoringSsl whether to load its native library, and to use it where the keys allow that */
+    PeerClientTls(ListenerTls tls, boolean prefersBoringSsl, Time time) {
+        this.tls = tls;
+        this.jdk = tls.clientContext();
+        this.boringSsl = prefersBoringSsl ? Optional.of(tls.boringSslClientContext(USES_BORINGSSL)) : Optional.empty();
+        this.logLimiter = RateLimiter.ofLogLines(time);
+    }
+
+    /** Adds TLS to a connection to {@code called}. TLS itself checks that the certificate names that host. */
+    void addTo(ChannelPipeline pipeline, Endpoint called, boolean isFirstAttempt) {
+        Optional<SslContext> preferred = boringSsl.filter(context -> isFirstAttempt && tls.allowsBoringSsl());
+        SslHandler handler = preferred
+                .orElse(jdk)
+                .newHandler(pipeline.channel().alloc(), HostPort.withoutLastDot(called.getIp()), called.getPort());
+        handler.setHandshakeTimeoutMillis(HANDSHAKE_MILLIS);
+        pipeline.addLast(
+                handler, new PeerAuthHandler(preferred.isPresent(), certificate -> true, () -> {}, logLimiter));
+    }
+}
