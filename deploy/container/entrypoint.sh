@@ -76,4 +76,6 @@ if [[ ! -e $COORDINATOR_NODE_DATA_DIR/identity ]]; then
     wait $!
   fi
 fi
+# An image that was built without a container engine has no class archive. The node then keeps one in its volume.
+export COORDINATOR_ARCHIVE=${COORDINATOR_ARCHIVE:-$COORDINATOR_NODE_DATA_DIR/classes}
 exec coordinator-server --config "$config"

@@ -153,16 +153,30 @@ logged() {
 
 alone=(COORDINATOR_NODE_ID=alone COORDINATOR_CLUSTER_ID=alone COORDINATOR_INSECURE=true
   COORDINATOR_CLUSTER_NODES='[{id: alone, raft: "127.0.0.1:7401", api: "127.0.0.1:7400"}]')
+has_archive() {
+  compgen -G "$work/alone.data/classes/*.jsa"
+}
+uses_archive() {
+  grep -q '/classes/.*\.jsa$' "/proc/$(first alone)/maps"
+}
 start alone "${alone[@]}"
 await "a node starts without a configuration file" is_healthy alone
 ! inside alone touch /opt/file 2>/dev/null || fail "the root file system is writable"
 epoch_at alone >/dev/null
+await "it creates a class archive in its volume" has_archive
 stop alone TERM 143
 start alone "${alone[@]}"
 await "it starts again with its data" is_healthy alone
+uses_archive || fail "the node doesn't use its class archive"
 await "it has kept the pool" inside alone coordctl pool demo
 stop alone TERM 143
 echo "ok: TERM ends it with status 143"
+
+chmod g+w "$work"/alone.data/classes/*.jsa
+start alone "${alone[@]}"
+await "it starts if other users can write its archive" is_healthy alone
+! uses_archive || fail "the node uses an archive that other users can write"
+stop alone TERM 143
 
 # --- Three nodes --------------------------------------------------------------------------------------------------------
 
@@ -172,7 +186,7 @@ start_node() { # NAME VARIABLE=VALUE...
   local host=127.0.0.${1#n}
   start "$1" COORDINATOR_NODE_ID="$1" COORDINATOR_CLUSTER_ID=three COORDINATOR_CLUSTER_NODES="$nodes" \
     COORDINATOR_API_LISTEN="$host:7400" COORDINATOR_RAFT_LISTEN="$host:7401" COORDINATOR_HTTP_LISTEN="$host:7402" \
-    "${@:2}"
+    COORDINATOR_ARCHIVE=manual "${@:2}"
 }
 leader() {
   inside "$1" coordctl status -o json | jq -er '.leaderId | select(length > 0)'

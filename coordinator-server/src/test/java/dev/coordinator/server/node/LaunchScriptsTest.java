@@ -163,10 +163,36 @@ final class LaunchScriptsTest {
 
     @Test
     void serialCollectorIsOnlyForTheDefaultHeap() throws Exception {
-        assertThat(arguments("")).contains("-XX:+UseSerialGC -XX:NewRatio=5");
+        assertThat(arguments("")).contains("-XX:+UseSerialGC -Xmn10m");
         assertThat(arguments("-Xmx2g")).doesNotContain("SerialGC");
         assertThat(arguments("-XX:+UseZGC")).doesNotContain("SerialGC");
         assertThat(arguments("", "JAVA_TOOL_OPTIONS", "-XX:+UseG1GC")).doesNotContain("SerialGC");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "-Xmn64m",
+                "-Xms400m",
+                "-XX:NewRatio=2",
+                "-XX:MaxNewSize=64m",
+                "-XX:MaxRAM=32m -XX:MinRAMPercentage=50"
+            })
+    void youngGenerationIsFixedOnlyIfTheUserHasNotSizedIt(String given) throws Exception {
+        assertThat(arguments("", "JAVA_TOOL_OPTIONS", given)).doesNotContain("-Xmn");
+    }
+
+    /** Java would not start with one thread for two compilers. */
+    @ParameterizedTest
+    @ValueSource(strings = {"coordinator-server", "coordctl"})
+    void oneCompilerThreadIsOnlyForTheQuickCompiler(String script) throws Exception {
+        String both = "-XX:TieredStopAtLevel=4";
+
+        assertThat(startOf(script, Map.of()).get(0)).contains("-XX:CICompilerCount=1");
+        for (Map<String, String> given : List.of(
+                Map.of("COORDINATOR_JAVA_OPTS", both, "COORDCTL_JAVA_OPTS", both), Map.of("_JAVA_OPTIONS", both))) {
+            assertThat(startOf(script, given).get(0)).doesNotContain("CICompilerCount");
+        }
     }
 
     @ParameterizedTest
@@ -180,14 +206,14 @@ final class LaunchScriptsTest {
                 .doesNotContain("-Xmx", "SerialGC");
         assertThat(arguments("", variable, "-XX:NewRatio=2 -XX:+UsePerfData -XX:+DisableExplicitGC"))
                 .contains("-Xms192m -Xmx512m -XX:+UseSerialGC")
-                .doesNotContain("NewRatio", "UsePerfData");
+                .doesNotContain("NewRatio", "-Xmn", "UsePerfData");
         assertThat(arguments("", variable, "-XX:+UnlockDiagnosticVMOptions -XX:+DebugNonSafepoints"))
                 .containsSubsequence("-XX:+UnlockDiagnosticVMOptions", "-XX:GuaranteedSafepointInterval");
     }
 
     @Test
     void containersGetTheTuningOfHosts() throws Exception {
-        String tuning = "-Xms192m -XX:+UseSerialGC -XX:NewRatio=5";
+        String tuning = "-Xms192m -XX:+UseSerialGC -Xmn10m";
 
         assertThat(inContainer("-XX:MaxRAM=512m")).contains(tuning, "MaxRAMPercentage=50");
         assertThat(inContainer("-XX:MaxRAM=1g")).contains(tuning).doesNotContain("-Xmx");
