@@ -47,11 +47,6 @@
       <artifactId>rocksdbjni</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
-      <scope>runtime</scope>
-    </dependency>
 
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -123,19 +118,19 @@
             </configuration>
           </execution>
           <execution>
-            <!-- target/native/jna-VERSION.jar -->
-            <id>jna</id>
+            <!-- target/native/rocksdbjni-VERSION-linux-ARCHITECTURE.jar, named like the native jars of Netty -->
+            <id>rocksdb-native</id>
             <phase>prepare-package</phase>
             <goals>
               <goal>single</goal>
             </goals>
             <configuration>
               <descriptors>
-                <descriptor>src/assembly/jna.xml</descriptor>
+                <descriptor>src/assembly/rocksdb-x86_64.xml</descriptor>
+                <descriptor>src/assembly/rocksdb-aarch_64.xml</descriptor>
               </descriptors>
               <outputDirectory>${project.build.directory}/native</outputDirectory>
-              <finalName>jna-${jna.version}</finalName>
-              <appendAssemblyId>false</appendAssemblyId>
+              <finalName>rocksdbjni-${rocksdb.version}</finalName>
               <attach>false</attach>
             </configuration>
           </execution>

@@ -263,6 +263,8 @@
             <manifestEntries>
               <!-- For the native code of RocksDB and epoll. Without it, newer JDKs print a warning. -->
               <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+              <!-- Only in an installed release. Maven appends the libraries, and Java ignores the files that don't exist. -->
+              <Class-Path>../coordctl.jar rocksdbjni-${rocksdb.version}-linux-x86_64.jar rocksdbjni-${rocksdb.version}-linux-aarch_64.jar</Class-Path>
             </manifestEntries>
           </archive>
         </configuration>

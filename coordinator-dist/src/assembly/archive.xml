@@ -21,8 +21,49 @@
       <directory>../coordinator-server/target/dist/lib</directory>
       <outputDirectory>lib/server</outputDirectory>
       <excludes>
+        <!-- Replaced by the jars of the next set. -->
         <exclude>rocksdbjni-*.jar</exclude>
+        <!-- The server takes these from lib/coordctl.jar. LibrariesIT reports one that is shipped twice, or not at all. -->
+        <exclude>animal-sniffer-annotations-*.jar</exclude>
+        <exclude>annotations-*.jar</exclude>
+        <exclude>coordinator-common-*.jar</exclude>
+        <exclude>coordinator-gateway-*.jar</exclude>
+        <exclude>coordinator-proto-*.jar</exclude>
+        <exclude>coordinator-time-*.jar</exclude>
+        <exclude>error_prone_annotations-*.jar</exclude>
+        <exclude>failureaccess-*.jar</exclude>
+        <exclude>grpc-api-*.jar</exclude>
+        <exclude>grpc-context-*.jar</exclude>
+        <exclude>grpc-core-*.jar</exclude>
+        <exclude>grpc-inprocess-*.jar</exclude>
+        <exclude>grpc-netty-*.jar</exclude>
+        <exclude>grpc-protobuf-*.jar</exclude>
+        <exclude>grpc-stub-*.jar</exclude>
+        <exclude>grpc-util-*.jar</exclude>
+        <exclude>gson-*.jar</exclude>
+        <exclude>guava-*.jar</exclude>
+        <exclude>j2objc-annotations-*.jar</exclude>
         <exclude>jna-*.jar</exclude>
+        <exclude>jspecify-*.jar</exclude>
+        <exclude>jsr305-*.jar</exclude>
+        <exclude>listenablefuture-*.jar</exclude>
+        <exclude>netty-buffer-*.jar</exclude>
+        <exclude>netty-codec-base-*.jar</exclude>
+        <exclude>netty-codec-compression-*.jar</exclude>
+        <exclude>netty-codec-http-*.jar</exclude>
+        <exclude>netty-codec-http2-*.jar</exclude>
+        <exclude>netty-codec-socks-*.jar</exclude>
+        <exclude>netty-common-*.jar</exclude>
+        <exclude>netty-handler-*.jar</exclude>
+        <exclude>netty-resolver-*.jar</exclude>
+        <exclude>netty-transport-4.*.jar</exclude>
+        <exclude>netty-transport-classes-epoll-*.jar</exclude>
+        <exclude>netty-transport-native-unix-common-*.jar</exclude>
+        <exclude>perfmark-api-*.jar</exclude>
+        <exclude>picocli-*.jar</exclude>
+        <exclude>proto-google-common-protos-*.jar</exclude>
+        <exclude>protobuf-java-*.jar</exclude>
+        <exclude>snakeyaml-engine-*.jar</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

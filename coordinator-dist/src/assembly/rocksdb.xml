@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- RocksDB without the native libraries of other platforms, which are two thirds of the archive. -->
+<!-- RocksDB without its native libraries, of which most are for other platforms. -->
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0"
           xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
           xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 https://maven.apache.org/xsd/assembly-2.2.0.xsd">
@@ -18,8 +18,6 @@
       <unpackOptions>
         <includes>
           <include>org/**</include>
-          <include>librocksdbjni-linux64.so</include>
-          <include>librocksdbjni-linux-aarch64.so</include>
         </includes>
       </unpackOptions>
     </dependencySet>

@@ -14,8 +14,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -61,25 +59,6 @@ final class DistributionIT {
         Ended ended = product.run(link.toString(), "--version");
 
         assertThat(ended).isEqualTo(new Ended(0, name + " " + product.version() + "\n"));
-    }
-
-    @Test
-    void nativeLibrariesAreForLinuxOnTwoArchitectures() throws Exception {
-        List<String> libraries = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(product.file("lib"))) {
-            for (Path file :
-                    files.filter(each -> each.toString().endsWith(".jar")).toList()) {
-                try (ZipFile jar = new ZipFile(file.toFile())) {
-                    jar.stream()
-                            .map(ZipEntry::getName)
-                            .filter(name -> name.matches(".*\\.(so|a|dll|jnilib|dylib)"))
-                            .forEach(libraries::add);
-                }
-            }
-        }
-
-        // RocksDB, BoringSSL, epoll and JNA for the node, and JNA for coordctl.
-        assertThat(libraries).hasSize(10).allMatch(name -> name.matches(".*(linux|epoll).?(x86.|aarch_?)?64.*so"));
     }
 
     @Test

@@ -88,9 +88,10 @@ final class ThirdPartyIT {
     }
 
     @Test
-    void sbomOfTheServerListsTheJarsInItsFolder() throws Exception {
+    void sbomOfTheServerListsItsLibraries() throws Exception {
         List<String> jars;
-        try (Stream<Path> files = Files.list(product.file("lib/server"))) {
+        // LibrariesIT checks that the installed server has the same ones, some of them in coordctl.jar.
+        try (Stream<Path> files = Files.list(Path.of("../coordinator-server/target/dist/lib"))) {
             jars = files.map(file -> file.getFileName().toString())
                     .filter(name -> !name.startsWith(OWN))
                     .toList();
