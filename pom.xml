@@ -118,13 +118,14 @@
          on the same processors as the nodes, where the optimizing compiler would occupy one of them. -->
     <run>none</run>
     <long.skip>true</long.skip>
-    <long.names>applications|benchmarks|console|crash|faults|figures|fuzz|hostile|jobs|leader-loss|liveness|membership|model|mutants|peers|scale|screenshots|site|site-layouts|soak|storm|upgrade</long.names>
+    <long.names>applications|benchmarks|console|crash|faults|figures|footprint|fuzz|hostile|jobs|leader-loss|liveness|membership|model|mutants|peers|scale|screenshots|site|site-layouts|soak|storm|upgrade</long.names>
     <long.applications>${test.jit}</long.applications>
     <long.benchmarks>-XX:+UseParallelGC</long.benchmarks>
     <long.console>${test.jit}</long.console>
     <long.crash>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</long.crash>
     <long.faults>${test.jit}</long.faults>
     <long.figures>-XX:TieredStopAtLevel=1</long.figures>
+    <long.footprint>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms2g -Xmx2g</long.footprint>
     <long.fuzz>-XX:+UseParallelGC</long.fuzz>
     <long.hostile>-XX:TieredStopAtLevel=1</long.hostile>
     <long.jobs>${test.jit} -Djobs.faults=200 -Dcron.faults=100</long.jobs>

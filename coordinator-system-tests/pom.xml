@@ -56,6 +56,20 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- Only so that it is built first: the long runs install its archive. -->
+    <dependency>
+      <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-dist</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Only so that they are built first: the tests of applications use their jars. -->
     <dependency>
       <groupId>dev.coordinator</groupId>
@@ -159,6 +173,12 @@
           <execution>
             <id>long</id>
             <phase>integration-test</phase>
+            <configuration>
+              <systemPropertyVariables>
+                <!-- Nodes and commands run from the installed archive, not from the source tree. -->
+                <installed>true</installed>
+              </systemPropertyVariables>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -2,6 +2,7 @@ package dev.coordinator.cli.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
@@ -13,6 +14,7 @@ import dev.coordinator.v1.Role;
 import dev.coordinator.v1.SessionRequest;
 import dev.coordinator.v1.SessionResponse;
 import io.grpc.CallOptions;
+import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
@@ -49,14 +51,19 @@ final class AwaitedWrites implements AutoCloseable {
     }
 
     AwaitedWrites(ComparedClusters clusters) {
-        for (String node : clusters.own().endpoints()) {
-            sessions.add(new Session(open(node, clusters)));
-        }
-        clusters.etcd().addresses().forEach(node -> etcd.add(open(node, clusters)));
+        this(clusters.own(), clusters.credentials());
+        clusters.etcd().addresses().forEach(node -> etcd.add(open(node, clusters.credentials())));
     }
 
-    private ManagedChannel open(String address, ComparedClusters clusters) {
-        ManagedChannel channel = NettyChannelBuilder.forTarget(address, clusters.credentials())
+    /** Without etcd, so only for {@link #usePool}. */
+    AwaitedWrites(NodeCluster nodes, ChannelCredentials credentials) {
+        for (String node : nodes.endpoints()) {
+            sessions.add(new Session(open(node, credentials)));
+        }
+    }
+
+    private ManagedChannel open(String address, ChannelCredentials credentials) {
+        ManagedChannel channel = NettyChannelBuilder.forTarget(address, credentials)
                 .directExecutor()
                 .build();
         channels.add(channel);
@@ -80,7 +87,8 @@ final class AwaitedWrites implements AutoCloseable {
         return measured;
     }
 
-    private void usePool(int round, Latencies latencies) throws InterruptedException {
+    /** Measures one grant, one write and one handover, in a pool that only this round uses. */
+    void usePool(int round, Latencies latencies) throws InterruptedException {
         String pool = "awaited-" + round;
         Session first = sessions.get(round % 3);
         Session second = sessions.get((round + 1 + round / 3 % 2) % 3);

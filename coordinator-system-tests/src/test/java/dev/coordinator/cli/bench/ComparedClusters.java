@@ -6,6 +6,7 @@ import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.NodeCluster;
+import dev.coordinator.system.harness.ServerProcess;
 import io.grpc.ChannelCredentials;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettySslContextChannelCredentials;
@@ -39,7 +40,13 @@ final class ComparedClusters implements AutoCloseable {
 
     /** Starts only the nodes of Coordinator. */
     static NodeCluster startOwn(Path folder) throws IOException, InterruptedException {
+        return startOwn(ServerProcess.THIS_RELEASE, folder);
+    }
+
+    /** @param release a built checkout, or the root of an installed release */
+    static NodeCluster startOwn(Path release, Path folder) throws IOException, InterruptedException {
         return ClusterSpec.nodes(3)
+                .ofRelease(release)
                 .withTls(new TestAuthority("An authority"))
                 .requiringClientCertificates()
                 .start(Files.createTempDirectory(folder, "nodes"));

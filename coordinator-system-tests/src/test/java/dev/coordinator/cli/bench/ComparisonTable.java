@@ -7,30 +7,42 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** Figures of Coordinator beside those of etcd, from several runs. */
+/** Figures of Coordinator beside those of etcd or of an earlier release, from several runs. */
 final class ComparisonTable {
 
     private final String prefix;
+    private final String other;
     private final Map<String, List<Pair>> rows = new LinkedHashMap<>();
 
-    private record Pair(double etcd, double own) {
+    private record Pair(double theirs, double own) {
 
         double ratio() {
-            return own / etcd;
+            return own / theirs;
         }
     }
 
-    /** @param prefix of each printed line */
-    ComparisonTable(String prefix) {
+    /**
+     * @param prefix of each printed line
+     * @param other name of what Coordinator is compared with
+     */
+    ComparisonTable(String prefix, String other) {
         this.prefix = prefix;
+        this.other = other;
     }
 
     /** Records and prints one measurement. */
-    void add(String row, double etcd, double own) {
-        Pair pair = new Pair(etcd, own);
+    void add(String row, double theirs, double own) {
+        Pair pair = new Pair(theirs, own);
         rows.computeIfAbsent(row, first -> new ArrayList<>()).add(pair);
         System.out.printf(
-                Locale.ROOT, "%s %s: etcd %.1f, Coordinator %.1f, ratio %.2f%n", prefix, row, etcd, own, pair.ratio());
+                Locale.ROOT,
+                "%s %s: %s %.1f, Coordinator %.1f, ratio %.2f%n",
+                prefix,
+                row,
+                other,
+                theirs,
+                own,
+                pair.ratio());
     }
 
     /** Each ratio is that of two figures from the same run. */
@@ -39,11 +51,12 @@ final class ComparisonTable {
             double[] ratios = sorted(pairs, Pair::ratio);
             System.out.printf(
                     Locale.ROOT,
-                    "%s median of %d, %s: etcd %.1f, Coordinator %.1f, ratio %.2f (%.2f to %.2f)%n",
+                    "%s median of %d, %s: %s %.1f, Coordinator %.1f, ratio %.2f (%.2f to %.2f)%n",
                     prefix,
                     pairs.size(),
                     row,
-                    median(sorted(pairs, Pair::etcd)),
+                    other,
+                    median(sorted(pairs, Pair::theirs)),
                     median(sorted(pairs, Pair::own)),
                     median(ratios),
                     ratios[0],

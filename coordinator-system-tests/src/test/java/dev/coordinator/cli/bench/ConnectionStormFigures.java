@@ -42,21 +42,30 @@ final class ConnectionStormFigures {
     @Test
     void allStartWithinHalfAMinuteAfterTheNodes() throws Exception {
         for (int run = 0; run < STARTS; run++) {
-            NodeCluster nodes = ComparedClusters.startOwn(folder);
-            try (Site site =
-                    new Site(Time.system(), "ramp-", INSTANCES, 3, sessions(nodes), RAMP, AS_ASKED, INSTANCES)) {
-                LatencyRecorder first = site.run(PATIENCE, totals -> totals.served() == INSTANCES, part -> {});
-                System.out.printf(
-                        "STORM %d instances within %d s: all served after %d ms, p99 %s, failed attempts: %s%n",
-                        INSTANCES,
-                        RAMP.toSeconds(),
-                        site.totals().start().toMillis(),
-                        LatencyFormat.of(first.percentile(99)),
-                        first.failures());
-                assertServed(site, INSTANCES);
-            } finally {
-                nodes.stop();
-            }
+            connectWithinHalfAMinute("STORM", ComparedClusters.startOwn(folder));
+        }
+    }
+
+    /**
+     * Connects the instances, stops the nodes, and returns the first check-ins.
+     *
+     * @param label beginning of the printed line
+     */
+    static LatencyRecorder connectWithinHalfAMinute(String label, NodeCluster nodes) throws SSLException {
+        try (Site site = new Site(Time.system(), "ramp-", INSTANCES, 3, sessions(nodes), RAMP, AS_ASKED, INSTANCES)) {
+            LatencyRecorder first = site.run(PATIENCE, totals -> totals.served() == INSTANCES, part -> {});
+            System.out.printf(
+                    "%s %d instances within %d s: all served after %d ms, p99 %s, failed attempts: %s%n",
+                    label,
+                    INSTANCES,
+                    RAMP.toSeconds(),
+                    site.totals().start().toMillis(),
+                    LatencyFormat.of(first.percentile(99)),
+                    first.failures());
+            assertServed(site, INSTANCES);
+            return first;
+        } finally {
+            nodes.stop();
         }
     }
 

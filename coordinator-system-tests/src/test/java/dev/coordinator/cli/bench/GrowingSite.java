@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.cli.bench.SiteTally.SiteTotals;
 import dev.coordinator.time.Time;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,12 +89,11 @@ final class GrowingSite implements AutoCloseable {
     }
 
     double residentMibPerNode() throws IOException {
-        long kib = 0;
+        double sum = 0;
         for (ProcessHandle node : nodes) {
-            String status = Files.readString(Path.of("/proc", Long.toString(node.pid()), "status"));
-            kib += Long.parseLong(status.replaceFirst("(?s).*VmRSS:\\s*(\\d+).*", "$1"));
+            sum += ProcessMemory.residentMib(node);
         }
-        return kib / 1_024.0 / nodes.size();
+        return sum / nodes.size();
     }
 
     @Override

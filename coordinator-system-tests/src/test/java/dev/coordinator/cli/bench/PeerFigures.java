@@ -1,14 +1,9 @@
 package dev.coordinator.cli.bench;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.coordinator.cli.bench.BenchReport.LatencyFormat;
 import dev.coordinator.cli.bench.CheckInClient.SessionCheckInClient;
 import dev.coordinator.cli.bench.CheckInClient.UnaryCheckInClient;
-import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
 import dev.coordinator.cli.bench.LoadOptions.NodeSelection;
 import dev.coordinator.testing.FreePorts;
-import dev.coordinator.time.Time;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -17,7 +12,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -40,26 +34,21 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("peers")
 final class PeerFigures {
 
-    private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("peers.warm-up", 5));
-    private static final Duration MEASURED = Duration.ofSeconds(Integer.getInteger("peers.measured", 5));
     private static final List<Integer> STREAMS_IN_FLIGHT = Stream.of(
                     System.getProperty("peers.in-flight", "64,1024").split(","))
             .map(Integer::valueOf)
             .toList();
     private static final int RUNS = Integer.getInteger("peers.runs", 3);
-    private static final int POOLS = 1_000;
-    private static final int INSTANCES = 3 * POOLS;
-    private static final int CONNECTIONS = 4;
 
     @TempDir
     Path folder;
 
-    private final ComparisonTable table = new ComparisonTable("PEERS");
+    private final ComparisonTable table = new ComparisonTable("PEERS", "etcd");
+    private final PeakLoad load = new PeakLoad("PEERS");
     private ComparedClusters clusters;
     private EtcdNodes etcd;
     private Process echo;
     private String echoing;
-    private int measurements;
 
     @BeforeEach
     void start() throws Exception {
@@ -76,7 +65,7 @@ final class PeerFigures {
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("echo.log").toFile())
                 .start();
-        etcd.grant(INSTANCES);
+        etcd.grant(PeakLoad.INSTANCES);
     }
 
     @AfterEach
@@ -90,9 +79,10 @@ final class PeerFigures {
     void streams() {
         for (int run = 0; run < RUNS; run++) {
             for (int inFlight : STREAMS_IN_FLIGHT) {
-                double puts = measure("etcd's Put", inFlight, puts());
-                double renewals = measure("etcd", inFlight, etcd(MethodType.BIDI_STREAMING, List.of(etcd.leader())));
-                double checkIns = measure(
+                double puts = load.measure("etcd's Put", inFlight, puts());
+                double renewals =
+                        load.measure("etcd", inFlight, etcd(MethodType.BIDI_STREAMING, List.of(etcd.leader())));
+                double checkIns = load.measure(
                         "coordinator",
                         inFlight,
                         checkIns(CallStyle.session, NodeSelection.leader),
@@ -106,8 +96,8 @@ final class PeerFigures {
     @Test
     void streamsThroughFollowers() {
         for (int inFlight : new int[] {64, 256}) {
-            double renewals = measure("etcd", inFlight, etcd(MethodType.BIDI_STREAMING, etcd.followers()));
-            double checkIns = measure(
+            double renewals = load.measure("etcd", inFlight, etcd(MethodType.BIDI_STREAMING, etcd.followers()));
+            double checkIns = load.measure(
                     "coordinator",
                     inFlight,
                     checkIns(CallStyle.session, NodeSelection.followers),
@@ -119,9 +109,9 @@ final class PeerFigures {
     @Test
     void unaryCalls() {
         for (int inFlight : new int[] {64, 256}) {
-            double echoes = measure("echo", inFlight, echo(MethodType.UNARY));
-            double renewals = measure("etcd", inFlight, etcd(MethodType.UNARY, List.of(etcd.leader())));
-            double checkIns = measure(
+            double echoes = load.measure("echo", inFlight, echo(MethodType.UNARY));
+            double renewals = load.measure("etcd", inFlight, etcd(MethodType.UNARY, List.of(etcd.leader())));
+            double checkIns = load.measure(
                     "coordinator",
                     inFlight,
                     checkIns(CallStyle.unary, NodeSelection.leader),
@@ -179,47 +169,6 @@ final class PeerFigures {
             Predicate<byte[]> success) {
         return (worker, loop, responseListener) ->
                 new ComparisonClient(open(to, worker, loop), loop, responseListener, method, request, success);
-    }
-
-    private double measure(String server, int inFlight, LoadGenerator.ClientFactory clientFactory) {
-        return measure(server, inFlight, clientFactory, simulatedInstance -> true);
-    }
-
-    /**
-     * Each measurement has its own pools. In those of an earlier one, its instances would be new runs that must prove
-     * themselves.
-     *
-     * @param accepted what must hold for each instance at the end, so that renewals were measured and nothing else
-     */
-    private double measure(
-            String server,
-            int inFlight,
-            LoadGenerator.ClientFactory clientFactory,
-            Predicate<SimulatedInstance> accepted) {
-        String prefix = "pool-" + ++measurements + "-";
-        List<SimulatedInstance> simulatedInstances = IntStream.rangeClosed(1, INSTANCES)
-                .mapToObj(number ->
-                        new SimulatedInstance(prefix + number % POOLS, Integer.toString(number), System.nanoTime()))
-                .toList();
-        try (LoadGenerator loadGenerator =
-                new LoadGenerator(Time.system(), Math.min(CONNECTIONS, inFlight), simulatedInstances, clientFactory)) {
-            loadGenerator.runPhase(LoadPhase.once(Time.system(), inFlight, BenchNodes.PATIENCE), answers -> {});
-            loadGenerator.runPhase(LoadPhase.lasting(Time.system(), WARM_UP, inFlight, Duration.ZERO), answers -> {});
-            LatencyRecorder latencyRecorder = loadGenerator.runPhase(
-                    LoadPhase.lasting(Time.system(), MEASURED, inFlight, Duration.ZERO), answers -> {});
-            assertThat(latencyRecorder.failures()).isEmpty();
-            assertThat(simulatedInstances).allMatch(accepted);
-            double perSecond = latencyRecorder.responses() / (double) MEASURED.toSeconds();
-            System.out.printf(
-                    Locale.ROOT,
-                    "PEERS %-11s %4d in flight: %7.0f/s, p50 %s, p99 %s%n",
-                    server,
-                    inFlight,
-                    perSecond,
-                    LatencyFormat.of(latencyRecorder.percentile(50)),
-                    LatencyFormat.of(latencyRecorder.percentile(99)));
-            return perSecond;
-        }
     }
 
     private static void ratios(String how, int inFlight, double checkIns, double renewals, double echoes) {

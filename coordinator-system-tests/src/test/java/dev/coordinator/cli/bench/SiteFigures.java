@@ -43,7 +43,7 @@ final class SiteFigures {
     @TempDir
     Path folder;
 
-    private final ComparisonTable table = new ComparisonTable("SITE");
+    private final ComparisonTable table = new ComparisonTable("SITE", "etcd");
 
     @Test
     void steadyLoadAndTheDeathOfAFollower() throws Exception {

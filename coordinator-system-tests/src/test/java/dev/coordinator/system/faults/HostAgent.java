@@ -1,5 +1,6 @@
 package dev.coordinator.system.faults;
 
+import dev.coordinator.system.harness.InstalledRelease;
 import dev.coordinator.system.harness.NodeCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +28,8 @@ final class HostAgent {
         // Agent and client run in the folder, whose own path may be too long for the address of a socket.
         sockets = Path.of("/proc/self/cwd", name);
         List<String> command = new ArrayList<>(wrapper);
-        command.addAll(List.of(release.resolve("deploy/bin/coordctl").toString(), "agent"));
+        command.addAll(
+                List.of(InstalledRelease.scriptsOf(release).resolve("coordctl").toString(), "agent"));
         command.addAll(List.of("--endpoints", String.join(",", nodes.endpoints()), "--sockets", sockets.toString()));
         builder = new ProcessBuilder(command)
                 .directory(folder.toFile())

@@ -21,7 +21,7 @@ public final class ClusterFixture implements AutoCloseable {
 
     public static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    public static final Path BIN = Path.of("../deploy/bin").toAbsolutePath().normalize();
+    public static final Path BIN = InstalledRelease.scriptsOf(ServerProcess.THIS_RELEASE);
 
     /**
      * Program that writes the time while it runs, by a clock that all processes share. TERM ends it with 3, unless it

@@ -68,7 +68,9 @@ public final class ServerProcess implements NodeIncarnation {
 
     private static ProcessBuilder command(List<String> wrapper, Path release, String options, String... arguments) {
         List<String> command = new ArrayList<>(wrapper);
-        command.add(release.resolve("deploy/bin/coordinator-server").toString());
+        command.add(InstalledRelease.scriptsOf(release)
+                .resolve("coordinator-server")
+                .toString());
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.startsWith("COORDINATOR_"));
