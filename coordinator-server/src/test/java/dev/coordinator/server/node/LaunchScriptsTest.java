@@ -286,6 +286,18 @@ final class LaunchScriptsTest {
                 .noneMatch(line -> line.contains("UseZGC") || line.contains("agent.jar"));
     }
 
+    /** Another user could replace the unfinished archive there, or point its log at a file of the node. */
+    @ParameterizedTest
+    @ValueSource(strings = {"770", "777", "1777"})
+    void noArchiveIsWrittenIntoAFolderThatOthersCanWrite(String mode) throws Exception {
+        Path shared = Files.createDirectory(folder.resolve("shared"));
+        run(Map.of(), "chmod", mode, shared.toString());
+
+        assertThat(startOf("coordinator-server", Map.of("COORDINATOR_ARCHIVE", shared.toString())))
+                .anyMatch(line -> line.endsWith("dev.coordinator.server.node.Main"));
+        assertThat(shared).isEmptyDirectory();
+    }
+
     @ParameterizedTest
     @EnumSource
     void settingsForShellsChangeNeitherTheOptionsOfJavaNorTheEnvironmentOfPrograms(ShellSetting setting)
