@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class PeerAuthHandler extends ChannelInboundHandlerAdapter {
 
     /** Result of the handshake and of the check of the certificate. */
-    enum Verdict {
+    enum PeerVerdict {
         ACCEPTED,
         REJECTED,
         /** The handshake with BoringSSL has failed, perhaps only because of the other node's key. */
@@ -43,13 +43,13 @@ final class PeerAuthHandler extends ChannelInboundHandlerAdapter {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerAuthHandler.class);
-    private static final AttributeKey<CompletableFuture<Verdict>> VERDICT =
+    private static final AttributeKey<CompletableFuture<PeerVerdict>> VERDICT =
             AttributeKey.valueOf("coordinator-peer-verdict");
 
     /** Quota of connections that have not authenticated yet, so that they do not displace authenticated peers. */
     private static final FairQuota UNAUTHENTICATED = new FairQuota(1_000);
 
-    private final CompletableFuture<Verdict> verdict = new CompletableFuture<>();
+    private final CompletableFuture<PeerVerdict> verdict = new CompletableFuture<>();
     private final boolean canTryTheJdk;
     private final Predicate<X509Certificate> isExpected;
     private final Runnable onRejected;
@@ -73,9 +73,9 @@ final class PeerAuthHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** Completes with whether the remote side has authenticated as a peer. Rejects a channel without this handler. */
-    static CompletableFuture<Verdict> verdict(Channel channel) {
-        CompletableFuture<Verdict> verdict = channel.attr(VERDICT).get();
-        return verdict == null ? CompletableFuture.completedFuture(Verdict.REJECTED) : verdict;
+    static CompletableFuture<PeerVerdict> verdict(Channel channel) {
+        CompletableFuture<PeerVerdict> verdict = channel.attr(VERDICT).get();
+        return verdict == null ? CompletableFuture.completedFuture(PeerVerdict.REJECTED) : verdict;
     }
 
     @Override
@@ -89,7 +89,8 @@ final class PeerAuthHandler extends ChannelInboundHandlerAdapter {
 
     private void limitUnauthenticated(ChannelHandlerContext context, String origin) {
         if (UNAUTHENTICATED.tryAcquire(origin)) {
-            CompletableFuture<Verdict> unused = verdict.whenComplete((known, never) -> UNAUTHENTICATED.release(origin));
+            CompletableFuture<PeerVerdict> unused =
+                    verdict.whenComplete((known, never) -> UNAUTHENTICATED.release(origin));
         } else {
             reportRejected(context, "too many unauthenticated connections");
             ChannelFuture unused = context.close();
@@ -98,7 +99,7 @@ final class PeerAuthHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
-        verdict.complete(Verdict.REJECTED);
+        verdict.complete(PeerVerdict.REJECTED);
     }
 
     @Override
@@ -111,7 +112,7 @@ final class PeerAuthHandler extends ChannelInboundHandlerAdapter {
 
     private void handshakeCompleted(ChannelHandlerContext context, SslHandshakeCompletionEvent handshake) {
         if (!handshake.isSuccess() && canTryTheJdk && !(handshake.cause() instanceof SslHandshakeTimeoutException)) {
-            verdict.complete(Verdict.TRY_THE_JDK);
+            verdict.complete(PeerVerdict.TRY_THE_JDK);
             ChannelFuture unused = context.close();
             return;
         }
@@ -119,7 +120,7 @@ final class PeerAuthHandler extends ChannelInboundHandlerAdapter {
                 ? findRejectionReason(peerCertificate(context.channel()))
                 : Optional.of(HandshakeFailureText.of(handshake.cause()));
         if (objection.isEmpty()) {
-            verdict.complete(Verdict.ACCEPTED);
+            verdict.complete(PeerVerdict.ACCEPTED);
             context.pipeline().remove(this);
         } else {
             reportRejected(context, objection.get());

@@ -13,7 +13,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.common.net.EventLoops;
 import dev.coordinator.server.cluster.RoutedAddress;
-import dev.coordinator.server.raft.transport.PeerAuthHandler.Verdict;
+import dev.coordinator.server.raft.transport.PeerAuthHandler.PeerVerdict;
 import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.time.Time;
@@ -214,10 +214,10 @@ public final class PeerClient implements RpcClient {
             return true;
         }
         Channel channel = connecting.channel();
-        Verdict verdict = awaitAuthentication(channel);
-        if (verdict != Verdict.ACCEPTED) {
+        PeerVerdict verdict = awaitAuthentication(channel);
+        if (verdict != PeerVerdict.ACCEPTED) {
             ChannelFuture unused = channel.close();
-            return verdict == Verdict.TRY_THE_JDK && !closed && tryConnect(peer, target, false);
+            return verdict == PeerVerdict.TRY_THE_JDK && !closed && tryConnect(peer, target, false);
         }
         PeerConnection connection = channel.pipeline().get(PeerConnection.class);
         connections.put(target, connection);
@@ -242,13 +242,13 @@ public final class PeerClient implements RpcClient {
     }
 
     /** Waits for the handshake, so that nothing is sent into one with an unknown result. */
-    private Verdict awaitAuthentication(Channel channel) throws InterruptedException {
+    private PeerVerdict awaitAuthentication(Channel channel) throws InterruptedException {
         try {
             return tls.isEmpty()
-                    ? Verdict.ACCEPTED
+                    ? PeerVerdict.ACCEPTED
                     : time.get(PeerAuthHandler.verdict(channel), Duration.ofMillis(PeerClientTls.HANDSHAKE_MILLIS));
         } catch (TimeoutException | ExecutionException failed) {
-            return Verdict.REJECTED;
+            return PeerVerdict.REJECTED;
         }
     }
 

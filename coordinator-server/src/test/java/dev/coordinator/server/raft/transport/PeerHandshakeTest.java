@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.alipay.sofa.jraft.util.Endpoint;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
-import dev.coordinator.server.raft.transport.PeerAuthHandler.Verdict;
+import dev.coordinator.server.raft.transport.PeerAuthHandler.PeerVerdict;
 import dev.coordinator.server.tls.CertificateRoles;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.server.tls.TestAuthority;
@@ -68,8 +68,8 @@ final class PeerHandshakeTest {
 
         exchange();
 
-        assertThat(PeerAuthHandler.verdict(server)).isCompletedWithValue(Verdict.ACCEPTED);
-        assertThat(PeerAuthHandler.verdict(client)).isCompletedWithValue(Verdict.ACCEPTED);
+        assertThat(PeerAuthHandler.verdict(server)).isCompletedWithValue(PeerVerdict.ACCEPTED);
+        assertThat(PeerAuthHandler.verdict(client)).isCompletedWithValue(PeerVerdict.ACCEPTED);
         assertThat(List.of(usesBoringSsl(server), usesBoringSsl(client))).containsOnly(isFirstAttempt);
         server.advanceTimeBy(1, TimeUnit.HOURS);
         server.runScheduledPendingTasks();
@@ -86,7 +86,7 @@ final class PeerHandshakeTest {
         server.writeInbound(hello);
         exchange();
 
-        assertThat(PeerAuthHandler.verdict(server)).isCompletedWithValue(Verdict.ACCEPTED);
+        assertThat(PeerAuthHandler.verdict(server)).isCompletedWithValue(PeerVerdict.ACCEPTED);
         assertThat(usesBoringSsl(server)).isFalse();
     }
 
@@ -99,21 +99,21 @@ final class PeerHandshakeTest {
                                 .serverContext(List.of())
                                 .newHandler(server.alloc()),
                         ignoringFailures());
-        CompletableFuture<Verdict> verdict = connect(true);
+        CompletableFuture<PeerVerdict> verdict = connect(true);
 
         exchange();
 
-        assertThat(verdict).isCompletedWithValue(Verdict.TRY_THE_JDK);
+        assertThat(verdict).isCompletedWithValue(PeerVerdict.TRY_THE_JDK);
     }
 
     @Test
     void aSilentServerIsNotTriedAgain() throws Exception {
-        CompletableFuture<Verdict> verdict = connect(true);
+        CompletableFuture<PeerVerdict> verdict = connect(true);
 
         client.advanceTimeBy(PeerClientTls.HANDSHAKE_MILLIS, TimeUnit.MILLISECONDS);
         client.runScheduledPendingTasks();
 
-        assertThat(verdict).isCompletedWithValue(Verdict.REJECTED);
+        assertThat(verdict).isCompletedWithValue(PeerVerdict.REJECTED);
     }
 
     @ParameterizedTest
@@ -153,7 +153,7 @@ final class PeerHandshakeTest {
         new PeerServerTls(tls(leaf, "n1"), true, any -> true, refused::incrementAndGet, time).addTo(server.pipeline());
     }
 
-    private CompletableFuture<Verdict> connect(boolean isFirstAttempt) throws ConfigurationException {
+    private CompletableFuture<PeerVerdict> connect(boolean isFirstAttempt) throws ConfigurationException {
         new PeerClientTls(tls(authority.node("n2"), "n2"), true, time)
                 .addTo(client.pipeline(), new Endpoint("127.0.0.1", 7401), isFirstAttempt);
         client.pipeline().addLast(ignoringFailures());
