@@ -99,7 +99,8 @@ final class PeerHandshakeTest {
                                 .serverContext(List.of())
                                 .newHandler(server.alloc()),
                         ignoringFailures());
-        CompletableFuture<PeerVerdict> verdict = connect(true);
+        connect(true);
+        CompletableFuture<PeerVerdict> verdict = PeerAuthHandler.verdict(client);
 
         exchange();
 
@@ -108,7 +109,8 @@ final class PeerHandshakeTest {
 
     @Test
     void aSilentServerIsNotTriedAgain() throws Exception {
-        CompletableFuture<PeerVerdict> verdict = connect(true);
+        connect(true);
+        CompletableFuture<PeerVerdict> verdict = PeerAuthHandler.verdict(client);
 
         client.advanceTimeBy(PeerClientTls.HANDSHAKE_MILLIS, TimeUnit.MILLISECONDS);
         client.runScheduledPendingTasks();
@@ -153,11 +155,10 @@ final class PeerHandshakeTest {
         new PeerServerTls(tls(leaf, "n1"), true, any -> true, refused::incrementAndGet, time).addTo(server.pipeline());
     }
 
-    private CompletableFuture<PeerVerdict> connect(boolean isFirstAttempt) throws ConfigurationException {
+    private void connect(boolean isFirstAttempt) throws ConfigurationException {
         new PeerClientTls(tls(authority.node("n2"), "n2"), true, time)
                 .addTo(client.pipeline(), new Endpoint("127.0.0.1", 7401), isFirstAttempt);
         client.pipeline().addLast(ignoringFailures());
-        return PeerAuthHandler.verdict(client);
     }
 
     private static ChannelHandler ignoringFailures() {
