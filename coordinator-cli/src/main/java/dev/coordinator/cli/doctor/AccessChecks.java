@@ -27,8 +27,9 @@ final class AccessChecks {
             return Stream.empty();
         }
         String details = byRules.values().stream()
-                .map(same -> same.stream().map(StatusResponse::getNodeId).collect(Collectors.joining(", ")) + ": "
-                        + describe(same.get(0).getAccess()))
+                .map(same ->
+                        same.stream().map(StatusResponse::getNodeId).sorted().collect(Collectors.joining(", ")) + ": "
+                                + describe(same.get(0).getAccess()))
                 .sorted()
                 .collect(Collectors.joining("; "));
         boolean isFromSetup =
