@@ -119,7 +119,7 @@ final class FootprintFigures {
         }
     }
 
-    private static long cpuMillisOfStatus(Path coordctl, NodeCluster nodes, Path cache) throws Exception {
+    private static double cpuMillisOfStatus(Path coordctl, NodeCluster nodes, Path cache) throws Exception {
         Map<String, String> environment = new HashMap<>(connectionTo(nodes));
         // The benchmark may run in a container, where coordctl creates no archive by default.
         environment.putAll(Map.of("XDG_CACHE_HOME", cache.toString(), "COORDCTL_ARCHIVE", "automatic"));
@@ -127,8 +127,8 @@ final class FootprintFigures {
         return TIME.matcher(times)
                 .results()
                 .skip(2) // The times of the shell itself.
-                .mapToLong(
-                        time -> Long.parseLong(time.group(1)) * 60_000 + Long.parseLong(time.group(2) + time.group(3)))
+                .mapToDouble(time ->
+                        Integer.parseInt(time.group(1)) * 60_000 + Integer.parseInt(time.group(2) + time.group(3)))
                 .sum();
     }
 
@@ -142,7 +142,7 @@ final class FootprintFigures {
         }
     }
 
-    private record Start(long cpuMillis, long millis) {}
+    private record Start(double cpuMillis, double millis) {}
 
     /** A node is ready when it logs {@code event=started}, and notifies systemd. */
     private static Start restartFollower(NodeCluster nodes) throws Exception {
@@ -154,21 +154,19 @@ final class FootprintFigures {
         await("the start of the node")
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> node.output().indexOf("event=started", logged) >= 0);
-        Start start = new Start(
-                cpuMillisWithChildren(node.process().handle()),
-                Duration.ofNanos(System.nanoTime() - began).toMillis());
+        Start start = new Start(cpuMillisWithChildren(node.process().handle()), (System.nanoTime() - began) / 1e6);
         nodes.awaitCaughtUp();
         return start;
     }
 
     /** With the children of the launch script, which has become this process. */
-    private static long cpuMillisWithChildren(ProcessHandle process) throws IOException {
+    private static double cpuMillisWithChildren(ProcessHandle process) throws IOException {
         String stat = Files.readString(Path.of("/proc", Long.toString(process.pid()), "stat"));
         // After the name come the state and ten other fields, and then four times in hundredths of a second.
         return Stream.of(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1))
                         .skip(11)
                         .limit(4)
-                        .mapToLong(Long::parseLong)
+                        .mapToDouble(Double::parseDouble)
                         .sum()
                 * 10;
     }
