@@ -9,6 +9,7 @@ import dev.coordinator.server.config.ReloadedFiles.ReloadStatus.Failure;
 import dev.coordinator.time.Time;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
+import io.netty.handler.ssl.OpenSslSessionContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
@@ -142,17 +143,17 @@ public final class ListenerTls {
         return context(new ContextKey(true, List.copyOf(protocols), !protocols.isEmpty()));
     }
 
-    /** Whether BoringSSL is available, and supports the keys in use. Never blocks once such a context exists. */
-    public boolean allowsBoringSsl() {
-        return TlsProviders.of(files.value().material()) == SslProvider.OPENSSL;
+    /** Whether a context uses BoringSSL at present. That can change when the files are reloaded. Never blocks. */
+    public static boolean usesBoringSsl(SslContext context) {
+        return context.sessionContext() instanceof OpenSslSessionContext;
     }
 
-    /** The context for a connection from another node, with BoringSSL while this {@link #allowsBoringSsl}. */
+    /** The context for a connection from another node, with BoringSSL if the files allow that. */
     public SslContext boringSslServerContext() {
         return context(new ContextKey(true, List.of(), true));
     }
 
-    /** Like {@link #clientContext}, with BoringSSL while this {@link #allowsBoringSsl}. It offers this name by ALPN. */
+    /** Like {@link #clientContext}, with BoringSSL if the files allow that. It offers this name by ALPN. */
     public SslContext boringSslClientContext(String protocol) {
         return context(new ContextKey(false, List.of(protocol), true));
     }
@@ -298,21 +299,28 @@ public final class ListenerTls {
     }
 
     private SslContext build(ContextKey kind, TlsMaterial from) throws ConfigurationException {
-        SslProvider provider = kind.prefersBoringSsl() ? TlsProviders.of(from) : SslProvider.JDK;
-        if (kind.prefersBoringSsl() && !provider.equals(loggedProvider)) {
-            loggedProvider = provider;
-            LOG.info(
-                    "event=tls-provider listener={} provider={}",
-                    sources.listener(),
-                    TlsProviders.reasonForJdk(from)
-                            .map(why -> "JDK why=\"" + why + "\"")
-                            .orElse("BoringSSL"));
-        }
-        try {
-            return build(kind, from, provider);
-        } catch (ConfigurationException rejected) {
-            // BoringSSL parses certificates more strictly.
+        if (!kind.prefersBoringSsl()) {
             return build(kind, from, SslProvider.JDK);
+        }
+        Optional<String> reasonForJdk = TlsProviders.reasonForJdk(from);
+        if (reasonForJdk.isEmpty()) {
+            try {
+                SslContext context = build(kind, from, SslProvider.OPENSSL);
+                logIfChanged(SslProvider.OPENSSL, "BoringSSL");
+                return context;
+            } catch (ConfigurationException rejected) {
+                // It parses keys and certificates more strictly than the JDK.
+                reasonForJdk = Optional.of("BoringSSL rejects the key or a certificate");
+            }
+        }
+        logIfChanged(SslProvider.JDK, "JDK why=\"" + reasonForJdk.get() + "\"");
+        return build(kind, from, SslProvider.JDK);
+    }
+
+    private void logIfChanged(SslProvider provider, String description) {
+        if (!provider.equals(loggedProvider)) {
+            loggedProvider = provider;
+            LOG.info("event=tls-provider listener={} provider={}", sources.listener(), description);
         }
     }
 

@@ -2,7 +2,6 @@ package dev.coordinator.server.tls;
 
 import com.google.common.base.Throwables;
 import io.netty.handler.ssl.OpenSsl;
-import io.netty.handler.ssl.SslProvider;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
@@ -17,12 +16,10 @@ final class TlsProviders {
 
     private TlsProviders() {}
 
-    /** The first call loads the native library, from the folder that {@code io.netty.native.workdir} names by then. */
-    static SslProvider of(TlsMaterial material) {
-        return reasonForJdk(material).isPresent() ? SslProvider.JDK : SslProvider.OPENSSL;
-    }
-
-    /** Why BoringSSL isn't used; empty: it is. */
+    /**
+     * Why BoringSSL can't be used; empty: it can. The first call loads the native library, from the folder that {@code
+     * io.netty.native.workdir} names by then.
+     */
     static Optional<String> reasonForJdk(TlsMaterial material) {
         if (!OpenSsl.isAvailable()) {
             return Optional.of("BoringSSL is not available: "

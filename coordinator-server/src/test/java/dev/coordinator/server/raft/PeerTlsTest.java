@@ -88,10 +88,16 @@ final class PeerTlsTest {
 
     /** The other node and the authority have keys that BoringSSL accepts, so that node tries it first. */
     @ParameterizedTest
-    @ValueSource(strings = {"Ed25519", "P-521"})
+    @ValueSource(strings = {"Ed25519", "P-521", "RSA with a large exponent"})
     void aNodeWithAKeyThatBoringSslRejectsReachesTheOthersAndIsReached(String key) throws Exception {
         TestAuthority.Leaf leaf = authority.node("n1");
-        ListenerTls unusual = tls(key.equals("P-521") ? leaf.p521() : leaf.ed25519(), "n1");
+        ListenerTls unusual = tls(
+                switch (key) {
+                    case "Ed25519" -> leaf.ed25519();
+                    case "P-521" -> leaf.p521();
+                    default -> leaf.rsaWithLargeExponent();
+                },
+                "n1");
         ListenerTls usual = tls(authority.node("n2"), "n2");
 
         assertReached(client(Optional.of(usual)), serve(Optional.of(unusual)));
@@ -110,7 +116,7 @@ final class PeerTlsTest {
         changing.tick();
         changing.tick();
 
-        assertThat(changing.allowsBoringSsl()).isFalse();
+        assertThat(ListenerTls.usesBoringSsl(changing.boringSslServerContext())).isFalse();
         assertReached(client(Optional.of(usual)), there);
         assertReached(ofChanging, serve(Optional.of(usual)));
         assertThat(refused).hasValue(0);

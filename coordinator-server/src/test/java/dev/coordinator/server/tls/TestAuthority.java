@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.spec.AlgorithmParameterSpec;
 import java.security.spec.ECGenParameterSpec;
+import java.security.spec.NamedParameterSpec;
+import java.security.spec.RSAKeyGenParameterSpec;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -40,7 +43,7 @@ public final class TestAuthority {
     private static final AtomicLong SERIAL = new AtomicLong(1);
 
     private final X500Name name;
-    private final KeyPair keys = newKeys("EC");
+    private final KeyPair keys = newKeys();
     private final String certificate;
 
     public TestAuthority(String name) {
@@ -103,7 +106,7 @@ public final class TestAuthority {
 
         private final String common;
         private final List<GeneralName> names = new ArrayList<>();
-        private KeyPair own = newKeys("EC");
+        private KeyPair own = newKeys();
         private Instant from = VALID_FROM;
         private Instant to = VALID_TO;
         private KeyPurposeId[] uses = {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
@@ -127,17 +130,26 @@ public final class TestAuthority {
         }
 
         Leaf rsa() {
-            own = newKeys("RSA");
+            own = newKeys("RSA", new RSAKeyGenParameterSpec(2048, RSAKeyGenParameterSpec.F4));
+            return this;
+        }
+
+        /** BoringSSL rejects such a key when it parses it. */
+        public Leaf rsaWithLargeExponent() {
+            own = newKeys(
+                    "RSA",
+                    new RSAKeyGenParameterSpec(
+                            2048, BigInteger.ONE.shiftLeft(40).nextProbablePrime()));
             return this;
         }
 
         public Leaf p521() {
-            own = newKeys("P-521");
+            own = newKeys("EC", new ECGenParameterSpec("secp521r1"));
             return this;
         }
 
         public Leaf ed25519() {
-            own = newKeys("Ed25519");
+            own = newKeys("Ed25519", NamedParameterSpec.ED25519);
             return this;
         }
 
@@ -202,16 +214,14 @@ public final class TestAuthority {
         }
     }
 
-    private static KeyPair newKeys(String algorithm) {
+    private static KeyPair newKeys() {
+        return newKeys("EC", new ECGenParameterSpec("secp256r1"));
+    }
+
+    private static KeyPair newKeys(String algorithm, AlgorithmParameterSpec parameters) {
         try {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm.equals("P-521") ? "EC" : algorithm);
-            if (algorithm.equals("P-521")) {
-                generator.initialize(new ECGenParameterSpec("secp521r1"));
-            } else if (algorithm.equals("EC")) {
-                generator.initialize(new ECGenParameterSpec("secp256r1"));
-            } else if (algorithm.equals("RSA")) {
-                generator.initialize(2048);
-            }
+            KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+            generator.initialize(parameters);
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
             throw new AssertionError(e);

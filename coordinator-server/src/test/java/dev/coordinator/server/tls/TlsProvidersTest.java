@@ -28,12 +28,14 @@ final class TlsProvidersTest {
         List<X509Certificate> ofUsual = List.of(certificate(usual, usual));
         List<X509Certificate> ofOther = List.of(certificate(other, usual));
 
-        assertThat(TlsProviders.of(
-                        new TlsMaterial(ofOther, List.of(), other.getPrivate(), ofUsual, List.of(), List.of())))
+        assertThat(providerOf(new TlsMaterial(ofOther, List.of(), other.getPrivate(), ofUsual, List.of(), List.of())))
                 .isEqualTo(expected);
-        assertThat(TlsProviders.of(
-                        new TlsMaterial(ofUsual, List.of(), usual.getPrivate(), ofOther, List.of(), List.of())))
+        assertThat(providerOf(new TlsMaterial(ofUsual, List.of(), usual.getPrivate(), ofOther, List.of(), List.of())))
                 .isEqualTo(expected);
+    }
+
+    private static SslProvider providerOf(TlsMaterial material) {
+        return TlsProviders.reasonForJdk(material).isPresent() ? SslProvider.JDK : SslProvider.OPENSSL;
     }
 
     private static KeyPair key(String algorithm, int bits) throws Exception {

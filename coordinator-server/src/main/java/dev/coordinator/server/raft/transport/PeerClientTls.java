@@ -25,14 +25,12 @@ final class PeerClientTls {
     /** Offered by ALPN, and never selected. Nodes of release 1.1.0 and earlier ignore it. */
     static final String USES_BORINGSSL = "coordinator-boringssl";
 
-    private final ListenerTls tls;
     private final SslContext jdk;
     private final Optional<SslContext> boringSsl;
     private final RateLimiter logLimiter;
 
     /** @param prefersBoringSsl whether to load its native library, and to use it where the keys allow that */
     PeerClientTls(ListenerTls tls, boolean prefersBoringSsl, Time time) {
-        this.tls = tls;
         this.jdk = tls.clientContext();
         this.boringSsl = prefersBoringSsl ? Optional.of(tls.boringSslClientContext(USES_BORINGSSL)) : Optional.empty();
         this.logLimiter = RateLimiter.ofLogLines(time);
@@ -40,7 +38,8 @@ final class PeerClientTls {
 
     /** Adds TLS to a connection to {@code called}. TLS itself checks that the certificate names that host. */
     void addTo(ChannelPipeline pipeline, Endpoint called, boolean isFirstAttempt) {
-        Optional<SslContext> preferred = boringSsl.filter(context -> isFirstAttempt && tls.allowsBoringSsl());
+        Optional<SslContext> preferred =
+                boringSsl.filter(context -> isFirstAttempt && ListenerTls.usesBoringSsl(context));
         SslHandler handler = preferred
                 .orElse(jdk)
                 .newHandler(pipeline.channel().alloc(), HostPort.withoutLastDot(called.getIp()), called.getPort());

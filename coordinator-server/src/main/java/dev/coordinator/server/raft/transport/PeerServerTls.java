@@ -31,7 +31,6 @@ import java.util.function.Predicate;
  */
 final class PeerServerTls {
 
-    private final ListenerTls tls;
     private final SslContext jdk;
     private final Optional<SslContext> boringSsl;
     private final Predicate<X509Certificate> isExpected;
@@ -49,7 +48,6 @@ final class PeerServerTls {
             Predicate<X509Certificate> isExpected,
             Runnable onRejected,
             Time time) {
-        this.tls = tls;
         this.jdk = tls.serverContext(List.of());
         this.boringSsl = prefersBoringSsl ? Optional.of(tls.boringSslServerContext()) : Optional.empty();
         this.isExpected = isExpected;
@@ -84,7 +82,7 @@ final class PeerServerTls {
             boolean peerUsesBoringSsl =
                     ((ByteBuf) bytes).toString(StandardCharsets.ISO_8859_1).contains(PeerClientTls.USES_BORINGSSL);
             Optional<SslContext> chosen =
-                    peerUsesBoringSsl ? boringSsl.filter(present -> tls.allowsBoringSsl()) : Optional.of(jdk);
+                    peerUsesBoringSsl ? boringSsl.filter(ListenerTls::usesBoringSsl) : Optional.of(jdk);
             if (chosen.isEmpty()) {
                 // The peer might reject this node's key, which would be reported. It now connects again with the JDK.
                 ReferenceCountUtil.release(bytes);
