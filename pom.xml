@@ -629,6 +629,20 @@
                 </oldVersion>
               </configuration>
             </execution>
+            <execution>
+              <id>compatibility-1.2.0</id>
+              <phase>verify</phase>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${released.api}/1.2.0/${project.artifactId}.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
+            </execution>
           </executions>
         </plugin>
         <plugin>

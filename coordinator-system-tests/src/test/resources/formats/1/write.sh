@@ -38,8 +38,11 @@ request() { # METHOD PATH [JSON]
   curl -sS --fail-with-body -m 10 -X "$1" -H "Content-Type: application/json" ${3:+-d "$3"} "$url/$2" >>"$out/responses"
   echo >>"$out/responses"
 }
-# So long that nothing expires while a test runs.
-long='"checkInIntervalMs": "3600000", "leaseTtlMs": "10800000", "retentionMs": "2592000000", "drainTimeoutMs": "3600000"'
+# So long that nothing expires while a test runs. Since 1.2.0, it leaves room for a cap below the highest TTL.
+interval=3600000
+! "$ctl" help site >/dev/null 2>&1 || interval=3000000
+long="\"checkInIntervalMs\": \"$interval\", \"leaseTtlMs\": \"$((3 * interval))\""
+long+=', "retentionMs": "2592000000", "drainTimeoutMs": "3600000"'
 settings() { request PATCH "pools/$1/settings" "{$long${2:+, $2}}"; }
 seq=0
 check_in() { # POOL INSTANCE [MORE]
@@ -78,6 +81,25 @@ dead_process() { # SUFFIX of the pool
   request POST "pools/died$1/instances/a:leave" '{"incarnation": "7", "seq": "1000", "processDied": true}'
 }
 
+# Since 1.2.0: a pool with a preferred site, a failed run, a stopped run and a hold of its jobs; and a cap of the TTL.
+sites_and_job_reports() { # SUFFIX of the pool, CAP in ms
+  "$ctl" help site >/dev/null 2>&1 || return 0
+  local pool=reported$1 fields
+  settings "$pool"
+  check_in "$pool" a
+  request POST policy:preferSite "{\"site\": \"ams\", \"prefix\": \"$pool\", \"requestedBy\": \"alice@laptop\"}"
+  request POST policy:capLeaseTtl "{\"maxLeaseTtlMs\": \"$2\"}"
+  fields=$(curl -fsS "$url/pools/$pool" | jq -c '.pool.primary.epoch as $epoch | "2026-01-01T00:00:00Z" as $due | {
+    checkpointWrite: {epoch: $epoch, values: {"job/report": ({next: 4102444800} | tojson)}},
+    jobReport: {
+      jobs: [{name: "report", source: {title: "Nightly report", file: "/etc/crontab", line: 3}, timeLimitMs: 60000,
+        stoppable: true, background: {epoch: $epoch, count: 1, firstDue: $due, lastDue: $due}}],
+      incidents: [{job: "report", kind: "JOB_INCIDENT_KIND_FAILED", due: $due, exitStatus: 3}]}}')
+  check_in "$pool" a "${fields:1:-1}"
+  operate "$pool/jobs/report:stop"
+  operate "$pool:holdJobs"
+}
+
 # Into a snapshot.
 start --set raft.snapshot_interval=10s
 settings held '"safetyMarginMs": "60000", "flapWindowMs": "7200000", "failback": false, "holdDownMs": "5000"'
@@ -110,6 +132,7 @@ check_in deleted a
 request DELETE pools/deleted
 newer_features ''
 dead_process ''
+sites_and_job_reports '' 10700000
 until compgen -G "$work/data/snapshot/snapshot_*" >/dev/null; do sleep 0.2; done
 sleep 1
 stop
@@ -142,6 +165,7 @@ operate held/instances/a:cordon '"forMs": "86400000"'
 request PATCH pools/untouched/settings '{"minCandidates": 2}'
 newer_features -in-log
 dead_process -in-log
+sites_and_job_reports -in-log 10600000
 # A second node, added and removed.
 sed -e 's/id: n1, data_dir: "[^"]*/&2/; s/{id: n1/{id: n2/g; s/:740\([0-2]\)"/:741\1"/g' "$work/node.yaml" >"$work/n2.yaml"
 "$server" join --config "$work/n2.yaml"
@@ -159,6 +183,7 @@ stop
 cp -a "$work/data" "$out/data"
 responses() { # PATH...
   local pool path
+  ! curl -fs -o /dev/null "$url/policy" || set -- "$@" /v1/policy
   for pool in $(curl -fsS "$url/pools" | jq -r '.pools[].name'); do
     set -- "$@" "/v1/pools/$pool/instances" "/v1/pools/$pool/history?limit=1000"
     ! curl -fs -o /dev/null "$url/pools/$pool/checkpoints" || set -- "$@" "/v1/pools/$pool/checkpoints"
@@ -166,7 +191,7 @@ responses() { # PATH...
   for path; do
     curl -fsS "http://127.0.0.1:7402$path" | jq --arg path "$path" '{($path): del(.logIndex)}'
   done | jq -s --indent 1 'add | walk(if type == "object" then
-    del(.leaseRemainingMs, .remainingMs, .lastCheckInAgoMs, .liveForMs, .callOffInMs, .grantsNothingForMs, .overdue)
+    del(.leaseRemainingMs, .remainingMs, .lastCheckInAgoMs, .liveForMs, .callOffInMs, .grantsNothingForMs, .overdue, .heldForMs)
     | if .cause == "CHANGE_CAUSE_RECOVERED" then del(.time) else . end else . end)'
 }
 start

@@ -72,6 +72,16 @@ final class FirstRulesTest {
                         .toList());
     }
 
+    /** {@code rules-5.sha256} has the results of release 1.2.0. Never write it again. */
+    @Test
+    void version5GivesTheSameStatesAsTheFifthRelease() throws IOException {
+        assertThat(digestsUnder(RulesVersion.V5))
+                .hasSizeGreaterThan(100)
+                .isEqualTo(new String(resource("rules-5.sha256").readAllBytes(), StandardCharsets.US_ASCII)
+                        .lines()
+                        .toList());
+    }
+
     static List<String> digestsUnder(RulesVersion version) throws IOException {
         LogEntry raise = new LogEntry(
                 new LeaseStateMachine.EntryTimestamp(ClusterTime.ZERO, 0), List.of(new Command.RaiseRules(version)));

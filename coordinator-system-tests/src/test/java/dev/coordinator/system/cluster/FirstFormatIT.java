@@ -74,7 +74,7 @@ final class FirstFormatIT {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4})
+    @ValueSource(ints = {1, 2, 3, 4, 5})
     void aNodeContinuesFromTheDataFolder(int release) throws Exception {
         unpack(release);
         try (Receiver pager = Receiver.answering(200)) {
@@ -90,7 +90,7 @@ final class FirstFormatIT {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4})
+    @ValueSource(ints = {1, 2, 3, 4, 5})
     void aBackupIsRestored(int release) throws Exception {
         unpack(release);
         String backup = folder.resolve("state.backup").toString();
@@ -189,7 +189,7 @@ final class FirstFormatIT {
 
     /** Of the log, the snapshots, the backups, the messages between nodes and the API. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4})
+    @ValueSource(ints = {1, 2, 3, 4, 5})
     void everyFieldKeepsItsNumberNameAndType(int release) throws IOException {
         unpack(release);
         try (InputStream present =
@@ -348,7 +348,7 @@ final class FirstFormatIT {
      * three grants before it registered the webhook.
      */
     private static Set<Integer> undeliveredGrants(int release) {
-        int last = Map.of(1, 13, 2, 13, 3, 19, 4, 21).get(release);
+        int last = Map.of(1, 13, 2, 13, 3, 19, 4, 21, 5, 23).get(release);
         return IntStream.rangeClosed(release == 2 ? 4 : 1, last).boxed().collect(Collectors.toSet());
     }
 

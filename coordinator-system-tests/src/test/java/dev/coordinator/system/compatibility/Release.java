@@ -10,7 +10,8 @@ public enum Release {
     V0_1_0("0.1.0"),
     V0_2_0("0.2.0"),
     V1_0_0("1.0.0"),
-    V1_1_0("1.1.0");
+    V1_1_0("1.1.0"),
+    V1_2_0("1.2.0");
 
     private final String version;
 
