@@ -39,8 +39,11 @@ import java.util.stream.Stream;
  */
 public final class DataDirectory implements Closeable {
 
-    /** Files that a file system or an interrupted {@link #bootstrap} may have left. */
-    private static final Set<String> NOT_DATA = Set.of("lost+found", "lock", "identity.tmp", "snapshot.tmp");
+    /**
+     * Files that a file system or an interrupted {@link #bootstrap} may have left. If the directory is a user's home, the
+     * launch scripts keep their class archives in {@code .cache}.
+     */
+    private static final Set<String> NOT_DATA = Set.of("lost+found", ".cache", "lock", "identity.tmp", "snapshot.tmp");
 
     private final Path root;
     private final FileChannel lock;

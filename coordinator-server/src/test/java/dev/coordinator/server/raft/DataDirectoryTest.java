@@ -115,6 +115,15 @@ final class DataDirectoryTest {
     }
 
     @Test
+    void homeWithOnlyClassArchivesCountsAsEmpty() throws IOException {
+        Files.createDirectories(root.resolve(".cache/coordinator"));
+
+        DataDirectory.bootstrap(root, "c1", NODE);
+
+        DataDirectory.open(root, "c1", NODE).close();
+    }
+
+    @Test
     void folderWithoutItsLogIsRejected() throws IOException {
         DataDirectory.bootstrap(root, "c1", NODE);
         try (DataDirectory held = DataDirectory.open(root, "c1", NODE)) {
