@@ -273,6 +273,25 @@ final class LaunchScriptsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
+    void theHeapInAVariableOfJavaCountsForAnAgentButNotForRun(String variable) throws Exception {
+        Map<String, String> heap = Map.of(variable, "-Xms256m -Xmn64m");
+
+        assertThat(startOf("coordctl", heap, "agent").get(0)).doesNotContain("-Xms8m", "-Xmn2m");
+        assertThat(startOf("coordctl", heap, "run").get(0)).contains("-Xms8m -Xmn2m");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bootstrap", "join", "restore"})
+    void aCommandThatCreatesADataDirectoryLeavesTheHomeEmpty(String command) throws Exception {
+        Path home = Files.createDirectory(folder.resolve("home"));
+
+        startOf("coordinator-server", Map.of("HOME", home.toString(), "XDG_CACHE_HOME", ""), command);
+
+        assertThat(home).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"coordinator-server", "coordctl"})
     void archivesAreCreatedWithoutTheVariablesOfJava(String script) throws Exception {
         Map<String, String> environment = Map.of(
