@@ -46,6 +46,15 @@
           <groupId>net.java.dev.jna</groupId>
           <artifactId>jna</artifactId>
         </exclusion>
+        <!-- Netty's bill of materials gives these the scope runtime, so Jib would add them to the image once more. -->
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-tcnative-boringssl-static</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-transport-native-epoll</artifactId>
+        </exclusion>
       </exclusions>
     </dependency>
     <dependency>
@@ -150,6 +159,7 @@
                 <from>target/files</from>
                 <excludes>
                   <exclude>opt/coordinator/lib/server/[!c]*.jar</exclude>
+                  <exclude>opt/coordinator/lib/server/commons-*.jar</exclude>
                 </excludes>
               </path>
             </paths>
