@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
@@ -60,7 +61,12 @@ final class LivenessStage {
      * @param hosts number of nodes; the last is the subject
      * @param takesSnapshots as often as possible, or else never
      */
-    record Layout(int hosts, boolean takesSnapshots, boolean subjectIsEarlier, boolean othersAreEarlier) {}
+    record Layout(int hosts, boolean takesSnapshots, boolean subjectIsEarlier, boolean othersAreEarlier) {
+
+        boolean isEarlier(int node) {
+            return node == hosts - 1 ? subjectIsEarlier : othersAreEarlier;
+        }
+    }
 
     /** Thrown if a case didn't reach its state, because a pause of the machine has caused an election. */
     static final class DisturbedException extends RuntimeException {
@@ -78,12 +84,14 @@ final class LivenessStage {
         network = new Network(folder, all, 0);
         all.forEach(node -> patients.add(new SickNode(Network.address(node))));
         boolean isMixed = layout.subjectIsEarlier() || layout.othersAreEarlier();
+        // A cluster that this release creates has the latest lease rules, which the earlier one may not know.
+        AtomicBoolean allAreEarlier = new AtomicBoolean(isMixed);
         nodes = ClusterSpec.onHosts(all.stream().map(Network::address).toList())
                 .withRaftTls(new TestAuthority("Liveness"))
                 .withRaft("snapshot_interval: " + (layout.takesSnapshots() ? "10s" : "24h"))
                 .ofRelease(isMixed ? Stage.earlierRelease() : ServerProcess.THIS_RELEASE)
                 .startedBy((node, configuration, output) -> {
-                    boolean isEarlier = node == subject ? layout.subjectIsEarlier() : layout.othersAreEarlier();
+                    boolean isEarlier = allAreEarlier.get() || layout.isEarlier(node);
                     SickNode patient = patients.get(node);
                     // The launch script compiles early, which is half of the work of a node that lives for a minute.
                     String options = patient.debuggerOption() + " -XX:CompileThresholdScaling=1";
@@ -102,6 +110,18 @@ final class LivenessStage {
             probes.add(probe);
             Threads.start("probe", () -> checkInUntilTheEnd(probe));
         }
+        if (isMixed) {
+            awaitCheckIns(all);
+            allAreEarlier.set(false);
+            restart(all.stream().filter(node -> !layout.isEarlier(node)).toList());
+        }
+    }
+
+    private void restart(List<Integer> some) throws InterruptedException {
+        for (int node : some) {
+            nodes.node(node).kill();
+        }
+        awaitCheckIns(all);
     }
 
     private static void checkInUntilTheEnd(CheckInProbe probe) {
