@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.coordinator.system.faults.check.Property;
-import dev.coordinator.system.harness.ServerProcess;
+import dev.coordinator.system.harness.InstalledRelease;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ record FaultRun(Path folder, List<String> report) {
     private static final Pattern SECONDS_OF_FAULTS = Pattern.compile("(\\d+) s of faults");
 
     static FaultRun of(String name, Plan plan) throws IOException, InterruptedException {
-        return of(name, plan, ServerProcess.THIS_RELEASE);
+        return of(name, plan, InstalledRelease.underTest());
     }
 
     /** Runs the plan with the nodes and agents of a release, and prints the report without the evidence of violations. */

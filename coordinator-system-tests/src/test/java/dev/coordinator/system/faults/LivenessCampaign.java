@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.system.harness.ServerProcess;
+import dev.coordinator.system.harness.InstalledRelease;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -85,7 +85,7 @@ final class LivenessCampaign {
         try {
             List<Future<List<LivenessResult>>> runs = new ArrayList<>();
             groups.forEach((name, group) ->
-                    runs.add(runners.submit(() -> LivenessRun.of(name, group, ServerProcess.THIS_RELEASE))));
+                    runs.add(runners.submit(() -> LivenessRun.of(name, group, InstalledRelease.underTest()))));
             List<LivenessResult> results = new ArrayList<>();
             for (Future<List<LivenessResult>> run : runs) {
                 results.addAll(run.get());

@@ -30,10 +30,14 @@ public record InstalledRelease(Path root, Path archive) {
         }
     });
 
-    /** The folder with the launch scripts of a checkout. In long runs, those of this release are the installed ones. */
+    /** The release under test: the installed archive in long runs, and otherwise the checkout. */
+    public static Path underTest() {
+        return Boolean.getBoolean("installed") ? PRESENT.get().root() : ServerProcess.THIS_RELEASE;
+    }
+
+    /** The folder with the launch scripts of a checkout. Those of this release are the ones {@link #underTest}. */
     public static Path scriptsOf(Path checkout) {
-        boolean isInstalled = checkout.equals(ServerProcess.THIS_RELEASE) && Boolean.getBoolean("installed");
-        return (isInstalled ? PRESENT.get().root() : checkout).resolve("deploy/bin");
+        return (checkout.equals(ServerProcess.THIS_RELEASE) ? underTest() : checkout).resolve("deploy/bin");
     }
 
     /** Unpacks the archive that the build of a checkout has made. */
