@@ -45,11 +45,14 @@ final class ComparedClusters implements AutoCloseable {
 
     /** @param release a built checkout, or the root of an installed release */
     static NodeCluster startOwn(Path release, Path folder) throws IOException, InterruptedException {
+        return ownNodes(release).start(Files.createTempDirectory(folder, "nodes"));
+    }
+
+    static ClusterSpec ownNodes(Path release) {
         return ClusterSpec.nodes(3)
                 .ofRelease(release)
                 .withTls(new TestAuthority("An authority"))
-                .requiringClientCertificates()
-                .start(Files.createTempDirectory(folder, "nodes"));
+                .requiringClientCertificates();
     }
 
     /**

@@ -43,6 +43,9 @@ final class FootprintFigures {
     /** An agent returns the memory of its start after a minute. */
     private static final Duration AGENT_IN_USE = Duration.ofSeconds(65);
 
+    /** A node begins with it half a minute after its start. */
+    private static final Duration WRITING_AN_ARCHIVE = Duration.ofMinutes(3);
+
     /** In the output of bash's {@code times}. */
     private static final Pattern TIME = Pattern.compile("(\\d+)m(\\d+)[.,](\\d{3})s");
 
@@ -104,19 +107,23 @@ final class FootprintFigures {
                 "ms of CPU for the first status from " + source + ", without the writer of the archive",
                 cpuMillisOfStatus(earlierCommand, earlier, cache),
                 cpuMillisOfStatus(presentCommand, present, cache));
-        await("the class archive").until(() -> {
-            try (Stream<Path> files = Files.list(cache.resolve("coordinator"))) {
-                List<String> names = files.map(Path::toString).toList();
-                return names.stream().anyMatch(name -> name.endsWith(".jsa"))
-                        && names.stream().noneMatch(name -> name.endsWith(".list"));
-            }
-        });
+        awaitClassArchive(cache.resolve("coordinator"));
         for (int run = 0; run < STARTS; run++) {
             TABLE.add(
                     "ms of CPU for status from " + source,
                     cpuMillisOfStatus(earlierCommand, earlier, cache),
                     cpuMillisOfStatus(presentCommand, present, cache));
         }
+    }
+
+    private static void awaitClassArchive(Path cache) {
+        await("the class archive").atMost(WRITING_AN_ARCHIVE).until(() -> {
+            try (Stream<Path> files = Files.list(cache)) {
+                List<String> names = files.map(Path::toString).toList();
+                return names.stream().anyMatch(name -> name.endsWith(".jsa"))
+                        && names.stream().noneMatch(name -> name.endsWith(".list"));
+            }
+        });
     }
 
     private static double cpuMillisOfStatus(Path coordctl, NodeCluster nodes, Path cache) throws Exception {
@@ -139,6 +146,28 @@ final class FootprintFigures {
             Start ofPresent = restartFollower(present);
             TABLE.add("ms of CPU until a node is ready", ofEarlier.cpuMillis(), ofPresent.cpuMillis());
             TABLE.add("ms until a node is ready", ofEarlier.millis(), ofPresent.millis());
+        }
+    }
+
+    /** The image that Maven builds has no class archive. Its entry point names a folder in which the node keeps one. */
+    @Test
+    void restartOfAFollowerAsInTheImage() throws Exception {
+        Path classes = Files.createTempDirectory(folder, "classes");
+        InstalledRelease image = InstalledRelease.unpackArchive(
+                releases.present().archive(), Files.createTempDirectory(folder, "image"));
+        NodeCluster nodes = ComparedClusters.ownNodes(image.root())
+                .withEnvironment(Map.of("COORDINATOR_ARCHIVE", classes.toString()))
+                .start(Files.createTempDirectory(folder, "nodes"));
+        try {
+            awaitClassArchive(classes);
+            for (int run = 0; run < STARTS; run++) {
+                TABLE.add(
+                        "ms of CPU until a node is ready, with the archive in its volume",
+                        restartFollower(earlier).cpuMillis(),
+                        restartFollower(nodes).cpuMillis());
+            }
+        } finally {
+            nodes.stop();
         }
     }
 
