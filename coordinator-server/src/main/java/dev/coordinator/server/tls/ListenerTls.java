@@ -306,21 +306,25 @@ public final class ListenerTls {
         if (reasonForJdk.isEmpty()) {
             try {
                 SslContext context = build(kind, from, SslProvider.OPENSSL);
-                logIfChanged(SslProvider.OPENSSL, "BoringSSL");
+                logProviderIfChanged(Optional.empty());
                 return context;
             } catch (ConfigurationException rejected) {
                 // It parses keys and certificates more strictly than the JDK.
                 reasonForJdk = Optional.of("BoringSSL rejects the key or a certificate");
             }
         }
-        logIfChanged(SslProvider.JDK, "JDK why=\"" + reasonForJdk.get() + "\"");
+        logProviderIfChanged(reasonForJdk);
         return build(kind, from, SslProvider.JDK);
     }
 
-    private void logIfChanged(SslProvider provider, String description) {
+    private void logProviderIfChanged(Optional<String> reasonForJdk) {
+        SslProvider provider = reasonForJdk.isPresent() ? SslProvider.JDK : SslProvider.OPENSSL;
         if (!provider.equals(loggedProvider)) {
             loggedProvider = provider;
-            LOG.info("event=tls-provider listener={} provider={}", sources.listener(), description);
+            LOG.info(
+                    "event=tls-provider listener={} provider={}",
+                    sources.listener(),
+                    reasonForJdk.map(why -> "JDK why=\"" + why + "\"").orElse("BoringSSL"));
         }
     }
 
