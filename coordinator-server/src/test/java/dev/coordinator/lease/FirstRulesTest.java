@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Version 1 of the lease rules, which never changes: nodes of the first release apply the same log beside nodes of this
@@ -30,56 +32,27 @@ final class FirstRulesTest {
 
     @Test
     void version1GivesTheSameStatesAsTheFirstRelease() throws IOException {
-        List<String> expected = new String(resource("rules-1.sha256").readAllBytes(), StandardCharsets.US_ASCII)
-                .lines()
-                .toList();
-
         List<String> digests = new ArrayList<>();
         for (List<byte[]> log : logs()) {
             digests.add(digest(log));
         }
 
-        assertThat(digests).hasSizeGreaterThan(100).isEqualTo(expected);
+        assertThat(digests).hasSizeGreaterThan(100).isEqualTo(linesOf("rules-1.sha256"));
     }
 
-    /** {@code rules-2.sha256} has the results of release 0.2.0. Never write it again. */
-    @Test
-    void version2GivesTheSameStatesAsTheSecondRelease() throws IOException {
-        assertThat(digestsUnder(RulesVersion.V2))
-                .hasSizeGreaterThan(100)
-                .isEqualTo(new String(resource("rules-2.sha256").readAllBytes(), StandardCharsets.US_ASCII)
-                        .lines()
-                        .toList());
+    /** Each file has the results of the release that introduced its version. Never write it again. */
+    @ParameterizedTest
+    @CsvSource({"V2, rules-2.sha256", "V3, rules-3.sha256", "V4, rules-4.sha256", "V5, rules-5.sha256"})
+    void laterVersionGivesTheSameStatesAsItsRelease(RulesVersion version, String file) throws IOException {
+        assertThat(digestsUnder(version)).hasSizeGreaterThan(100).isEqualTo(linesOf(file));
     }
 
-    /** {@code rules-3.sha256} has the results of release 1.0.0. Never write it again. */
-    @Test
-    void version3GivesTheSameStatesAsTheThirdRelease() throws IOException {
-        assertThat(digestsUnder(RulesVersion.V3))
-                .hasSizeGreaterThan(100)
-                .isEqualTo(new String(resource("rules-3.sha256").readAllBytes(), StandardCharsets.US_ASCII)
-                        .lines()
-                        .toList());
-    }
-
-    /** {@code rules-4.sha256} has the results of release 1.1.0. Never write it again. */
-    @Test
-    void version4GivesTheSameStatesAsTheFourthRelease() throws IOException {
-        assertThat(digestsUnder(RulesVersion.V4))
-                .hasSizeGreaterThan(100)
-                .isEqualTo(new String(resource("rules-4.sha256").readAllBytes(), StandardCharsets.US_ASCII)
-                        .lines()
-                        .toList());
-    }
-
-    /** {@code rules-5.sha256} has the results of release 1.2.0. Never write it again. */
-    @Test
-    void version5GivesTheSameStatesAsTheFifthRelease() throws IOException {
-        assertThat(digestsUnder(RulesVersion.V5))
-                .hasSizeGreaterThan(100)
-                .isEqualTo(new String(resource("rules-5.sha256").readAllBytes(), StandardCharsets.US_ASCII)
-                        .lines()
-                        .toList());
+    private static List<String> linesOf(String file) throws IOException {
+        try (InputStream in = resource(file)) {
+            return new String(in.readAllBytes(), StandardCharsets.US_ASCII)
+                    .lines()
+                    .toList();
+        }
     }
 
     static List<String> digestsUnder(RulesVersion version) throws IOException {
