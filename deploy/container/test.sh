@@ -58,10 +58,9 @@ ip link set lo up
 mkdir "$work/tar" "$work/image"
 tar -xf "$tar" -C "$work/tar"
 while read -r layer; do
-  tar --warning=no-unknown-keyword -xzf "$work/tar/$layer" -C "$work/image"
-done < <(jq -r '.[0].Layers[]' "$work/tar/manifest.json")
-twice=$(jq -r '.[0].Layers[]' "$work/tar/manifest.json" | (cd "$work/tar" && xargs -n 1 tar --warning=no-unknown-keyword -tzf) |
-  sed -n '\|^opt/coordinator/.*\.jar$|p' | sort | uniq -d)
+  tar --warning=no-unknown-keyword -xvzf "$work/tar/$layer" -C "$work/image"
+done < <(jq -r '.[0].Layers[]' "$work/tar/manifest.json") >"$work/files"
+twice=$(sed -n '\|^opt/coordinator/.*\.jar$|p' "$work/files" | sort | uniq -d)
 [[ -z $twice && ! -e $work/image/app/libs ]] || fail "the image has libraries twice: ${twice:-in /app/libs}"
 config=$work/tar/$(jq -r '.[0].Config' "$work/tar/manifest.json")
 mapfile -t entrypoint < <(jq -r '.config.Entrypoint[]' "$config")
