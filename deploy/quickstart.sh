@@ -1,11 +1,19 @@
-#!/bin/bash -p
+#!/bin/sh
 # Demo of Coordinator on one machine: builds it, starts three nodes, an agent and a pool, and shows a failover.
 # Usage: deploy/quickstart.sh --help
 #
 # Needs Linux, bash 4, GNU coreutils, a JDK and Maven. /proc shows whether a process to be stopped belongs to the demo.
 
-# The caller's shell settings must not change this script. With -p, bash ignores BASH_ENV, options and exported functions.
-[[ $- == *p* ]] || exec "$BASH" -p -- "$0" "$@"
+# This is a bash script, but only sh has the same path on every system. The caller's shell settings must not change the script.
+# So sh starts it again with `bash -p`, which ignores BASH_ENV, options and exported functions.
+# shellcheck shell=bash
+{ set +aeux; } >/dev/null 2>&1
+case $-:${BASH##*/} in *p*:*bash*) ;; *)
+  unset -f test
+  if test -x /bin/bash; then set -- /bin/bash -p -- "$0" "$@"; else set -- bash -p -- "$0" "$@"; fi
+  exec "$@"
+  ;;
+esac
 unset BASH_COMPAT CDPATH EXECIGNORE FUNCNEST GLOBIGNORE POSIXLY_CORRECT TMOUT
 export -n BASHOPTS SHELLOPTS
 # Basic tools come from the system, even if the PATH lacks them or has other programs of these names.

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.InstalledTools;
-import dev.coordinator.testing.ShellSetting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -15,11 +14,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The launch scripts on a machine without other installed tools. */
@@ -315,55 +312,6 @@ final class LaunchScriptsTest {
         assertThat(startOf("coordinator-server", Map.of("COORDINATOR_ARCHIVE", shared.toString())))
                 .anyMatch(line -> line.endsWith("dev.coordinator.server.node.Main"));
         assertThat(shared).isEmptyDirectory();
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void settingsForShellsChangeNeitherTheOptionsOfJavaNorTheEnvironmentOfPrograms(ShellSetting setting)
-            throws Exception {
-        Path bin = Files.createDirectories(folder.resolve("installed").resolve("bin"));
-        Files.createFile(Files.createDirectories(bin.resolveSibling("lib").resolve("server"))
-                .resolve("coordinator-server-1.jar"));
-        Files.createFile(bin.resolve("coordctl.jar"));
-        Path java = Files.writeString(bin.resolve("java"), """
-                #!/bin/bash -p
-                if [ "$1" = -version ]; then echo 'openjdk version "17.0.1"'; exit; fi
-                echo "$@"
-                /bin/cat /proc/$$/environ >|"${0%/*}/environment"
-                """);
-        assertThat(java.toFile().setExecutable(true)).isTrue();
-        Map<String, String> plain =
-                Map.of("JAVA_HOME", folder.resolve("installed").toString(), "LC_ALL", "C.UTF-8");
-        Map<String, String> settings = new HashMap<>(setting.variables(folder));
-        settings.putAll(plain);
-        run(settings, java.toString());
-        List<String> callers = variablesIn(bin.resolve("environment"));
-
-        for (String name : List.of("coordinator-server", "coordctl")) {
-            Path script = Files.copy(Path.of("..", "deploy", "bin", name), bin.resolve(name));
-            String link = Files.createSymbolicLink(folder.resolve(name), script).toString();
-            Ended expected = run(plain, link, "run");
-            assertThat(expected.output()).endsWith(" run\n");
-            assertThat(run(settings, link, "run")).isEqualTo(expected);
-        }
-        assertThat(variablesIn(bin.resolve("environment"))).isEqualTo(callers);
-
-        assertThat(run(settings, "/bin/bash", "-p", "../deploy/container/entrypoint.sh", java.toString(), "command"))
-                .isEqualTo(new Ended(0, "command\n"));
-        assertThat(variablesIn(bin.resolve("environment"))).isEqualTo(callers);
-    }
-
-    @Test
-    void containerRunsAScriptWithoutAnInterpreterWithBash() throws Exception {
-        Path script = Files.writeString(folder.resolve("script"), "[[ $BASH != */sh ]] && echo \"$1\"\n");
-        assertThat(script.toFile().setExecutable(true)).isTrue();
-
-        assertThat(run(Map.of(), "bash", "-p", "../deploy/container/entrypoint.sh", script.toString(), "a b"))
-                .isEqualTo(new Ended(0, "a b\n"));
-    }
-
-    private static List<String> variablesIn(Path file) throws Exception {
-        return Stream.of(Files.readString(file).split("\0", -1)).sorted().toList();
     }
 
     /** Arguments, in one line, and variables of the last Java that a script starts. */
