@@ -278,6 +278,15 @@ final class LaunchScriptsTest {
         assertThat(startOf("coordctl", heap, "run").get(0)).contains("-Xms8m -Xmn2m");
     }
 
+    @Test
+    void anIntervalInAVariableOfJavaCountsForAnAgent() throws Exception {
+        Map<String, String> interval = Map.of("JAVA_TOOL_OPTIONS", "-XX:GuaranteedSafepointInterval=1000");
+
+        assertThat(startOf("coordctl", interval, "agent").get(0))
+                .doesNotContain("GuaranteedSafepointInterval")
+                .contains("-XX:AsyncDeflationInterval=60000");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"bootstrap", "join", "restore"})
     void aCommandThatCreatesADataDirectoryLeavesTheHomeEmpty(String command) throws Exception {
