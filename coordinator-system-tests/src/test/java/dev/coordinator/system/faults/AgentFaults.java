@@ -118,14 +118,12 @@ final class AgentFaults {
         long epoch = victim.steadyEpoch();
         ProcessHandle child = fork(victim);
         victim.kill();
+        long restart = System.nanoTime();
         victim.startAgain();
         return () -> {
             awaitEnd(stage, victim, epoch, ChangeCause.CHANGE_CAUSE_PROCESS_DIED);
-            Threads.waitFor(
-                    "the refusal of a state directory that a fork has locked",
-                    () -> !victim.handle().isAlive());
+            Threads.waitFor("a check-in although a fork has the lock", () -> victim.hasCheckedIn(restart));
             endInOrder(child);
-            victim.startAgain();
         };
     }
 
