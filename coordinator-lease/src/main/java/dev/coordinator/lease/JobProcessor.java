@@ -35,10 +35,11 @@ final class JobProcessor {
     }
 
     /** Stores the report of the current incarnation. Must be called before its check-in can end the lease. */
-    void report(Instance instance, ReportedJobs report) {
+    void report(Instance instance, ReportedJobs received) {
         if (!context.usesRules(RulesVersion.V5)) {
             return;
         }
+        ReportedJobs report = context.usesRules(RulesVersion.V6) ? received : received.knownTo(RulesVersion.V5);
         Optional<Reporter> before = pool.jobState().reporter(instance.id());
         if (before.isEmpty() && report.isEmpty()) {
             return;

@@ -1,5 +1,6 @@
 package dev.coordinator.lease;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -21,6 +22,36 @@ public record ReportedJobs(List<ReportedJob> jobs, List<JobEvent> events, List<R
 
     public boolean isEmpty() {
         return jobs.isEmpty() && events.isEmpty() && problems.isEmpty();
+    }
+
+    /** The oldest version of the rules that knows all of it. */
+    public RulesVersion neededRules() {
+        return problems.stream()
+                .map(problem -> problem.kind().since)
+                .max(Comparator.naturalOrder())
+                .orElse(RulesVersion.V5);
+    }
+
+    /** Returns the part that this version of the rules knows. Nodes of its release can't read the rest. */
+    public ReportedJobs knownTo(RulesVersion rules) {
+        if (!rules.isAtLeast(RulesVersion.V5)) {
+            return NONE;
+        }
+        return new ReportedJobs(
+                jobs,
+                events,
+                problems.stream()
+                        .filter(problem -> rules.isAtLeast(problem.kind().since))
+                        .toList());
+    }
+
+    public boolean has(ProblemKind kind) {
+        return problems.stream().anyMatch(problem -> problem.kind() == kind);
+    }
+
+    /** Whether the instance has failed to start its program, or doubts that it could. */
+    public boolean questionsStart() {
+        return has(ProblemKind.START_FAILED) || has(ProblemKind.START_DOUBTED);
     }
 
     /** All texts that it contains. */
@@ -72,8 +103,18 @@ public record ReportedJobs(List<ReportedJob> jobs, List<JobEvent> events, List<R
 
     /** Kind of a problem. The order is part of the log format: append only. */
     public enum ProblemKind {
-        LINE_REJECTED,
-        FILE_UNREADABLE,
-        PROCESS_SURVIVES
+        LINE_REJECTED(RulesVersion.V5),
+        FILE_UNREADABLE(RulesVersion.V5),
+        PROCESS_SURVIVES(RulesVersion.V5),
+        START_FAILED(RulesVersion.V6),
+        START_DOUBTED(RulesVersion.V6),
+        DAEMON_STAYS(RulesVersion.V6),
+        GUARD_STAND_IN(RulesVersion.V6);
+
+        private final RulesVersion since;
+
+        ProblemKind(RulesVersion since) {
+            this.since = since;
+        }
     }
 }

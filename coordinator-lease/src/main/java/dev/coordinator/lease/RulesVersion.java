@@ -29,11 +29,15 @@ public enum RulesVersion {
      */
     V4(4),
     /**
-     * Not released yet: until it is, a changed rule or a new stored field extends this version. Operators can prefer a
-     * site and cap the TTL. Instances report their scheduled jobs: failed, interrupted and missed runs are changes, and
-     * operators can hold or stop runs.
+     * Operators can prefer a site and cap the TTL. Instances report their scheduled jobs: failed, interrupted and missed
+     * runs are changes, and operators can hold or stop runs.
      */
-    V5(5);
+    V5(5),
+    /**
+     * Not released yet: until it is, a changed rule or a new stored field extends this version. Instances report that
+     * they can't start their program, that a daemon stays, and that they have no native guard.
+     */
+    V6(6);
 
     private final int number;
 
@@ -47,7 +51,7 @@ public enum RulesVersion {
     }
 
     static RulesVersion latest() {
-        return V5;
+        return V6;
     }
 
     /**

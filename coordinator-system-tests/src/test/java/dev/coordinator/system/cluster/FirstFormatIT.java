@@ -119,10 +119,31 @@ final class FirstFormatIT {
             assertThat(send("/v1/pools/jobs-before:holdJobs", "{}").body()).contains("UPGRADE_NOT_FINALIZED");
 
             assertThat(post("/v1/cluster:finalizeUpgrade", "{}"))
-                    .contains("\"rulesVersion\":5", "\"previousRulesVersion\":" + release);
+                    .contains("\"rulesVersion\":6", "\"previousRulesVersion\":" + release);
 
             assertThat(historyAfterDeath("after")).contains("CHANGE_CAUSE_PROCESS_DIED");
             assertThat(historyAfterFailedRun("jobs-after")).contains("CHANGE_KIND_JOB_FAILED");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5})
+    void aFailedStartIsStoredOnceTheUpgradeIsFinalized(int release) throws Exception {
+        unpack(release);
+        Path configuration = configuration("first-format", "data", URI.create("http://127.0.0.1:1/"));
+        String checkIn = "/v1/pools/held/instances/new:checkIn";
+        String report = "{'jobReport': {'problems': [{'kind': 'HOST_PROBLEM_KIND_START_FAILED', 'text': 'no disk'}]}}";
+        try (CoordinatorNode node = start(configuration)) {
+            assertThat(node.httpPort()).hasValue(ports.get(2));
+            post(checkIn, report);
+            assertThat(get("/v1/pools/held").body()).doesNotContain("no disk");
+
+            post("/v1/cluster:finalizeUpgrade", "{}");
+            post(checkIn, report);
+        }
+        try (CoordinatorNode node = start(configuration)) {
+            assertThat(node.httpPort()).hasValue(ports.get(2));
+            assertThat(get("/v1/pools/held").body()).contains("start-failed", "on new: no disk");
         }
     }
 

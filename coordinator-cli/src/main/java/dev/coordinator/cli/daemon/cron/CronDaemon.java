@@ -14,6 +14,8 @@ import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.common.text.DurationText;
+import dev.coordinator.v1.HostProblem;
+import dev.coordinator.v1.HostProblemKind;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -34,6 +36,12 @@ final class CronDaemon {
     private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(1);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Set<String> ENDING_SIGNALS = Set.of("TERM", "INT", "QUIT");
+
+    /** The kinds of problems that this loop reports in the pool of the hosts. */
+    private static final List<HostProblemKind> OWN_PROBLEMS = List.of(
+            HostProblemKind.HOST_PROBLEM_KIND_PROCESS_SURVIVES,
+            HostProblemKind.HOST_PROBLEM_KIND_FILE_UNREADABLE,
+            HostProblemKind.HOST_PROBLEM_KIND_LINE_REJECTED);
 
     /**
      * Options of the command.
@@ -140,11 +148,7 @@ final class CronDaemon {
             jobs.values().removeIf(SupervisedJob::hasEnded); // So a job that was evicted joins again.
             replaceJobs(crontabs.jobs(), wasRemoved);
         }
-        JobChannel.of(host.membership())
-                .setProblems(Stream.concat(
-                                jobs.values().stream().flatMap(job -> job.problem().stream()),
-                                crontabs.problems().stream())
-                        .toList());
+        reportProblems(JobChannel.of(host.membership()));
         jobs.values().removeIf(job -> job.hasEnded() && !job.wasSuperseded());
         suspended.retainAll(jobs.keySet());
         wanted.forEach((key, spec) -> {
@@ -153,6 +157,20 @@ final class CronDaemon {
             }
         });
         forgetRemovedJobs(host, wasRemoved);
+    }
+
+    private void reportProblems(JobChannel channel) {
+        List<HostProblem> problems = Stream.concat(
+                        jobs.values().stream().flatMap(job -> job.problem().stream()), crontabs.problems().stream())
+                .toList();
+        for (HostProblemKind kind : OWN_PROBLEMS) {
+            channel.setProblems(
+                    kind,
+                    problems.stream()
+                            .filter(problem -> problem.getKind() == kind)
+                            .map(HostProblem::getText)
+                            .toList());
+        }
     }
 
     private void replaceJobs(Map<String, JobSpec> latest, Predicate<String> wasRemoved) {

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -74,7 +75,6 @@ final class SurvivorReport {
 
     private void publish() {
         JobChannel.of(membership)
-                .setProblems(
-                        reported.values().stream().map(SurvivorReport::problem).toList());
+                .setProblems(HostProblemKind.HOST_PROBLEM_KIND_PROCESS_SURVIVES, List.copyOf(reported.values()));
     }
 }

@@ -4,21 +4,25 @@ import dev.coordinator.client.Membership;
 import dev.coordinator.job.internal.JobReportLimits;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.HostProblem;
+import dev.coordinator.v1.HostProblemKind;
 import dev.coordinator.v1.JobDescription;
 import dev.coordinator.v1.JobIncident;
 import dev.coordinator.v1.JobReport;
 import dev.coordinator.v1.JobRequests;
 import dev.coordinator.v1.Role;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
- * The typed messages about scheduled jobs that travel with the check-ins of a membership: its report, and the requests
- * of operators. Safe for use by any thread; no method blocks.
+ * The typed messages about scheduled jobs and the host that travel with the check-ins of a membership: its report, and
+ * the requests of operators. Safe for use by any thread; no method blocks.
  *
  * <p>A change of the report is sent no later than a write of checkpoints that the same thread begins afterwards.
  */
@@ -41,7 +45,8 @@ public final class JobChannel {
     /** The reports of the check-ins that wait for a response, by sequence number. */
     private final NavigableMap<Long, JobReport> inFlight = new TreeMap<>();
 
-    private List<HostProblem> problems = List.of();
+    private final Map<HostProblemKind, List<String>> problemTexts = new EnumMap<>(HostProblemKind.class);
+
     private JobReport current = JobReport.getDefaultInstance();
     private JobReport delivered = current;
     private ReceivedRequests received = new ReceivedRequests(0, JobRequests.getDefaultInstance());
@@ -71,20 +76,23 @@ public final class JobChannel {
         send();
     }
 
-    /** Replaces the problems of this host. */
-    public synchronized void setProblems(List<HostProblem> all) {
-        problems = all.stream()
+    /** Replaces the problems of one kind, and leaves the others. An empty list withdraws them. */
+    public synchronized void setProblems(HostProblemKind kind, List<String> texts) {
+        List<String> limited = texts.stream()
                 .limit(JobReportLimits.MAX_PROBLEMS)
-                .map(problem -> problem.toBuilder()
-                        .setText(JobReportLimits.firstOf(problem.getText(), JobReportLimits.MAX_PROBLEM_TEXT))
-                        .build())
+                .map(text -> JobReportLimits.firstOf(text, JobReportLimits.MAX_PROBLEM_TEXT))
                 .toList();
-        send();
+        if (!limited.equals(problemTexts.getOrDefault(kind, List.of()))) {
+            problemTexts.put(kind, limited);
+            send();
+        }
     }
 
     /** Whether the cluster has received everything that was reported. */
     public synchronized boolean isDelivered() {
-        return incidents.isEmpty() && delivered.getJobsList().equals(current.getJobsList());
+        return incidents.isEmpty()
+                && delivered.getJobsList().equals(current.getJobsList())
+                && delivered.getProblemsList().equals(current.getProblemsList());
     }
 
     public synchronized ReceivedRequests requests() {
@@ -96,12 +104,26 @@ public final class JobChannel {
                 .addAllJobs(
                         jobs.values().stream().limit(JobReportLimits.MAX_JOBS).toList())
                 .addAllIncidents(incidents)
-                .addAllProblems(problems)
+                .addAllProblems(problems())
                 .build();
         if (!report.equals(current)) {
             current = report;
             sender.accept(report);
         }
+    }
+
+    /** The kinds take turns, so many problems of one kind hide no other kind. */
+    private List<HostProblem> problems() {
+        return IntStream.range(0, JobReportLimits.MAX_PROBLEMS)
+                .boxed()
+                .flatMap(turn -> problemTexts.entrySet().stream()
+                        .filter(kind -> turn < kind.getValue().size())
+                        .map(kind -> HostProblem.newBuilder()
+                                .setKind(kind.getKey())
+                                .setText(kind.getValue().get(turn))
+                                .build()))
+                .limit(JobReportLimits.MAX_PROBLEMS)
+                .toList();
     }
 
     /** Called by the membership for each check-in. It waits for the responses to a few. */

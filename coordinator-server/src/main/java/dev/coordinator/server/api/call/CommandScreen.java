@@ -53,7 +53,8 @@ public final class CommandScreen {
 
     void submit(Caller caller, Command command, Urgency urgency, CommandCallback callback) {
         if (command instanceof Command.CheckIn checkIn && !checkIn.jobs().isEmpty()) {
-            readVersion(RulesVersion.V5, false, callback, () -> screen(caller, command, urgency, callback));
+            readVersion(
+                    checkIn.jobs().neededRules(), false, callback, () -> screen(caller, command, urgency, callback));
         } else {
             screen(caller, command, urgency, callback);
         }
@@ -162,8 +163,10 @@ public final class CommandScreen {
         boolean mayState = usesRules(RulesVersion.V3);
         long stated = checkIn.attributes().leaseTtlMillis();
         String notice = stated == 0 ? "" : mayState ? denial(caller, checkIn) : StatedLease.NOT_FINALIZED;
-        boolean losesJobs = !checkIn.jobs().isEmpty() && !usesRules(RulesVersion.V5);
-        Command screened = checkIn.withJobs(losesJobs ? ReportedJobs.NONE : checkIn.jobs())
+        boolean losesJobs =
+                !checkIn.jobs().isEmpty() && !usesRules(checkIn.jobs().neededRules());
+        ReportedJobs jobs = losesJobs ? checkIn.jobs().knownTo(RulesVersion.of(knownRules.get())) : checkIn.jobs();
+        Command screened = checkIn.withJobs(jobs)
                 .withWrite(checkIn.write().filter(write -> rejection.isEmpty()))
                 .withLeaseTtl(notice.isEmpty() ? stated : 0, mayState ? defaultLease.millis() : 0);
         log.submit(caller.quotaKey(), screened, urgency, new CommandCallback() {
@@ -199,8 +202,8 @@ public final class CommandScreen {
     }
 
     /**
-     * A check-in that lost its stated lease or its report about jobs gets no handle, because renewals would repeat it without. So that part
-     * applies as soon as the obstacle is gone.
+     * A check-in that lost its stated lease or a part of its report gets no handle, because renewals would repeat it
+     * without. So that part applies as soon as the obstacle is gone.
      */
     private CommandResult amended(
             CommandResult.CheckInResult result,

@@ -118,6 +118,10 @@ final class JobReportParser {
             case HOST_PROBLEM_KIND_LINE_REJECTED -> Optional.of(ProblemKind.LINE_REJECTED);
             case HOST_PROBLEM_KIND_FILE_UNREADABLE -> Optional.of(ProblemKind.FILE_UNREADABLE);
             case HOST_PROBLEM_KIND_PROCESS_SURVIVES -> Optional.of(ProblemKind.PROCESS_SURVIVES);
+            case HOST_PROBLEM_KIND_START_FAILED -> Optional.of(ProblemKind.START_FAILED);
+            case HOST_PROBLEM_KIND_START_DOUBTED -> Optional.of(ProblemKind.START_DOUBTED);
+            case HOST_PROBLEM_KIND_DAEMON_STAYS -> Optional.of(ProblemKind.DAEMON_STAYS);
+            case HOST_PROBLEM_KIND_GUARD_STAND_IN -> Optional.of(ProblemKind.GUARD_STAND_IN);
             case HOST_PROBLEM_KIND_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();
         };
         return kind.map(known -> new ReportedProblem(

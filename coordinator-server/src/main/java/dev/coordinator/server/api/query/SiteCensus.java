@@ -100,7 +100,8 @@ public final class SiteCensus implements PoolScanner.PoolVisitor {
             Site.Builder site = name.map(this::tally).orElse(unlabeled).site;
             site.setInstances(site.getInstances() + (instance.live() ? 1 : 0));
             site.setPrimaries(site.getPrimaries() + (isPrimary ? 1 : 0));
-            if (isPrimary || (pool.pause().isEmpty() && instance.role() == Role.STANDBY)) {
+            boolean isStandby = instance.role() == Role.STANDBY && !pool.jobs().questionsStartOf(instance.id());
+            if (isPrimary || (pool.pause().isEmpty() && isStandby)) {
                 name.ifPresent(candidateSites::add);
                 hasUnlabeledCandidate |= name.isEmpty();
             }

@@ -96,10 +96,17 @@ public final class PoolFindings {
         return findings.found;
     }
 
-    /** Whether it delays, prevents or triggers a change of primary. */
+    /** Whether it delays, prevents or triggers a change of primary, or puts the successor in question. */
     static boolean affectsFailover(Finding finding) {
-        return Stream.of(PoolCheck.GRANTS_NOTHING, PoolCheck.DRAINING, PoolCheck.PAUSED, PoolCheck.SWITCHOVER_SCHEDULED)
-                .anyMatch(kind -> kind.rank == finding.getRank());
+        return Stream.of(
+                        PoolCheck.GRANTS_NOTHING,
+                        PoolCheck.DRAINING,
+                        PoolCheck.PAUSED,
+                        PoolCheck.SWITCHOVER_SCHEDULED,
+                        PoolCheck.NO_INSTANCE_CAN_START,
+                        PoolCheck.START_FAILED,
+                        PoolCheck.START_DOUBTED)
+                .anyMatch(kind -> kind.title.equals(finding.getTitle()));
     }
 
     private void checkPrimary() {
@@ -387,6 +394,39 @@ public final class PoolFindings {
                         PoolCheck.CRONTAB_REJECTED,
                         text,
                         "correct the line, and test the file: coordctl cron --check FILE"));
+        checkStarts();
+        hostProblems(ProblemKind.DAEMON_STAYS, false)
+                .ifPresent(text -> warn(
+                        PoolCheck.DAEMON_STAYS,
+                        text,
+                        "declare whether it must end with the lease: --daemons=stop or --daemons=keep, or the comment"
+                                + " '# daemons: stop' or '# daemons: keep' above the line of a crontab"));
+        hostProblems(ProblemKind.GUARD_STAND_IN, false)
+                .ifPresent(text -> warn(
+                        PoolCheck.GUARD_STAND_IN,
+                        "a shell stand-in replaces the native guard, so processes that detach or lose their parent can"
+                                + " outlive the lease; " + text,
+                        "remove that cause, and restart coordctl on the host"));
+    }
+
+    /** A failure stays a finding when its instance is gone, because {@code coordctl run} exits after it. */
+    private void checkStarts() {
+        String repair = "repair the host, and start coordctl there again if it has exited";
+        hostProblems(ProblemKind.START_FAILED, true).ifPresent(text -> {
+            if (pool.jobs().noInstanceCanStart()) {
+                problem(
+                        PoolCheck.NO_INSTANCE_CAN_START,
+                        "no instance can start the program; " + text,
+                        repair + "; if the program is no longer needed: coordctl pool delete " + name);
+            } else {
+                problem(PoolCheck.START_FAILED, "the program has failed to start " + text, repair);
+            }
+        });
+        hostProblems(ProblemKind.START_DOUBTED, false)
+                .ifPresent(text -> warn(
+                        PoolCheck.START_DOUBTED,
+                        "the program may fail to start " + text,
+                        "repair the host before it is needed; it stays electable, and repeats its check"));
     }
 
     private Optional<String> hostProblems(ProblemKind kind, boolean includesLost) {
@@ -486,6 +526,7 @@ public final class PoolFindings {
     /** Kinds of findings, the most urgent first. Users' scripts know the names of the checks. */
     private enum PoolCheck {
         NO_PRIMARY(1, "primary", "no primary"),
+        NO_INSTANCE_CAN_START(1, "start-impossible", "no instance can start"),
         DUAL_CLAIM(2, "dual-claim", "dual claim"),
         DUPLICATE_ID(3, "duplicate-id", "duplicate id"),
         PROCESS_SURVIVES(3, "process-survives", "process survives"),
@@ -493,6 +534,7 @@ public final class PoolFindings {
         PRIMARY_AWAITED(5, "primary", "waiting for primary"),
         BOOTSTRAPPING(6, "primary", "bootstrapping"),
         RENEWAL_OVERDUE(7, "renewal", "renewal overdue"),
+        START_FAILED(7, "start-failed", "start failed"),
         CRONTAB_UNREADABLE(7, "crontab-unreadable", "crontab unreadable"),
         CRONTAB_REJECTED(7, "crontab-rejected", "crontab line rejected"),
         JOB_OVERDUE(7, "job-overdue", "job overdue"),
@@ -500,6 +542,7 @@ public final class PoolFindings {
         JOB_INTERRUPTED(7, "job-interrupted", "job interrupted"),
         JOB_FAILED(7, "job-failed", "job failed"),
         NO_SUCCESSOR(8, "successor", "no successor"),
+        START_DOUBTED(8, "start-doubted", "start in doubt"),
         MANY_INSTANCES(9, "seats", "too many instances"),
         DRAINING(10, "drain", "draining"),
         PAUSED(11, "pause", "paused"),
@@ -511,6 +554,8 @@ public final class PoolFindings {
         JOB_MISSED(22, "job-missed", "job missed"),
         JOB_UNREADABLE(23, "job-record", "job unreadable"),
         JOB_DIFFERS(24, "job-differs", "job differs"),
+        DAEMON_STAYS(25, "daemon-stays", "daemon stays"),
+        GUARD_STAND_IN(26, "guard-stand-in", "no native guard"),
         /** Above 100, so lists show it after the pools without findings. */
         IDLE(101, "idle", "idle");
 

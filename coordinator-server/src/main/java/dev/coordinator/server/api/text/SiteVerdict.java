@@ -160,7 +160,7 @@ public final class SiteVerdict {
             }
             parts.add(list(named) + (without == 1 ? " has none" : " have none"));
             remedy("run an instance in another site; coordctl explain " + named.get(0)
-                    + " shows if one is cordoned or not electable, or if the pool is paused");
+                    + " shows if one is cordoned, is not electable or may fail to start, or if the pool is paused");
         }
         if (unknown > 0) {
             parts.add(unknown + (unknown == 1 ? " pool depends" : " pools depend") + " on instances that name no site");

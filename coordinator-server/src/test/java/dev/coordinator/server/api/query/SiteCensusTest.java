@@ -13,6 +13,9 @@ import dev.coordinator.server.link.QuorumForecast;
 import dev.coordinator.server.membership.LinkedNodes;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CordonRequest;
+import dev.coordinator.v1.HostProblem;
+import dev.coordinator.v1.HostProblemKind;
+import dev.coordinator.v1.JobReport;
 import dev.coordinator.v1.ListSitesRequest;
 import dev.coordinator.v1.ListSitesResponse;
 import dev.coordinator.v1.OverviewServiceGrpc;
@@ -129,6 +132,26 @@ final class SiteCensusTest {
             checkIn(node, "half-named", "ams", "");
 
             assertThat(survivesLossOfAms(node)).isFalse();
+        }
+    }
+
+    @Test
+    void standbyThatDoubtsItsStartDoesNotCount() throws IOException {
+        try (TestNode node = TestNode.start()) {
+            node.log.finalizeUpgrade();
+            checkIn(node, "orders", "ams");
+            CheckInRequest.Builder standby =
+                    TestNode.checkIn("orders", "b", 7, 1).putLabels(SiteName.LABEL, "fra");
+            HostProblem.Builder doubt =
+                    HostProblem.newBuilder().setKind(HostProblemKind.HOST_PROBLEM_KIND_START_DOUBTED);
+
+            node.leases()
+                    .checkIn(standby.setJobReport(JobReport.newBuilder().addProblems(doubt))
+                            .build());
+            assertThat(survivesLossOfAms(node)).isFalse();
+
+            node.leases().checkIn(standby.setSeq(2).clearJobReport().build());
+            assertThat(survivesLossOfAms(node)).isTrue();
         }
     }
 

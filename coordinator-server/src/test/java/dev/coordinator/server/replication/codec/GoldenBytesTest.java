@@ -143,7 +143,7 @@ final class GoldenBytesTest {
 
         assertThatThrownBy(() -> LogEntryCodec.decode(later.toByteArray()))
                 .isInstanceOf(DecodingException.class)
-                .hasMessage("this release supports versions 1 to 5 of the lease rules, not version 6");
+                .hasMessage("this release supports versions 1 to 6 of the lease rules, not version 7");
     }
 
     @Test

@@ -1,0 +1,186 @@
+package dev.coordinator.server.api.text;
+
+import static dev.coordinator.server.api.TestNode.checkIn;
+import static dev.coordinator.v1.HostProblemKind.HOST_PROBLEM_KIND_DAEMON_STAYS;
+import static dev.coordinator.v1.HostProblemKind.HOST_PROBLEM_KIND_GUARD_STAND_IN;
+import static dev.coordinator.v1.HostProblemKind.HOST_PROBLEM_KIND_LINE_REJECTED;
+import static dev.coordinator.v1.HostProblemKind.HOST_PROBLEM_KIND_START_DOUBTED;
+import static dev.coordinator.v1.HostProblemKind.HOST_PROBLEM_KIND_START_FAILED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.ReportedJobs.ProblemKind;
+import dev.coordinator.lease.ReportedJobs.ReportedProblem;
+import dev.coordinator.lease.RulesVersion;
+import dev.coordinator.server.api.AccessControlledNode;
+import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.ExplainRequest;
+import dev.coordinator.v1.Finding;
+import dev.coordinator.v1.GetPoolRequest;
+import dev.coordinator.v1.HostProblem;
+import dev.coordinator.v1.HostProblemKind;
+import dev.coordinator.v1.JobReport;
+import dev.coordinator.v1.LeaseServiceGrpc;
+import dev.coordinator.v1.LeaveRequest;
+import dev.coordinator.v1.PoolServiceGrpc;
+import dev.coordinator.v1.Severity;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The findings that come from what the instances of a pool without jobs report about their hosts. */
+final class HostFindingsTest {
+
+    private AccessControlledNode guarded;
+    private long seq;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws IOException {
+        guarded = new AccessControlledNode(
+                folder,
+                AccessControlledNode.concat(
+                        AccessControlledNode.with("a", "b", "reader", "ops", "admin", "hosts"),
+                        new String[] {"  - {to: [hosts], may: [check_in], pools: ['*'], instances: ['*']}"}));
+    }
+
+    @AfterEach
+    void stop() {
+        guarded.close();
+    }
+
+    @Test
+    void newKindsDoNotReachTheLogWhileNodesOfVersion5MayReadIt() {
+        guarded.node.log.raiseRules(RulesVersion.V5);
+
+        CheckInResponse screened = report("a", HOST_PROBLEM_KIND_DAEMON_STAYS, HOST_PROBLEM_KIND_LINE_REJECTED);
+
+        assertThat(guarded.node.log.commands().stream()
+                        .filter(Command.CheckIn.class::isInstance)
+                        .flatMap(command -> ((Command.CheckIn) command).jobs().problems().stream())
+                        .map(ReportedProblem::kind))
+                .containsExactly(ProblemKind.LINE_REJECTED);
+        assertThat(screened.getHandle())
+                .as("a renewal would never bring the rest")
+                .isZero();
+
+        guarded.node.log.finalizeUpgrade();
+
+        assertThat(report("a", HOST_PROBLEM_KIND_DAEMON_STAYS).getHandle()).isNotZero();
+        assertThat(checks()).contains("daemon-stays");
+    }
+
+    @Test
+    void aDaemonAndTheStandInAreWarnings() {
+        guarded.node.log.finalizeUpgrade();
+
+        report("a", HOST_PROBLEM_KIND_DAEMON_STAYS, HOST_PROBLEM_KIND_GUARD_STAND_IN);
+
+        assertThat(findings()).map(Finding::getSeverity).containsOnly(Severity.SEVERITY_WARNING);
+        assertThat(finding("daemon-stays").getText()).isEqualTo("on a: reason of a");
+        assertThat(finding("daemon-stays").getRemedy())
+                .contains("--daemons=stop", "--daemons=keep", "# daemons: stop", "# daemons: keep");
+        assertThat(finding("guard-stand-in").getText()).contains("outlive the lease", "on a: reason of a");
+    }
+
+    @Test
+    void aDoubtIsAWarningThatTheForecastNames() {
+        guarded.node.log.finalizeUpgrade();
+        report("a");
+
+        report("b", HOST_PROBLEM_KIND_START_DOUBTED);
+
+        assertThat(finding("start-doubted").getSeverity()).isEqualTo(Severity.SEVERITY_WARNING);
+        assertThat(pools().explain(ExplainRequest.newBuilder().setPool("orders").build())
+                        .getTextList())
+                .anyMatch(text -> text.contains("b would be primary"))
+                .contains("Note: the program may fail to start on b: reason of b.");
+    }
+
+    @Test
+    void aFailureOutlastsItsProcessUntilTheInstanceReturns() {
+        guarded.node.log.finalizeUpgrade();
+        report("a", HOST_PROBLEM_KIND_START_FAILED, HOST_PROBLEM_KIND_DAEMON_STAYS);
+        report("b");
+
+        leave("a");
+
+        assertThat(finding("start-failed").getSeverity()).isEqualTo(Severity.SEVERITY_PROBLEM);
+        assertThat(checks()).doesNotContain("daemon-stays", "start-impossible");
+
+        LeaseServiceGrpc.newBlockingStub(guarded.showing("hosts"))
+                .checkIn(checkIn("orders", "a", 8, ++seq).build());
+
+        assertThat(checks()).doesNotContain("start-failed");
+    }
+
+    @Test
+    void aPoolWhoseInstancesAllFailIsAProblemAlsoWhenTheyHaveLeft() {
+        guarded.node.log.finalizeUpgrade();
+        report("a", HOST_PROBLEM_KIND_START_FAILED);
+        report("b", HOST_PROBLEM_KIND_START_DOUBTED);
+        assertThat(checks()).contains("start-impossible");
+
+        leave("a");
+        report("b", HOST_PROBLEM_KIND_START_FAILED);
+        leave("b");
+
+        assertThat(finding("start-impossible").getSeverity()).isEqualTo(Severity.SEVERITY_PROBLEM);
+        assertThat(finding("start-impossible").getText()).contains("on a: reason of a", "on b: reason of b");
+    }
+
+    @Test
+    void anOrderlyEndOfAWorkingSuccessorIsNoPoolThatCannotStart() {
+        guarded.node.log.finalizeUpgrade();
+        report("a", HOST_PROBLEM_KIND_START_FAILED);
+        leave("a");
+        report("b");
+
+        leave("b");
+
+        assertThat(checks()).contains("start-failed").doesNotContain("start-impossible");
+    }
+
+    private CheckInResponse report(String instance, HostProblemKind... kinds) {
+        JobReport.Builder report = JobReport.newBuilder();
+        for (HostProblemKind kind : kinds) {
+            report.addProblems(HostProblem.newBuilder().setKind(kind).setText("reason of " + instance));
+        }
+        return LeaseServiceGrpc.newBlockingStub(guarded.showing("hosts"))
+                .checkIn(checkIn("orders", instance, 7, ++seq)
+                        .setJobReport(report)
+                        .build());
+    }
+
+    private void leave(String instance) {
+        LeaseServiceGrpc.newBlockingStub(guarded.showing("hosts"))
+                .leave(LeaveRequest.newBuilder()
+                        .setPool("orders")
+                        .setInstanceId(instance)
+                        .setIncarnation(7)
+                        .setSeq(++seq)
+                        .build());
+    }
+
+    private Finding finding(String check) {
+        assertThat(checks()).contains(check);
+        return findings().get(checks().indexOf(check));
+    }
+
+    private List<String> checks() {
+        return findings().stream().map(Finding::getCheck).toList();
+    }
+
+    private List<Finding> findings() {
+        return pools().getPool(GetPoolRequest.newBuilder().setPool("orders").build())
+                .getPool()
+                .getFindingsList();
+    }
+
+    private PoolServiceGrpc.PoolServiceBlockingStub pools() {
+        return PoolServiceGrpc.newBlockingStub(guarded.showing("admin"));
+    }
+}
