@@ -16,6 +16,8 @@
 
   <properties>
     <test.forks>${busy.forks}</test.forks>
+    <!-- Whether to compile the guards of a release, for x86-64 and arm64, which needs zig. -->
+    <guards.release>false</guards.release>
   </properties>
 
   <dependencies>
@@ -248,6 +250,23 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
+            <!-- The guard of `coordctl run` and `cron`. Without a C compiler, they use its shell stand-in. -->
+            <id>guard</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>false</skip>
+              <executable>sh</executable>
+              <arguments>
+                <argument>${project.basedir}/src/main/c/build</argument>
+                <argument>${project.build.outputDirectory}/dev/coordinator/cli/guard</argument>
+                <argument>${guards.release}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
             <!-- Class data sharing archive, which halves the time of a start: target/coordctl-*.jsa -->
             <id>archive</id>
             <phase>package</phase>
@@ -297,6 +316,12 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>release</id>
+      <properties>
+        <guards.release>true</guards.release>
+      </properties>
+    </profile>
     <!-- -Dgolden=write: processes would overwrite each other's files. -->
     <profile>
       <id>write-golden-files</id>

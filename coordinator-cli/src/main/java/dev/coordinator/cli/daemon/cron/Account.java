@@ -1,12 +1,11 @@
 package dev.coordinator.cli.daemon.cron;
 
 import com.google.common.base.Splitter;
+import dev.coordinator.cli.daemon.run.HostInfo;
 import dev.coordinator.cli.daemon.run.SystemTool;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
@@ -27,12 +26,7 @@ record Account(String name, String uid, String gid, String home, boolean isOther
      */
     static Account find(String name, Time time) {
         try {
-            Account account = parse(name, passwdLine(name, time), ownUid());
-            if (account.isOther() && !SystemTool.SETPRIV.isInstalled()) {
-                throw new IllegalArgumentException(
-                        "a job of another user needs setpriv (package util-linux) on the PATH");
-            }
-            return account;
+            return parse(name, passwdLine(name, time), Integer.toUnsignedString(HostInfo.ownUserId()));
         } catch (IOException e) {
             throw new IllegalArgumentException("the user '" + name + "' can't be looked up: " + e.getMessage(), e);
         }
@@ -59,33 +53,37 @@ record Account(String name, String uid, String gid, String home, boolean isOther
         return new Account(fields.get(0), fields.get(2), fields.get(3), fields.get(5), isOther);
     }
 
-    /** Words before a command that run it as this user, in the same process. */
-    List<String> commandPrefix() {
-        return isOther
-                ? List.of(SystemTool.SETPRIV.path(), "--reuid=" + uid, "--regid=" + gid, "--init-groups", "--")
-                : List.of();
+    /** The account of coordctl's own user, as far as Java knows it. */
+    static Account ofThisProcess() {
+        String name = System.getProperty("user.name", "?");
+        String home = System.getProperty("user.home", "?");
+        return new Account(name.equals("?") ? "" : name, "", "", home.startsWith("/") ? home : "/", false);
+    }
+
+    /** Returns the id of this user, that of the primary group, and those of the groups that the user has now. */
+    List<String> lookUpIds(Time time) throws IOException {
+        String groups = outputOf(time, SystemTool.ID.path(), "-G", "--", name).strip();
+        if (!groups.matches("[0-9][0-9 ]*")) {
+            throw new IOException("this host has no user '" + name + "'");
+        }
+        return Splitter.on(' ').splitToList(uid + " " + gid + " " + groups);
     }
 
     private static String passwdLine(String name, Time time) throws IOException {
-        Process getent = new ProcessBuilder(SystemTool.GETENT.path(), "--", "passwd", name)
+        return outputOf(time, SystemTool.GETENT.path(), "--", "passwd", name);
+    }
+
+    private static String outputOf(Time time, String... command) throws IOException {
+        Process lookup = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         try {
-            if (!time.awaitUninterruptibly(LOOKUP_TIMEOUT, getent::waitFor)) {
-                throw new IOException("getent did not respond within " + LOOKUP_TIMEOUT.toSeconds() + "s");
+            if (!time.awaitUninterruptibly(LOOKUP_TIMEOUT, lookup::waitFor)) {
+                throw new IOException(command[0] + " did not respond within " + LOOKUP_TIMEOUT.toSeconds() + "s");
             }
-            return new String(getent.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return new String(lookup.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         } finally {
-            getent.destroyForcibly();
+            lookup.destroyForcibly();
         }
-    }
-
-    /** The effective user id, which is the second number of its line. */
-    private static String ownUid() throws IOException {
-        return Files.readAllLines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1).stream()
-                .filter(line -> line.startsWith("Uid:"))
-                .map(line -> Splitter.on('\t').splitToList(line).get(2))
-                .findFirst()
-                .orElseThrow(() -> new IOException("/proc/self/status shows no user id"));
     }
 }

@@ -83,6 +83,7 @@ final class CronDaemon {
     int run(Path stateRoot) throws InterruptedException {
         JobHost.handleSignals(signals::add);
         try (JobHost host = JobHost.open(context, stateRoot, member, log::report)) {
+            host.reportStandIn(log::alert);
             try {
                 return followCrontabs(host);
             } finally {

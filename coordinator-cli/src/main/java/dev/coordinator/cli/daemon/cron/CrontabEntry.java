@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.cron;
 
+import dev.coordinator.cli.daemon.run.Daemons;
 import dev.coordinator.client.internal.job.JobSchedule;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -18,6 +19,7 @@ import java.util.SortedMap;
  * @param input the text after that, for standard input
  * @param variables those that the file has set above the line
  * @param timeLimit from a comment above the line
+ * @param daemons from a comment above the line
  */
 record CrontabEntry(
         int line,
@@ -29,7 +31,8 @@ record CrontabEntry(
         String command,
         String input,
         SortedMap<String, String> variables,
-        Optional<Duration> timeLimit) {
+        Optional<Duration> timeLimit,
+        Optional<Daemons> daemons) {
 
     /** What the job does. Without a given name, this is its identity. */
     String action() {
@@ -39,6 +42,7 @@ record CrontabEntry(
     /** Everything that the file says about the job. The zone of the host is not part of it. */
     String content() {
         return String.join("\0", action(), scheduleText, variables.toString())
-                + timeLimit.map(limit -> "\0" + limit).orElse("");
+                + timeLimit.map(limit -> "\0" + limit).orElse("")
+                + daemons.map(declaration -> "\0" + declaration).orElse("");
     }
 }

@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.cron;
 
 import com.google.protobuf.Struct;
 import com.google.protobuf.util.Values;
+import dev.coordinator.cli.daemon.run.Daemons;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.common.text.DurationText;
@@ -30,6 +31,9 @@ record CrontabListing(Crontab crontab, JobSpecs specs, Instant now) {
             }
             lines.add("  schedule  " + job.scheduleText() + " in " + job.zone());
             specs.timeLimit(job).ifPresent(limit -> lines.add("  limit     " + DurationText.write(limit)));
+            if (specs.daemons(job) != Daemons.UNDECLARED) {
+                lines.add("  daemons   " + specs.daemons(job).word());
+            }
             job.user().ifPresent(user -> lines.add("  user      " + SanitizedText.of(user)));
             lines.add("  command   " + SanitizedText.of(job.command()));
             job.input().lines().forEach(line -> lines.add("  input     " + SanitizedText.of(line)));
@@ -61,6 +65,7 @@ record CrontabListing(Crontab crontab, JobSpecs specs, Instant now) {
                 .with("title", specs.title(job))
                 .with("timeLimitMs", Values.of((double)
                         specs.timeLimit(job).orElse(Duration.ZERO).toMillis()))
+                .with("daemons", specs.daemons(job).word())
                 .with("pool", specs.pool(name))
                 .with("line", Values.of(job.line()))
                 .with("schedule", job.scheduleText())

@@ -6,6 +6,8 @@ import dev.coordinator.cli.command.TzVariable;
 import dev.coordinator.cli.daemon.cron.Crontab.RejectedLine;
 import dev.coordinator.cli.daemon.run.CommandInspection;
 import dev.coordinator.cli.daemon.run.CronLine;
+import dev.coordinator.cli.daemon.run.Daemons;
+import dev.coordinator.cli.daemon.run.DelegatedWork;
 import dev.coordinator.cli.daemon.run.RunSettings;
 import dev.coordinator.client.internal.job.JobSchedule;
 import dev.coordinator.common.text.DurationText;
@@ -26,7 +28,7 @@ import java.util.regex.Pattern;
 /** Parser of the text of a crontab, in the syntax of cronie. */
 final class CrontabParser {
 
-    /** Each job needs a thread and a pool. */
+    /** Each job needs an open file and a pool. */
     static final int MAX_JOBS = 1_000;
 
     /** Linux passes no longer argument than 128 KiB, and a character needs up to three bytes. */
@@ -36,6 +38,7 @@ final class CrontabParser {
     private static final Pattern POSIX_OFFSET =
             Pattern.compile("(?:[A-Za-z]{3,}|<[^>]+>)([+-]?)(0?[0-9]|1[0-4])(?::([0-5][0-9]))?");
     private static final Pattern TIME_LIMIT_COMMENT = Pattern.compile("(?s)#\\h*(?i:time[- _]?limit):(.*)");
+    private static final Pattern DAEMONS_COMMENT = Pattern.compile("(?s)#\\h*(?i:daemons)\\h*:(.*)");
     private static final Pattern VARIABLE = Pattern.compile("(?s)([A-Za-z_][^\\h=]*)\\h*=\\h*(.*)");
     private static final Pattern NAME_CHARACTERS = Pattern.compile("[A-Za-z0-9._:-]+");
     private static final Pattern BLANKS = Pattern.compile("\\h+");
@@ -75,6 +78,8 @@ final class CrontabParser {
     private boolean isNameOfTool;
     private Optional<Duration> nextTimeLimit = Optional.empty();
     private int lineOfNextTimeLimit;
+    private Optional<Daemons> nextDaemons = Optional.empty();
+    private int lineOfNextDaemons;
 
     /** 0 unless the latest CRON_TZ was rejected. */
     private int lineOfWrongZone;
@@ -164,12 +169,14 @@ final class CrontabParser {
         // A wrong line uses up its comments too.
         Optional<String> name = claimableName();
         Optional<Duration> timeLimit = nextTimeLimit;
+        Optional<Daemons> daemons = nextDaemons;
         nextName = Optional.empty();
         nextTimeLimit = Optional.empty();
+        nextDaemons = Optional.empty();
         requireText(line);
         try {
             // In cronie, a minus before the line keeps the job out of the log.
-            readJob(line.replaceFirst("^-", "").stripTrailing(), name, timeLimit);
+            readJob(line.replaceFirst("^-", "").stripTrailing(), name, timeLimit, daemons);
         } catch (CronLine.NeverDueException e) {
             warn("this line is skipped: " + e.getMessage());
         }
@@ -185,11 +192,15 @@ final class CrontabParser {
         Optional<NameComment> name =
                 NameComment.parse(line).filter(comment -> dialect.usesToolNames() || !comment.isOfTool());
         Matcher timeLimit = TIME_LIMIT_COMMENT.matcher(line);
+        Matcher daemons = DAEMONS_COMMENT.matcher(line);
         if (name.isPresent()) {
             readName(name.get());
         } else if (timeLimit.matches()) {
             readTimeLimit(timeLimit.group(1).strip());
-        } else if ((nextName.isPresent() || nextTimeLimit.isPresent()) && isJob(line.replaceFirst("^[#\\h]+-?", ""))) {
+        } else if (daemons.matches()) {
+            readDaemons(daemons.group(1).strip());
+        } else if ((nextName.isPresent() || nextTimeLimit.isPresent() || nextDaemons.isPresent())
+                && isJob(line.replaceFirst("^[#\\h]+-?", ""))) {
             dropName("a job in a comment follows it");
         }
     }
@@ -234,6 +245,12 @@ final class CrontabParser {
         warnIf(nextTimeLimit.isEmpty(), "this comment sets no time limit. Write a time from 1s to 365d, such as 30m");
     }
 
+    private void readDaemons(String text) {
+        nextDaemons = Daemons.parse(text);
+        lineOfNextDaemons = number;
+        warnIf(nextDaemons.isEmpty(), "this comment declares nothing. Write '# daemons: stop' or '# daemons: keep'");
+    }
+
     /** Whether the text begins with a schedule. Prose may begin with a date or an {@code @} too. */
     private boolean isJob(String text) {
         int fields = scheduleFieldsOf(text);
@@ -262,6 +279,10 @@ final class CrontabParser {
         if (nextTimeLimit.isPresent()) {
             warnings.add("line " + lineOfNextTimeLimit + ": the time limit is not used, because " + reason);
             nextTimeLimit = Optional.empty();
+        }
+        if (nextDaemons.isPresent()) {
+            warnings.add("line " + lineOfNextDaemons + ": the declaration of daemons is not used, because " + reason);
+            nextDaemons = Optional.empty();
         }
     }
 
@@ -326,7 +347,7 @@ final class CrontabParser {
         return isQuoted ? value.substring(1, value.length() - 1) : value;
     }
 
-    private void readJob(String line, Optional<String> name, Optional<Duration> timeLimit) {
+    private void readJob(String line, Optional<String> name, Optional<Duration> timeLimit, Optional<Daemons> daemons) {
         require(lineOfWrongZone == 0, "its time zone in line " + lineOfWrongZone + " is wrong");
         require(!line.startsWith("export "), "write a variable as NAME=VALUE, without the word export");
         int fields = scheduleFieldsOf(line);
@@ -345,9 +366,10 @@ final class CrontabParser {
                 parts.size() > 1 && parts.get(0).matches(".*\\+[\"']?"),
                 "as in cron, % ends the command and begins its input. For a percent sign, write \\%");
         warnIf(
-                CommandInspection.disguisesWork(parts.get(0)),
+                daemons.isEmpty() && CommandInspection.disguisesWork(parts.get(0)),
                 "work that & or &> starts with setsid -w or su -p looks like a daemon. So a daemon that this line starts"
                         + " is taken for work, and is stopped with the lease");
+        DelegatedWork.warningFor(parts.get(0)).ifPresent(this::warn);
         require(entries.size() < MAX_JOBS, "a crontab may have at most " + MAX_JOBS + " jobs");
         name.ifPresent(this::claim);
         entries.add(new CrontabEntry(
@@ -360,7 +382,8 @@ final class CrontabParser {
                 parts.get(0),
                 input(parts.subList(1, parts.size())),
                 ImmutableSortedMap.copyOf(variables),
-                timeLimit));
+                timeLimit,
+                daemons));
     }
 
     /** A file of another form would be accepted, and then each of its runs would fail. */

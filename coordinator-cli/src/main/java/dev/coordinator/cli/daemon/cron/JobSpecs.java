@@ -1,20 +1,21 @@
 package dev.coordinator.cli.daemon.cron;
 
 import dev.coordinator.cli.daemon.run.CronLine;
+import dev.coordinator.cli.daemon.run.Daemons;
 import dev.coordinator.cli.daemon.run.Detachment;
+import dev.coordinator.cli.daemon.run.Login;
 import dev.coordinator.cli.daemon.run.RunSettings;
 import dev.coordinator.cli.daemon.run.SupervisedJob.JobSpec;
-import dev.coordinator.cli.daemon.run.SystemTool;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.internal.job.JobAnnouncement;
 import dev.coordinator.client.internal.job.JobDefinition;
 import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.job.internal.JobReportLimits;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.JobSource;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,53 +39,22 @@ record JobSpecs(
         boolean repeatsInterrupted,
         Function<String, Account> accounts,
         BiConsumer<String, String> output,
-        RunOptions options) {
+        RunOptions options,
+        Time time) {
 
     /**
      * Options of the command for all runs.
      *
      * @param timeLimit of a job that has none of its own
+     * @param daemons of a job that has no declaration of its own
      * @param showsCommands whether the title of a job is its whole command
      */
-    record RunOptions(Optional<Duration> timeLimit, int errorLines, boolean showsCommands) {}
+    record RunOptions(Optional<Duration> timeLimit, Daemons daemons, int errorLines, boolean showsCommands) {}
 
-    /**
-     * Prefix of the variables that carry those of the crontab, each as NAME=VALUE, past the programs that start a job.
-     * These programs may run as root, so a variable such as LD_PRELOAD must not apply to them. Arguments can't carry the
-     * values, because every user of the host can read arguments.
-     */
-    private static final String CARRIER = "COORDCTL_CRONTAB_";
+    private static final String DEFAULT_SHELL = "/bin/sh";
 
     /** Variables that identify a run. The crontab can't replace them. */
     private static final Pattern RESERVED = Pattern.compile("COORDINATOR_(POOL|INSTANCE|EPOCH|REASON|DUE|CHECKPOINT)");
-
-    /**
-     * Script that runs as the job's user and starts the job's shell. It exports the crontab's variables. Bash can't export
-     * some of them, such as UID, so the script passes these to {@code env}. So it does with those that replace a variable
-     * which {@code env} restores, such as PATH.
-     *
-     * <p>The job starts in its home directory. If the crontab sets HOME, that directory must exist. Some accounts
-     * have no home directory, and their jobs start in {@code /}.
-     */
-    private static final String START_SHELL = """
-            coordctl_find_changes
-            coordctl_changed=" ${coordctl_restore[*]%%=*} " coordctl_all=() coordctl_rest=() coordctl_shell=$SHELL
-            [[ $HOME ]] || { unset HOME; export HOME=~; }
-            [[ $LOGNAME ]] || export LOGNAME=$(id -un 2>/dev/null)
-            for coordctl_each in "${!COORDCTL_CRONTAB_@}"; do
-              coordctl_all+=("${!coordctl_each}")
-              [[ ${!coordctl_each} != SHELL=* ]] || coordctl_shell=${!coordctl_each#*=}
-              unset "$coordctl_each"
-            done
-            coordctl_set_command "$coordctl_shell" -c "$2"
-            for coordctl_each in "${coordctl_all[@]}"; do
-              coordctl_name=${coordctl_each%%=*}
-              [[ $coordctl_name != *[![:alnum:]_]* && $coordctl_changed != *" $coordctl_name "* ]] &&
-                command export "$coordctl_each" 2>/dev/null || coordctl_rest+=("$coordctl_each")
-            done
-            if [[ $1 == required || -d $HOME ]]; then cd -- "$HOME" || exit; else cd /; fi
-            exec /usr/bin/env "${coordctl_restore[@]}" "${coordctl_rest[@]}" "PWD=$PWD" "${coordctl_command[@]}"
-            """;
 
     /** The jobs of a crontab that this host can run, by name, and the crontab with the other lines rejected. */
     record RunnableJobs(Crontab crontab, Map<String, JobSpec> specs) {}
@@ -97,7 +67,8 @@ record JobSpecs(
                 repeatsInterrupted,
                 accounts,
                 (job, line) -> output.accept(name + "/" + job, line),
-                options);
+                options,
+                time);
     }
 
     /** @param file where operators find the crontab */
@@ -126,6 +97,10 @@ record JobSpecs(
         return entry.timeLimit().or(options::timeLimit);
     }
 
+    Daemons daemons(CrontabEntry entry) {
+        return entry.daemons().orElse(options.daemons());
+    }
+
     private RunSettings settings(CrontabEntry entry, Path file) {
         JobSource source = JobSource.newBuilder()
                 .setTitle(title(entry))
@@ -139,27 +114,38 @@ record JobSpecs(
     private JobSpec of(String name, CrontabEntry entry, Optional<Account> account, RunSettings settings) {
         JobDefinition definition =
                 new JobDefinition(name, entry.schedule(), catchUp, repeatsInterrupted, entry.scheduleText());
-        Map<String, String> environment = new TreeMap<>(Map.of("SHELL", "/bin/sh"));
-        account.ifPresent(
-                user -> environment.putAll(Map.of("HOME", user.home(), "LOGNAME", user.name(), "USER", user.name())));
-        entry.variables().forEach((variable, value) -> {
-            if (!RESERVED.matcher(variable).matches()) {
-                environment.put(CARRIER + environment.size(), variable + "=" + value);
-            }
-        });
-        List<String> command =
-                new ArrayList<>(account.map(Account::commandPrefix).orElse(List.of()));
-        String home = entry.variables().containsKey("HOME") ? "required" : "optional";
-        command.addAll(SystemTool.startScript(START_SHELL));
-        command.addAll(List.of("cron", home, entry.command()));
+        Login login = login(entry, account);
         boolean isOwnUser = account.filter(Account::isOther).isEmpty();
         return new JobSpec(
                 JobAnnouncement.addTo(member(name), List.of(definition)),
                 definition,
-                command,
-                environment,
+                List.of(login.variables().getOrDefault("SHELL", DEFAULT_SHELL), "-c", entry.command()),
+                login,
+                daemons(entry),
                 new Detachment(entry.input(), line -> output.accept(name, line), isOwnUser),
                 settings);
+    }
+
+    /** The job starts in its home directory. If the crontab sets HOME, that must exist. Some accounts have none. */
+    private Login login(CrontabEntry entry, Optional<Account> account) {
+        Map<String, String> variables = new TreeMap<>(Map.of("SHELL", DEFAULT_SHELL));
+        Account own = Account.ofThisProcess();
+        variables.put("HOME", inherited("HOME").orElse(own.home()));
+        variables.put("LOGNAME", inherited("LOGNAME").orElse(own.name()));
+        account.ifPresent(
+                user -> variables.putAll(Map.of("HOME", user.home(), "LOGNAME", user.name(), "USER", user.name())));
+        variables.putAll(entry.variables());
+        variables.keySet().removeIf(RESERVED.asMatchPredicate());
+        String home = variables.getOrDefault("HOME", "");
+        return new Login(
+                account.filter(Account::isOther).map(user -> () -> user.lookUpIds(time)),
+                variables,
+                home.isEmpty() ? "/" : home,
+                entry.variables().containsKey("HOME"));
+    }
+
+    private static Optional<String> inherited(String variable) {
+        return Optional.ofNullable(System.getenv(variable)).filter(value -> !value.isEmpty());
     }
 
     /** Stands for a job that has left the file while coordctl was not running. It only deletes the job's record. */
@@ -168,7 +154,8 @@ record JobSpecs(
                 member(name),
                 new JobDefinition(name, CronLine.parse("@yearly", ZoneOffset.UTC), catchUp, false),
                 List.of("false"),
-                Map.of(),
+                new Login(Optional.empty(), Map.of(), "/", false),
+                Daemons.STOP,
                 new Detachment("", line -> {}, false),
                 RunSettings.withTimeLimit(Optional.empty()));
     }

@@ -52,6 +52,11 @@ final class ActiveRun {
         return stopCause.isPresent();
     }
 
+    /** Lets its background work stop, because too many later runs have left work too. */
+    void giveWay() {
+        stopCause = stopCause.or(() -> Optional.of(JobIncidentKind.JOB_INCIDENT_KIND_INTERRUPTED));
+    }
+
     /** Time until its limit; negative afterwards, and empty without a limit. */
     Optional<Duration> remainingTime() {
         return settings.timeLimit().map(limit -> limit.minus(time.since(startedNanos)));

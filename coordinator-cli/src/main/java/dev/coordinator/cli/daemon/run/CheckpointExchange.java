@@ -95,7 +95,7 @@ final class CheckpointExchange implements Registration {
 
     /** The text of the command. It names the bash of this host, because some systems have no /bin/bash. */
     static String script(Path bash) {
-        String text = Watchdog.resource("checkpoint.sh");
+        String text = RunResources.CHECKPOINT_SCRIPT;
         return "#!" + bash.toAbsolutePath() + " -p" + text.substring(text.indexOf('\n'));
     }
 

@@ -31,6 +31,11 @@ public record Detachment(
         this(input, output, inheritsVariables, Optional.empty());
     }
 
+    /** For a process whose output is of no interest. */
+    static Detachment silent() {
+        return new Detachment("", line -> {}, true);
+    }
+
     Detachment copyingErrorsTo(Consumer<String> receiver) {
         return new Detachment(input, output, inheritsVariables, Optional.of(receiver));
     }
@@ -47,7 +52,7 @@ public record Detachment(
         }
     }
 
-    /** Starts to pass input and output. The latch opens when the output has ended. */
+    /** Starts to pass input and output. The latch opens when the output has ended. The guard must be waiting for its request. */
     CountDownLatch connect(Process process) {
         CountDownLatch ended = new CountDownLatch(errors.isPresent() ? 2 : 1);
         if (!input.isEmpty()) {
@@ -67,13 +72,13 @@ public record Detachment(
     }
 
     /**
-     * Opens the pipe again. Java closes its own end when the process exits, so work that continues in the background
-     * would be killed by its next line of output. The process has written nothing yet, because it waits for its watchdog.
+     * Opens the pipe again. Java closes its own end when the guard exits, so a daemon would be killed by its next line of
+     * output.
      */
     private static InputStream reopen(Process process, int descriptor, InputStream ofJava) {
         InputStream own;
         try {
-            own = new FileInputStream("/proc/" + process.pid() + "/fd/" + descriptor);
+            own = new FileInputStream(GuardPipes.descriptor(process, descriptor).toFile());
         } catch (IOException endedOrHidden) {
             return ofJava;
         }

@@ -7,10 +7,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Health checker that runs a command periodically, and reports whether this instance may be primary. */
 final class HealthChecker {
 
+    private final Supplier<Guard> guard;
     private final ProcessSpec command;
     private final Duration interval;
     private final Duration timeout;
@@ -22,16 +24,18 @@ final class HealthChecker {
     /**
      * Creates a checker; runs nothing yet.
      *
-     * @param timeout after which the command and its process group are killed, which counts as a failure
+     * @param timeout after which the command and its processes are killed, which counts as a failure
      */
     HealthChecker(
+            Supplier<Guard> guard,
             ProcessSpec command,
             Duration interval,
             Duration timeout,
             int failuresNeeded,
             Consumer<String> reporter,
             Time time) {
-        this.command = command;
+        this.guard = guard;
+        this.command = command.detachedBy(Detachment.silent());
         this.interval = interval;
         this.timeout = timeout;
         this.health = new HealthState(failuresNeeded);
@@ -92,25 +96,24 @@ final class HealthChecker {
 
     private boolean runCommand() throws InterruptedException {
         try {
-            return awaitExit(UnwatchedProcess.start(command, ProcessBuilder.Redirect.DISCARD));
+            return awaitExit(GuardedProcess.startOutsideLease(guard.get(), command, timeout, () -> {}, time));
         } catch (IOException e) {
             latestResult = "can't be run: " + e.getMessage();
             return false;
         }
     }
 
-    private boolean awaitExit(Process process) throws InterruptedException {
+    private boolean awaitExit(GuardedProcess process) throws InterruptedException, IOException {
         try {
-            if (time.await(timeout, process::waitFor)) {
-                latestResult = "exited with " + process.exitValue();
-                return process.exitValue() == 0;
+            if (!process.awaitEnd(timeout)) {
+                latestResult = "took longer than " + DurationText.exact(timeout.toMillis());
+                return false;
             }
-            latestResult = "took longer than " + DurationText.exact(timeout.toMillis());
-            return false;
+            process.requireWorkingGuard();
+            latestResult = "exited with " + process.exitStatus();
+            return process.exitStatus() == 0;
         } finally {
-            if (process.isAlive()) {
-                UnwatchedProcess.kill(process);
-            }
+            process.kill();
         }
     }
 

@@ -1,7 +1,10 @@
 package dev.coordinator.cli.daemon.run;
 
+import com.google.common.base.Splitter;
 import dev.coordinator.cli.command.ExitStatus;
 import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -9,20 +12,24 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Tools and programs that this host must have. */
-final class HostInfo {
+public final class HostInfo {
 
     private static final int NOT_FOUND = 127;
     private static final int NOT_EXECUTABLE = 126;
 
     private HostInfo() {}
 
-    /** Requires the tools of the watchdog script, and a clock that counts suspensions of the machine. */
+    /** Requires a clock that counts suspensions of the machine, and the tools for hooks and the state directory. */
     static void requireTools() {
         if (!Files.isReadable(Path.of("/proc/uptime"))) {
             throw new RunRejectedException(
                     ExitStatus.FAILED, "'coordctl run' needs Linux with a readable /proc/uptime.");
         }
-        List<String> missing = Stream.of(SystemTool.BASH, SystemTool.SETSID, SystemTool.FLOCK, SystemTool.SH)
+        requireTools(List.of(SystemTool.BASH, SystemTool.FLOCK, SystemTool.SH));
+    }
+
+    static void requireTools(List<SystemTool> tools) {
+        List<String> missing = tools.stream()
                 .filter(tool -> !tool.isInstalled())
                 .map(SystemTool::fileName)
                 .toList();
@@ -31,6 +38,16 @@ final class HostInfo {
                     ExitStatus.FAILED,
                     "'coordctl run' needs " + String.join(", ", missing) + " on the PATH (packages bash, util-linux).");
         }
+    }
+
+    /** The effective user id, which is the second number of its line. */
+    public static int ownUserId() throws IOException {
+        return Files.readAllLines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1).stream()
+                .filter(line -> line.startsWith("Uid:"))
+                .map(line -> Integer.parseUnsignedInt(
+                        Splitter.on('\t').splitToList(line).get(2)))
+                .findFirst()
+                .orElseThrow(() -> new IOException("/proc/self/status shows no user id"));
     }
 
     /** Requires the program now, rather than when this instance becomes primary. */

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.daemon.run;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,12 +9,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
  * State that coordctl inherited from its caller and that Java or the launch script changes: the locale, options for Java,
- * ignored signals, and arguments that are not valid text. Programs get the original state. The launch script passes it
+ * ignored signals, the limit of open files, and arguments that are not valid text. Programs get the original state. The launch script passes it
  * in system properties and variables.
  */
 final class InheritedProcessState {
@@ -22,6 +22,7 @@ final class InheritedProcessState {
     private static final List<String> JAVA_VARIABLES =
             List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
     private static final String ORIGINAL_PREFIX = "COORDCTL_CALLER_";
+    private static final Charset SYSTEM_CHARSET = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
     private static final char REPLACEMENT = '\uFFFD';
     private static final int SIGNALS = 31;
     private static final int KILL = 9;
@@ -57,32 +58,40 @@ final class InheritedProcessState {
         return !mask.isEmpty() && ((Long.parseUnsignedLong(mask, 16) >>> (signal - 1)) & 1) == 1;
     }
 
-    /** Numbers of the signals that the caller ignores, separated by spaces. */
-    static String ignoredSignals() {
+    /** Numbers of the signals that the caller ignores. */
+    static IntStream ignoredSignals() {
         return IntStream.rangeClosed(1, SIGNALS)
-                .filter(signal -> signal != KILL && signal != STOP && ignoresSignal(signal))
-                .mapToObj(Integer::toString)
-                .collect(Collectors.joining(" "));
+                .filter(signal -> signal != KILL && signal != STOP && ignoresSignal(signal));
     }
 
-    /**
-     * Returns how many of this process's last arguments are this command, if Java has lost some of their bytes;
-     * otherwise 0.
-     */
-    static int rawArgumentCount(List<String> command) {
+    /** The caller's soft limit of open files, which Java has raised; empty without the launch script. */
+    static Optional<String> openFilesLimit() {
+        return Optional.ofNullable(System.getProperty("coordctl.files")).filter(limit -> limit.matches("[0-9]{1,9}"));
+    }
+
+    /** Encodes a text as Java does with arguments and file names. */
+    static byte[] encode(String text) {
+        return text.getBytes(SYSTEM_CHARSET);
+    }
+
+    /** Returns the bytes of a command. If Java has lost some, they come from the last arguments of this process. */
+    static List<byte[]> rawArguments(List<String> command) {
+        List<byte[]> encoded =
+                command.stream().map(InheritedProcessState::encode).toList();
         if (command.stream().noneMatch(word -> word.indexOf(REPLACEMENT) >= 0)) {
-            return 0;
+            return encoded;
         }
         try {
             String all = Files.readString(Path.of("/proc/self/cmdline"), StandardCharsets.ISO_8859_1);
             List<String> words = Arrays.asList(all.split("\0", -1));
-            List<String> last = words.subList(Math.max(0, words.size() - 1 - command.size()), words.size() - 1);
-            List<String> read = last.stream()
-                    .map(word -> new String(word.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8))
+            List<byte[]> last = words.subList(Math.max(0, words.size() - 1 - command.size()), words.size() - 1).stream()
+                    .map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
                     .toList();
-            return read.equals(command) ? command.size() : 0;
+            List<String> read =
+                    last.stream().map(word -> new String(word, SYSTEM_CHARSET)).toList();
+            return read.equals(command) ? last : encoded;
         } catch (IOException e) {
-            return 0;
+            return encoded;
         }
     }
 

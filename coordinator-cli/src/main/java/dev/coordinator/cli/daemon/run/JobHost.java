@@ -29,11 +29,13 @@ public final class JobHost implements AutoCloseable {
     private final StateDirectory directory;
     private final Coordinator coordinator;
     private final Membership membership;
+    private final Guard guard;
 
     private JobHost(CommandContext context, Path root, StateDirectory directory, Member member) {
         this.context = context;
         this.root = root;
         this.directory = directory;
+        this.guard = Guard.choose(directory.root(), StateRoots.of(context), context.time());
         Incarnation incarnation = directory.recordNewIncarnation();
         this.coordinator = context.membershipClientBuilder()
                 .closeTimeout(RunExecution.LEAVE_TIMEOUT)
@@ -77,6 +79,15 @@ public final class JobHost implements AutoCloseable {
     public SupervisedJob newJob(
             JobSpec spec, Optional<Duration> stopTimeout, Consumer<String> reporter, Consumer<String> alerts) {
         return new SupervisedJob(this, spec, StopTimeBudget.of(stopTimeout, Optional.empty()), reporter, alerts);
+    }
+
+    /** Tells the log and the pool of the hosts if this host uses the stand-in of the guard. */
+    public void reportStandIn(Consumer<String> alerts) {
+        guard.reportStandIn(membership, alerts);
+    }
+
+    Guard guard() {
+        return guard;
     }
 
     /** Membership in the pool of the hosts. */

@@ -1,7 +1,11 @@
 package dev.coordinator.cli.daemon.run;
 
+import com.google.common.base.Strings;
+import com.google.common.hash.Hashing;
 import dev.coordinator.cli.daemon.run.ProcessTable.ProcessStat;
+import dev.coordinator.cli.daemon.run.ProgramSessions.ProcessSession;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,15 +16,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /**
- * Record of the latest program's process group, in the file that the program keeps locked. It finds a program that has
- * closed the file, and with it the lock.
+ * Record of the latest program's process group, in the file that its guard keeps locked.
  *
- * <p>It is written before the program may start, and removed when all processes of the group have ended. It need not
- * reach the disk: if the machine dies, so does the program.
+ * <p>It is written before the program may start, and removed when all programs have ended. It need not reach the disk: if
+ * the machine dies, so does the program. It is followed by one mark for each live program. A guard removes its mark when no
+ * work is left, so a mark in an unlocked file means that the guard was killed.
  *
  * @param group id of the process group and session, which is the id of their first process
  * @param started start time of that process, in ticks of the kernel: a process id may be used again, but not with the
@@ -28,17 +31,32 @@ import java.util.stream.Stream;
  * @param bootId boot id of the kernel
  * @param namespace the PID namespace: each container has its own
  * @param endsWithCoordctl whether the namespace, and so every program in it, ends when coordctl does
+ * @param writer empty in a record of release 1.2.0 or older, which has no marks
  */
-record ProcessGroupRecord(long group, long started, String bootId, String namespace, boolean endsWithCoordctl) {
+record ProcessGroupRecord(
+        long group, long started, String bootId, String namespace, boolean endsWithCoordctl, Optional<Writer> writer) {
+
+    /**
+     * The coordctl process that has written the record. All its programs are younger, and start in its control group.
+     *
+     * @param controlGroup a hash of that group's name
+     */
+    record Writer(long started, String controlGroup) {}
 
     private static final Path PROC = Path.of("/proc");
-    private static final Pattern FORMAT = Pattern.compile("([0-9]{1,18}) ([0-9]{1,18}) (\\S+) (\\S+) (true|false)");
+    private static final Pattern FORMAT = Pattern.compile(
+            "([0-9]{1,18}) ([0-9]{1,18}) (\\S+) (\\S+) (true|false)(?: guarded ([0-9]{1,18}) ([0-9a-f]{8}))?");
 
     /**
      * Length of the text; with its line end it always has this size. It is overwritten in place, so that this
      * works on a full disk.
      */
     private static final int LENGTH = 255;
+
+    /** The text comes before this offset, and the marks from here on. */
+    private static final int FIRST_MARK = 128;
+
+    private static final char MARK = '+';
 
     /** Size in the file. A {@link SessionRecord} may follow. */
     static final int BYTES = LENGTH + 1;
@@ -50,10 +68,26 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
     private static final Set<String> MINIMAL_INITS =
             Set.of("tini", "docker-init", "podman-init", "dumb-init", "catatonit");
 
-    /** Creates the record of the process that will become the program. */
+    /** Creates the record of a live process, which leads a session or is about to. */
     static ProcessGroupRecord of(long process) throws IOException {
-        ProcessStat entry = ProcessStat.of(process).orElseThrow(() -> new IOException("it has ended"));
-        return new ProcessGroupRecord(process, entry.started(), currentBoot(), currentNamespace(), endsNamespace());
+        return of(new ProcessSession(process, startOf(process)));
+    }
+
+    static ProcessGroupRecord of(ProcessSession session) throws IOException {
+        long self = ProcessHandle.current().pid();
+        return new ProcessGroupRecord(
+                session.id(),
+                session.started(),
+                currentBoot(),
+                currentNamespace(),
+                endsNamespace(),
+                Optional.of(new Writer(startOf(self), controlGroupOf(self))));
+    }
+
+    private static long startOf(long process) throws IOException {
+        return ProcessStat.of(process)
+                .orElseThrow(() -> new IOException("process " + process + " has ended"))
+                .started();
     }
 
     /**
@@ -76,51 +110,55 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
                 Long.parseLong(words.group(2)),
                 words.group(3),
                 words.group(4),
-                Boolean.parseBoolean(words.group(5))));
+                Boolean.parseBoolean(words.group(5)),
+                Optional.ofNullable(words.group(6)).map(start -> new Writer(Long.parseLong(start), words.group(7)))));
     }
 
     /** Overwrites the record in place, because the file is locked. */
-    void write(Path file, String startToken) throws IOException {
-        String text = String.join(
-                " ",
-                Long.toString(group),
-                Long.toString(started),
-                bootId,
-                namespace,
-                Boolean.toString(endsWithCoordctl),
-                startToken);
-        replace(file, text);
+    void write(Path file) throws IOException {
+        String text = group + " " + started + " " + bootId + " " + namespace + " " + endsWithCoordctl
+                + writer.map(by -> " guarded " + by.started() + " " + by.controlGroup())
+                        .orElse("");
+        overwrite(file, 0, Strings.padEnd(text + "\n", FIRST_MARK, ' '));
+    }
+
+    static IntStream markOffsets() {
+        return IntStream.range(FIRST_MARK, LENGTH);
+    }
+
+    static void setMark(Path file, int offset, boolean isSet) throws IOException {
+        overwrite(file, offset, isSet ? String.valueOf(MARK) : " ");
+    }
+
+    private static boolean hasMark(Path file) throws IOException {
+        int first = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(MARK, FIRST_MARK);
+        return first >= 0 && first < LENGTH;
     }
 
     /** Gives a new file its final size. */
     static void reserve(Path file) throws IOException {
         if (Files.size(file) == 0) {
-            replace(file, "");
+            clear(file);
         }
     }
 
-    /** Removes the record, whatever it says. */
+    /** Removes the record, and all that follows it. */
     static void erase(Path file) throws IOException {
-        replace(file, "");
+        clear(file);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.truncate(BYTES);
         }
     }
 
-    private static void replace(Path file, String line) throws IOException {
-        String rest = " ".repeat(Math.max(0, LENGTH - line.length()));
-        Files.writeString(
-                file,
-                line + "\n" + rest,
-                StandardCharsets.ISO_8859_1,
-                StandardOpenOption.CREATE,
-                StandardOpenOption.WRITE);
+    /** Removes the record and the marks. */
+    static void clear(Path file) throws IOException {
+        overwrite(file, 0, "\n" + " ".repeat(LENGTH));
     }
 
-    /** Removes the record, unless a process of the program still lives. */
-    static void clear(Path file) throws IOException {
-        if (read(file).filter(record -> !record.liveProcesses().isEmpty()).isEmpty()) {
-            replace(file, "");
+    private static void overwrite(Path file, int offset, String text) throws IOException {
+        try (RandomAccessFile content = new RandomAccessFile(file.toFile(), "rw")) {
+            content.seek(offset);
+            content.write(text.getBytes(StandardCharsets.ISO_8859_1));
         }
     }
 
@@ -139,16 +177,13 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
                 .toList();
     }
 
-    /** Whether the first process has not exited. Java notices an exit only later. */
-    boolean firstProcessRuns() {
-        return ProcessStat.of(group)
-                .filter(first -> first.started() == started && first.isAlive())
-                .isPresent();
-    }
-
-    /** Reason why a process of the program may live outside of its group and session; empty if there is none. */
-    Optional<String> possibleSurvivor(String pool, String instance) {
-        if (!isOfThisBoot()) {
+    /**
+     * Reason why a process of the program may live outside of its group and session; empty if there is none.
+     *
+     * @param file that of the record, which no guard has locked
+     */
+    Optional<String> possibleSurvivor(Path file) throws IOException {
+        if (!isOfThisBoot() || (writer.isPresent() && !hasMark(file))) {
             return Optional.empty();
         }
         if (!isOfThisNamespace()) {
@@ -157,30 +192,32 @@ record ProcessGroupRecord(long group, long started, String bootId, String namesp
                     : Optional.of(
                             "The program of an earlier coordctl process was started in another container, and may still run there");
         }
-        ProcessTable table = ProcessTable.read();
-        // A daemon of an earlier program gives the same variables to its children.
-        Set<Long> olderSessions = table.live()
-                .filter(entry -> entry.started() < started)
-                .map(ProcessStat::session)
-                .collect(Collectors.toSet());
-        return table.live()
-                .filter(entry -> !olderSessions.contains(entry.session()) && isStartedFor(entry, pool, instance))
-                .findFirst()
-                .map(
-                        entry -> "Process " + entry.id()
-                                + ", started by the program of an earlier coordctl process, still runs outside of its process group");
+        return writer.isEmpty()
+                ? Optional.of("An earlier release of coordctl has not seen the end of its program")
+                : possibleDescendant(writer.get())
+                        .map(process -> "The guard of an earlier program was killed, and process " + process.id()
+                                + " may belong to that program");
     }
 
-    /**
-     * Whether the process has the environment of the program, which child processes inherit. The environment of another
-     * user's processes is not readable.
-     */
-    private static boolean isStartedFor(ProcessStat entry, String pool, String instance) {
-        String environment = entry.environment();
-        return environment.contains("\0COORDINATOR_POOL=" + pool + "\0")
-                && environment.contains("\0COORDINATOR_INSTANCE=" + instance + "\0")
-                && Stream.of("GRANTED", "RESTARTED", "SCHEDULED")
-                        .anyMatch(reason -> environment.contains("\0COORDINATOR_REASON=" + reason + "\0"));
+    /** systemd kills the guard together with all other processes of a unit. Then the unit has only this new coordctl. */
+    private static Optional<ProcessStat> possibleDescendant(Writer earlier) {
+        ProcessTable table = ProcessTable.read();
+        long self = ProcessHandle.current().pid();
+        return table.live()
+                .filter(process -> process.started() >= earlier.started() && process.session() != 0)
+                .filter(process -> !table.descendsFrom(process.id(), self) && !table.descendsFrom(self, process.id()))
+                .filter(process -> controlGroupOf(process.id()).equals(earlier.controlGroup()))
+                .findFirst();
+    }
+
+    private static String controlGroupOf(long process) {
+        try {
+            return Hashing.crc32()
+                    .hashBytes(Files.readAllBytes(directory(process).resolve("cgroup")))
+                    .toString();
+        } catch (IOException endedOrNoControlGroups) {
+            return "00000000";
+        }
     }
 
     /** Whether the program was started in another container of this machine, whose processes this one can't see. */

@@ -18,13 +18,16 @@ import java.util.stream.Stream;
  * @param stopSignal asks the process to stop; empty: TERM, or INT or QUIT if that is what ends coordctl
  * @param input whether it inherits standard input; otherwise its input is empty
  * @param detachment empty: the process shares the streams and variables of coordctl
+ * @param login empty: the process has the user and the directory of coordctl
  */
 record ProcessSpec(
         List<String> command,
         Map<String, String> environment,
         Optional<String> stopSignal,
         boolean input,
-        Optional<Detachment> detachment) {
+        Optional<Detachment> detachment,
+        Optional<Login> login,
+        Daemons daemons) {
 
     ProcessSpec {
         command = List.copyOf(command);
@@ -32,7 +35,7 @@ record ProcessSpec(
     }
 
     ProcessSpec(List<String> command, Map<String, String> environment, Optional<String> stopSignal, boolean input) {
-        this(command, environment, stopSignal, input, Optional.empty());
+        this(command, environment, stopSignal, input, Optional.empty(), Optional.empty(), Daemons.UNDECLARED);
     }
 
     ProcessSpec(List<String> command, Map<String, String> environment) {
@@ -64,36 +67,24 @@ record ProcessSpec(
     ProcessSpec with(String variable, String value) {
         Map<String, String> more = new TreeMap<>(environment);
         more.put(variable, value);
-        return new ProcessSpec(command, more, stopSignal, input, detachment);
+        return new ProcessSpec(command, more, stopSignal, input, detachment, login, daemons);
     }
 
-    boolean isRunOfJob() {
-        return environment.containsKey("COORDINATOR_DUE");
+    ProcessSpec withDaemons(Daemons declaration) {
+        return new ProcessSpec(command, environment, stopSignal, input, detachment, login, declaration);
     }
 
-    /** Whether it starts as the user of coordctl. */
-    boolean runsAsOwnUser() {
-        return detachment.map(Detachment::inheritsVariables).orElse(true);
+    ProcessSpec withStopSignal(String signal) {
+        return new ProcessSpec(command, environment, Optional.of(signal), input, detachment, login, daemons);
     }
 
-    /** The variables, as NAME=VALUE, that together only the processes of this very start have. */
-    List<String> identifyingVariables() {
-        return Stream.of("POOL", "INSTANCE", "EPOCH", "REASON", "DUE")
-                .map("COORDINATOR_"::concat)
-                .filter(environment::containsKey)
-                .map(name -> name + "=" + environment.get(name))
-                .toList();
+    ProcessSpec detachedBy(Detachment streams) {
+        return new ProcessSpec(command, environment, stopSignal, input, Optional.of(streams), login, daemons);
     }
 
-    /** Whether these variables, each between two null bytes, are those of this very start. */
-    boolean isIdentifiedBy(String variables) {
-        return variables.contains("\0COORDINATOR_POOL=")
-                && identifyingVariables().stream().allMatch(variable -> variables.contains("\0" + variable + "\0"));
-    }
-
-    /** The command as the user has written it. The line of a crontab is the last argument of what starts its shell. */
+    /** The command as the user has written it. The line of a crontab is the last argument of its shell. */
     String commandText() {
-        return detachment.isPresent() ? command.get(command.size() - 1) : String.join(" ", command);
+        return login.isPresent() ? command.get(command.size() - 1) : String.join(" ", command);
     }
 
     /** Values in which the directories of its scripts may be named. */
@@ -101,12 +92,14 @@ record ProcessSpec(
         List<String> values = new ArrayList<>();
         Stream.of("PATH", "HOME").map(System::getenv).filter(Objects::nonNull).forEach(values::add);
         values.addAll(environment.values());
+        login.ifPresent(job -> values.addAll(job.variables().values()));
         return values;
     }
 
     /** Also passes each line of standard error to the receiver, if the process has streams of its own. */
     ProcessSpec copyingErrorsTo(Consumer<String> receiver) {
-        return new ProcessSpec(
-                command, environment, stopSignal, input, detachment.map(streams -> streams.copyingErrorsTo(receiver)));
+        return detachment
+                .map(streams -> detachedBy(streams.copyingErrorsTo(receiver)))
+                .orElse(this);
     }
 }

@@ -4,7 +4,6 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -35,18 +34,9 @@ final class ProcessTable {
      * A process, read from {@code /proc/PID/stat}.
      *
      * @param started in ticks of the kernel: a process id may be used again, but not with the same start time
-     * @param ignoredSignals bit N - 1 stands for the signal N
      */
     record ProcessStat(
-            long id,
-            String name,
-            char state,
-            long parent,
-            long group,
-            long session,
-            long threads,
-            long started,
-            long ignoredSignals) {
+            long id, String name, char state, long parent, long group, long session, long threads, long started) {
 
         /** Returns the process; empty if it has ended. */
         static Optional<ProcessStat> of(long id) {
@@ -56,7 +46,7 @@ final class ProcessTable {
                 if (endOfName < 0) {
                     return Optional.empty();
                 }
-                String[] fields = stat.substring(endOfName + 2).split(" ", 32);
+                String[] fields = stat.substring(endOfName + 2).split(" ", 21);
                 return Optional.of(new ProcessStat(
                         id,
                         stat.substring(stat.indexOf('(') + 1, endOfName),
@@ -65,8 +55,7 @@ final class ProcessTable {
                         Long.parseLong(fields[2]),
                         Long.parseLong(fields[3]),
                         Long.parseLong(fields[17]),
-                        Long.parseLong(fields[19]),
-                        Long.parseUnsignedLong(fields[30])));
+                        Long.parseLong(fields[19])));
             } catch (IOException ended) {
                 return Optional.empty();
             }
@@ -86,39 +75,6 @@ final class ProcessTable {
 
         Path file(String fileName) {
             return PROC.resolve(id + "/" + fileName);
-        }
-
-        /** Target of one of its links, such as {@code cwd}; empty if that can't be read. */
-        String link(String linkName) {
-            try {
-                return Files.readSymbolicLink(file(linkName)).toString();
-            } catch (IOException endedOrHidden) {
-                return "";
-            }
-        }
-
-        /** File name of its executable. For a script, that is the interpreter, whereas {@link #name} is the script. */
-        String program() {
-            String path = link("exe");
-            return path.isEmpty() ? name : path.substring(path.lastIndexOf('/') + 1);
-        }
-
-        /** In nanoseconds; 0 without the capability CAP_SYS_NICE, which root lacks in most containers. */
-        long timerSlack() {
-            try {
-                return Long.parseLong(Files.readString(file("timerslack_ns")).strip());
-            } catch (IOException | NumberFormatException endedOrHidden) {
-                return 0;
-            }
-        }
-
-        /** Its variables, each between two null bytes. Empty for a process of another user, unless root reads them. */
-        String environment() {
-            try {
-                return "\0" + Files.readString(file("environ"), StandardCharsets.ISO_8859_1);
-            } catch (IOException e) {
-                return "";
-            }
         }
     }
 
@@ -154,6 +110,14 @@ final class ProcessTable {
 
     Optional<ProcessStat> find(long id) {
         return Optional.ofNullable(byId.get(id));
+    }
+
+    /** Whether the process is the ancestor itself, or one of its descendants. */
+    boolean descendsFrom(long process, long ancestor) {
+        return Stream.iterate(find(process), Optional::isPresent, child -> child.flatMap(stat -> find(stat.parent())))
+                .limit(byId.size())
+                .flatMap(Optional::stream)
+                .anyMatch(stat -> stat.id() == ancestor);
     }
 
     /** The live processes, by id. */

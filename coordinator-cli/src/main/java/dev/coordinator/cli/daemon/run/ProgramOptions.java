@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
@@ -77,6 +78,16 @@ final class ProgramOptions {
     private int restartLimit;
 
     @Option(
+            names = "--daemons",
+            order = 15,
+            paramLabel = "stop|keep",
+            converter = Daemons.DaemonsConverter.class,
+            description = "What happens to the processes that the program leaves behind. stop: all are stopped before "
+                    + "the lease ends. keep: all stay. Default: a daemon that has detached on purpose stays, with a "
+                    + "warning, and the others are stopped.")
+    private Daemons daemons = Daemons.UNDECLARED;
+
+    @Option(
             names = "--health-command",
             order = 20,
             paramLabel = "LINE",
@@ -140,6 +151,10 @@ final class ProgramOptions {
         return input;
     }
 
+    Daemons daemons() {
+        return daemons;
+    }
+
     Optional<String> stopSignal() {
         return Optional.ofNullable(stopSignal);
     }
@@ -159,12 +174,14 @@ final class ProgramOptions {
         return new RestartPolicy(restart, restartDelay, restartMaxDelay, restartLimit, random);
     }
 
-    Optional<HealthChecker> health(Map<String, String> environment, Consumer<String> reporter, Time time) {
+    Optional<HealthChecker> health(
+            Supplier<Guard> guard, Map<String, String> environment, Consumer<String> reporter, Time time) {
         CommonOptions.requireRange("--health-failures", healthFailures, 1, Integer.MAX_VALUE);
         requireTime("--health-interval", healthInterval);
         requireTime("--health-timeout", healthTimeout);
         return Optional.ofNullable(healthCommand)
                 .map(line -> new HealthChecker(
+                        guard,
                         ProcessSpec.shellCommand(line, environment),
                         healthInterval,
                         healthTimeout,
@@ -174,7 +191,8 @@ final class ProgramOptions {
     }
 
     Optional<ProcessSpec> onPrimary(Map<String, String> environment) {
-        return Optional.ofNullable(onPrimary).map(line -> ProcessSpec.shellCommand(line, environment));
+        return Optional.ofNullable(onPrimary)
+                .map(line -> ProcessSpec.shellCommand(line, environment).withDaemons(daemons));
     }
 
     Optional<ProcessSpec> onStandby(Map<String, String> environment) {

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
         customSynopsis = "coordctl run --pool=POOL --id=INSTANCE [OPTION]... -- COMMAND...",
         description = {
             "Run a program only while this instance is primary.",
-            "The program and all processes of its session are stopped before the local lease ends, even if no "
+            "The program and its processes are stopped before the local lease ends, even if no "
                     + "node responds, or if coordctl itself is killed or suspended.",
         },
         footer = {
@@ -59,12 +59,12 @@ import picocli.CommandLine.Parameters;
                     + "longer primary, coordctl continues as a standby. TERM, INT, QUIT and the signal of "
                     + "--stop-signal stop both; HUP, USR1 and USR2 are passed to the program.",
             "",
-            "Effects outside of the session's processes outlive the program, for example an IP address added "
+            "Effects outside of its processes outlive the program, for example an IP address added "
                     + "to the host, or jobs started by cron. Use only resources that end with the program's "
                     + "processes.",
             "",
             "Examples:",
-            "  coordctl run --pool billing --id billing-1 -- /opt/billing/bin/serve",
+            "  coordctl run --pool billing --id billing-1 --daemons=stop -- ./serve",
             "  coordctl run --pool reports --id $(hostname) --restart on-failure -- \\",
             "      sh -c 'while ./report; do sleep 3600; done'",
             "  coordctl run --pool db --id db-1 --health-command 'pg_isready -q' -- ./writer",
@@ -136,6 +136,8 @@ public final class RunCommand extends CliCommand {
         Supplier<StopTimeBudget> budget = Suppliers.memoize(this::budget);
         Path wanted = stateOptions.root(context);
         Setup setup = setup(wanted, job, budget); // It rejects wrong options before any file is created.
+        DelegatedWork.warningFor(String.join(" ", command))
+                .ifPresent(warning -> log.get().alert("Warning: " + warning + "."));
         Path root = StateRoots.of(context).usable(wanted, pool, instance, this::report);
         if (!root.equals(wanted)) {
             setup = setup(root, job, budget);
@@ -155,13 +157,14 @@ public final class RunCommand extends CliCommand {
                 : Optional.of(new TokenFileConfig(resource, StateDirectory.tokenFile(root, pool, instance)));
         Map<String, String> environment =
                 ProcessSpec.instanceEnvironment(pool, instance, token.map(TokenFileConfig::file));
-        Optional<HealthChecker> healthChecker = options.health(environment, this::report, context.time());
+        Supplier<Guard> guard = Suppliers.memoize(() -> Guard.choose(root, StateRoots.of(context), context.time()));
+        Optional<HealthChecker> healthChecker = options.health(guard, environment, this::report, context.time());
         Path checkpoints = StateDirectory.checkpointDirectory(root, pool, instance);
         Map<String, String> ofPrimary = new TreeMap<>(environment);
         ofPrimary.put(
                 "COORDINATOR_CHECKPOINT",
                 CheckpointExchange.command(checkpoints).toString());
-        return new Setup(token, healthChecker, runConfig(ofPrimary, job, budget));
+        return new Setup(token, healthChecker, runConfig(ofPrimary, job, budget, guard));
     }
 
     private Optional<JobDefinition> job() {
@@ -177,8 +180,12 @@ public final class RunCommand extends CliCommand {
     }
 
     private RunConfig runConfig(
-            Map<String, String> environment, Optional<JobDefinition> job, Supplier<StopTimeBudget> budget) {
-        ProcessSpec program = new ProcessSpec(command, environment, options.stopSignal(), options.input());
+            Map<String, String> environment,
+            Optional<JobDefinition> job,
+            Supplier<StopTimeBudget> budget,
+            Supplier<Guard> guard) {
+        ProcessSpec program = new ProcessSpec(command, environment, options.stopSignal(), options.input())
+                .withDaemons(options.daemons());
         return new RunConfig(
                 program,
                 options.onPrimary(environment),
@@ -192,6 +199,7 @@ public final class RunCommand extends CliCommand {
                         log.get()::alert,
                         scheduleTime.orElseGet(context::time))),
                 budget.get(),
+                guard,
                 Path.of(""),
                 context.layout().columns().isPresent());
     }

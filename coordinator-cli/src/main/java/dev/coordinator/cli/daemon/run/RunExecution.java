@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Execution of one incarnation: waits for earlier programs, joins the pool, supervises the program and leaves the pool.
@@ -29,10 +30,10 @@ final class RunExecution {
     static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
 
     /**
-     * Time that the watchdog of an earlier incarnation may need, in addition to the stop time, to notice that it has to
+     * Time that the guard of an earlier incarnation may need, in addition to the stop time, to notice that it has to
      * act.
      */
-    private static final Duration WATCHDOG_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration GUARD_TIMEOUT = Duration.ofSeconds(10);
 
     /** Longer than a change of the leader. */
     private static final Duration MIN_FAILURE_DURATION = Duration.ofSeconds(2);
@@ -67,6 +68,7 @@ final class RunExecution {
     int execute(RunConfig runConfig, Consumer<String> alerts) throws InterruptedException {
         Supervisor supervisor = new Supervisor(runConfig, reporter, alerts, time);
         Signals.handle(runConfig.program().stopSignal(), supervisor::onSignal);
+        Guard guard = runConfig.guard().get();
         if (!mayBegin(supervisor, runConfig)) {
             return supervisor.signalExitStatus();
         }
@@ -74,6 +76,7 @@ final class RunExecution {
         try (Coordinator coordinator =
                 context.membershipClientBuilder().closeTimeout(LEAVE_TIMEOUT).connect()) {
             Membership membership = join(coordinator, incarnation, supervisor);
+            guard.reportStandIn(membership, alerts);
             return supervise(supervisor, membership, new StandbyMonitor(membership, incarnation, true));
         }
     }
@@ -121,7 +124,7 @@ final class RunExecution {
 
     private boolean mayBegin(Supervisor supervisor, RunConfig runConfig) throws InterruptedException {
         return directory.awaitEndOfEarlierPrograms(
-                        runConfig.budget().stop().plus(WATCHDOG_TIMEOUT), supervisor::awaitEndingSignal, time)
+                        runConfig.budget().stop().plus(GUARD_TIMEOUT), supervisor::awaitEndingSignal, time)
                 && (healthChecker.isEmpty() || healthChecker.get().awaitFirstSuccess(supervisor::awaitEndingSignal));
     }
 
@@ -253,6 +256,7 @@ final class RunExecution {
      * @param onStandby hook to run after the program has ended
      * @param hookTimeout for each of the two
      * @param job starts the program at its due times; empty: the program runs all the time
+     * @param guard chosen at its first use, because wrong options must be rejected before any file is created
      * @param stopsOnHangup whether HUP ends the incarnation, as on a terminal; otherwise it is passed to the program
      */
     record RunConfig(
@@ -263,12 +267,13 @@ final class RunExecution {
             RestartPolicy restartPolicy,
             Optional<ScheduledProgram> job,
             StopTimeBudget budget,
+            Supplier<Guard> guard,
             Path programLock,
             boolean stopsOnHangup) {
 
         RunConfig withProgramLock(Path lock) {
             return new RunConfig(
-                    program, onPrimary, onStandby, hookTimeout, restartPolicy, job, budget, lock, stopsOnHangup);
+                    program, onPrimary, onStandby, hookTimeout, restartPolicy, job, budget, guard, lock, stopsOnHangup);
         }
     }
 }

@@ -14,10 +14,10 @@ import dev.coordinator.v1.JobIncidentKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
@@ -39,7 +39,7 @@ final class ScheduledProgram {
      */
     static final Duration REMOVAL_DELAY = Duration.ofSeconds(5);
 
-    /** Each needs a watchdog. A job that leaves a process behind with every run must not fill the host. */
+    /** A job that leaves a process behind with every run must not fill the host. Beyond this, the oldest is stopped. */
     static final int MAX_BACKGROUND_RUNS = 100;
 
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -57,7 +57,7 @@ final class ScheduledProgram {
         void rest(Duration longest);
 
         /**
-         * Runs the command under a watchdog until it exits. Returns empty if it was not started.
+         * Runs the command under a guard until it exits. Returns empty if it was not started.
          *
          * @param onBackgroundEnd if work continues: receives, during a later call, whether that was cut off
          */
@@ -100,8 +100,8 @@ final class ScheduledProgram {
     private boolean isInCommand;
     private boolean hasReportedPause;
 
-    /** The due times of the runs that work in the background. */
-    private final SortedSet<Instant> background = new TreeSet<>();
+    /** The runs that work in the background, by due time. */
+    private final NavigableMap<Instant, ActiveRun> background = new TreeMap<>();
 
     private volatile boolean isBusy;
     private volatile boolean isFinishing;
@@ -171,7 +171,7 @@ final class ScheduledProgram {
         boolean announced = false;
         while (term.continues()) {
             Optional<JobVersion> version = wanted;
-            if (background.size() >= MAX_BACKGROUND_RUNS || (version.isEmpty() && !background.isEmpty())) {
+            if (background.size() > MAX_BACKGROUND_RUNS || (version.isEmpty() && !background.isEmpty())) {
                 term.rest(SECOND);
                 continue;
             }
@@ -269,12 +269,13 @@ final class ScheduledProgram {
     }
 
     private void beginBackground(ActiveRun run, Epoch epoch) {
-        background.add(run.due());
-        runner.setBackground(epoch, background);
+        background.put(run.due(), run);
+        runner.setBackground(epoch, background.navigableKeySet());
         reporter.accept("The run for " + run.due() + " continues in the background.");
-        if (background.size() == MAX_BACKGROUND_RUNS) {
-            alerts.accept(MAX_BACKGROUND_RUNS
-                    + " runs work in the background. The next one waits until one of them has ended.");
+        if (background.size() > MAX_BACKGROUND_RUNS) {
+            alerts.accept("More than " + MAX_BACKGROUND_RUNS + " runs work in the background, so the oldest is stopped."
+                    + " If what they leave behind should stay, declare that with --daemons=keep or '# daemons: keep'.");
+            background.firstEntry().getValue().giveWay();
         }
     }
 
@@ -285,7 +286,7 @@ final class ScheduledProgram {
             reporter.accept("The background work of the run for " + run.due() + " has ended.");
         }
         background.remove(run.due());
-        runner.setBackground(epoch, background);
+        runner.setBackground(epoch, background.navigableKeySet());
         isBusy = isInCommand || !background.isEmpty();
     }
 

@@ -8,13 +8,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Record of the sessions that the {@link ProcessGroupRecord} doesn't name: those of {@code su}, and those of earlier runs
- * that still work in the background. It is a line that follows that record in its file.
+ * Record of the sessions of all live programs, including earlier runs that still work in the background. It is a line that
+ * follows the {@link ProcessGroupRecord} in its file.
  */
 final class SessionRecord {
 
@@ -49,16 +48,11 @@ final class SessionRecord {
         if (!text.startsWith(place, ProcessGroupRecord.BYTES)) {
             return List.of();
         }
-        ProcessTable table = ProcessTable.read();
-        Set<Long> sessions = SESSION.matcher(text.substring(ProcessGroupRecord.BYTES + place.length()))
+        List<ProcessSession> sessions = SESSION.matcher(text.substring(ProcessGroupRecord.BYTES + place.length()))
                 .results()
                 .map(match -> ProcessSession.parse(match.group()))
-                .filter(session -> !session.wasReplacedIn(table))
-                .map(ProcessSession::id)
-                .collect(Collectors.toSet());
-        return table.live()
-                .filter(process -> sessions.contains(process.session()))
-                .map(ProcessStat::id)
                 .toList();
+        return new ProgramSessions(sessions)
+                .find().stream().map(ProcessStat::id).toList();
     }
 }

@@ -79,7 +79,7 @@ final class Signals {
         return 128 + number(name);
     }
 
-    private static int number(String name) {
+    static int number(String name) {
         try {
             Object signal = signal(name);
             return (int) signal.getClass().getMethod("getNumber").invoke(signal);

@@ -32,8 +32,8 @@ import java.util.stream.Stream;
  * State directory of one instance on this host: three files named after the instance, in a directory for the pool.
  *
  * <p>{@code .lock} is locked by the one {@code coordctl run} of the instance. {@code .program} is locked, shared, by
- * every watchdog and every program while they live. It contains a {@link ProcessGroupRecord} and a {@link SessionRecord},
- * because a program may close the file, and the run of a job doesn't lock it. {@code .state} contains the {@link IncarnationRecord} and is replaced as a whole.
+ * every guard while it lives. It contains a {@link ProcessGroupRecord} and a {@link SessionRecord}, because a guard may be
+ * killed. {@code .state} contains the {@link IncarnationRecord} and is replaced as a whole.
  *
  * <p>An earlier process is reported as dead only by one that has the first lock, has found the second one free, and
  * finds no process of the recorded program. Both must be the very files that the record names; see {@link StateProof}.
@@ -339,7 +339,7 @@ final class StateDirectory implements AutoCloseable {
     }
 
     /**
-     * Waits until no program of an earlier incarnation is alive: its watchdog may still be stopping it.
+     * Waits until no program of an earlier incarnation is alive: its guard may still be stopping it.
      *
      * @param ends waits this long, and returns true if the incarnation is to end
      * @return false if the incarnation is to end
@@ -362,6 +362,7 @@ final class StateDirectory implements AutoCloseable {
                 } while (!isProgramGone(time));
             }
             possibleSurvivor().ifPresent(this::forgetEarlierIncarnations);
+            ProcessGroupRecord.erase(programLock);
         } catch (IOException e) {
             forgetEarlierIncarnations("Can't check " + programLock + ": " + e);
         }
@@ -383,8 +384,8 @@ final class StateDirectory implements AutoCloseable {
     }
 
     /**
-     * A daemon that the program has started, such as ssh-agent, inherits the lock and may keep it forever. With a new
-     * file, it delays only this start.
+     * Up to release 1.2.0, a daemon that the program had started, such as ssh-agent, inherited the lock and may keep it
+     * forever. With a new file, it delays only this start.
      */
     private void abandonProgramLock() throws IOException {
         forgetEarlierIncarnations(
@@ -400,7 +401,8 @@ final class StateDirectory implements AutoCloseable {
         if (!StateProof.fileId(programLock).equals(programLockId)) {
             return Optional.of(programLock + " was replaced, so an earlier program may still run");
         }
-        return ProcessGroupRecord.read(programLock).flatMap(record -> record.possibleSurvivor(pool, instance));
+        Optional<ProcessGroupRecord> record = ProcessGroupRecord.read(programLock);
+        return record.isPresent() ? record.get().possibleSurvivor(programLock) : Optional.empty();
     }
 
     /** Records a new incarnation on disk, and then returns it. It supersedes those that are proven to be dead. */

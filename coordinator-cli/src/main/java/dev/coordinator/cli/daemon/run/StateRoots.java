@@ -94,6 +94,19 @@ final class StateRoots {
         }
     }
 
+    /** A directory that may serve as a root. */
+    @FunctionalInterface
+    interface RootCandidate {
+        Path create() throws IOException;
+    }
+
+    /** Returns the wanted root, and then a private one in each temporary directory. */
+    List<RootCandidate> candidatesFrom(Path wanted) {
+        List<RootCandidate> candidates = new ArrayList<>(List.of(() -> wanted));
+        temporaryDirectories.forEach(shared -> candidates.add(() -> privateRootIn(shared, "")));
+        return candidates;
+    }
+
     /** Creates a substitute again if a cleaner has removed it, and checks that no other user has taken its name. */
     void restoreIfSubstitute(Path root) throws IOException {
         Matcher name = SUBSTITUTE.matcher(String.valueOf(root.getFileName()));

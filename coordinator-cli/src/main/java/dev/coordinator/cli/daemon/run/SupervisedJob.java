@@ -27,14 +27,13 @@ public final class SupervisedJob {
 
     /**
      * What a job runs, and when.
-     *
-     * @param environment in addition to the variables of coordctl
      */
     public record JobSpec(
             Member member,
             JobDefinition definition,
             List<String> command,
-            Map<String, String> environment,
+            Login login,
+            Daemons daemons,
             Detachment detachment,
             RunSettings settings) {}
 
@@ -74,6 +73,7 @@ public final class SupervisedJob {
                         RestartPolicy.Mode.NEVER, Duration.ZERO, Duration.ZERO, 0, RandomGenerator.getDefault()),
                 Optional.of(program),
                 budget,
+                host::guard,
                 StateDirectory.programLock(root, member.pool(), member.instanceId()),
                 false);
         this.supervisor =
@@ -85,13 +85,20 @@ public final class SupervisedJob {
     private static ProcessSpec process(JobSpec spec, Path root) {
         String pool = spec.member().pool();
         String instance = spec.member().instanceId();
-        Map<String, String> environment = new TreeMap<>(spec.environment());
-        environment.putAll(ProcessSpec.instanceEnvironment(pool, instance, Optional.empty()));
+        Map<String, String> environment =
+                new TreeMap<>(ProcessSpec.instanceEnvironment(pool, instance, Optional.empty()));
         environment.put(
                 "COORDINATOR_CHECKPOINT",
                 CheckpointExchange.command(StateDirectory.checkpointDirectory(root, pool, instance))
                         .toString());
-        return new ProcessSpec(spec.command(), environment, Optional.empty(), false, Optional.of(spec.detachment()));
+        return new ProcessSpec(
+                spec.command(),
+                environment,
+                Optional.empty(),
+                false,
+                Optional.of(spec.detachment()),
+                Optional.of(spec.login()),
+                spec.daemons());
     }
 
     public void start() {

@@ -20,7 +20,6 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -44,7 +43,7 @@ final class Supervisor implements PrimaryListener {
     private static final Duration LAST_WRITE_TIMEOUT = Duration.ofSeconds(5);
 
     /**
-     * Reason for the end of the program if the host could not start it, or a watchdog for it, while the lease lasted.
+     * Reason for the end of the program if the host could not start it while the lease lasted, or its guard was killed.
      */
     static final String UNGUARDED = "UNGUARDED";
 
@@ -68,12 +67,12 @@ final class Supervisor implements PrimaryListener {
     private Optional<String> rejection = Optional.empty();
     private boolean serving;
     private boolean disguisesWork;
+    private Optional<DaemonReport> daemonReport = Optional.empty();
     private LeaseDurationEstimate leaseDurations = new LeaseDurationEstimate();
     private StopTimeBudget budget;
 
     /** @param alerts receives the messages that {@code --quiet} must not hide */
     Supervisor(RunConfig runConfig, Consumer<String> reporter, Consumer<String> alerts, Time time) {
-        Watchdog.loadScripts();
         this.alerts = alerts;
         this.runConfig = runConfig;
         this.time = time;
@@ -156,6 +155,7 @@ final class Supervisor implements PrimaryListener {
      * @return the exit status
      */
     synchronized int supervise(Membership membership, Runnable onIdle, ProgramFiles files) {
+        daemonReport = Optional.of(new DaemonReport(membership, reporter, alerts));
         while (endingSignal.isEmpty() && !superseded && !isJobGone(membership)) {
             if (rejection.isPresent()) {
                 throw MemberOptions.rejection(rejection.get());
@@ -208,7 +208,7 @@ final class Supervisor implements PrimaryListener {
                     .ifPresent(hook -> runOnStandbyHook(hook.forLease(epoch.toString(), term.stopReason()), files));
             if (term.stopReason().equals(UNGUARDED)) {
                 reporter.accept(
-                        "This host could not start the program or its watchdog in time; handing the lease over.");
+                        "This host could not start the program in time, or its guard was killed; handing the lease over.");
                 released = Optional.of(epoch);
                 membership.release();
             }
@@ -260,29 +260,26 @@ final class Supervisor implements PrimaryListener {
         try {
             Registration provided = files.provide();
             try (provided) {
-                awaitOnStandbyHook(UnwatchedProcess.start(hook, ProcessBuilder.Redirect.INHERIT));
+                awaitOnStandbyHook(GuardedProcess.startOutsideLease(
+                        runConfig.guard().get(), hook, runConfig.hookTimeout(), this::wake, time));
             }
         } catch (IOException e) {
             reporter.accept("The on-standby hook can't be run: " + e.getMessage());
         }
     }
 
-    private void awaitOnStandbyHook(Process process) {
-        wakeOnExit(process);
+    private void awaitOnStandbyHook(GuardedProcess process) throws IOException {
         long end = time.nanoTime() + runConfig.hookTimeout().toNanos();
         while (process.isAlive() && time.nanoTime() - end < 0) {
             pause(POLL_INTERVAL);
         }
+        process.requireWorkingGuard();
         if (process.isAlive()) {
-            UnwatchedProcess.kill(process);
+            process.kill();
             reporter.accept("The on-standby hook exceeded its time limit and was killed.");
-        } else if (process.exitValue() != 0) {
-            reporter.accept("The on-standby hook exited with " + process.exitValue() + ".");
+        } else if (process.exitStatus() != 0) {
+            reporter.accept("The on-standby hook exited with " + process.exitStatus() + ".");
         }
-    }
-
-    private void wakeOnExit(Process process) {
-        CompletableFuture<Void> unused = process.onExit().thenRun(this::wake);
     }
 
     /** Ends the current pause. */
@@ -292,6 +289,7 @@ final class Supervisor implements PrimaryListener {
 
     /** Waits, and releases the monitor so that other threads can report events. */
     private void pause(Duration longest) {
+        daemonReport.ifPresent(DaemonReport::refresh);
         try {
             time.waitOn(this, longest);
         } catch (InterruptedException e) {
@@ -301,7 +299,7 @@ final class Supervisor implements PrimaryListener {
 
     @FunctionalInterface
     private interface ProcessStart {
-        WatchedProcess run() throws IOException;
+        GuardedProcess run() throws IOException;
     }
 
     /** One epoch as primary. All methods run on the supervising thread, which holds the monitor. */
@@ -314,7 +312,14 @@ final class Supervisor implements PrimaryListener {
 
         PrimaryTerm(Membership membership, Epoch epoch, ProgramFiles files) {
             this.processes = new TermProcesses(
-                    this, runConfig.programLock(), files, new SurvivorReport(membership, alerts), uptimeClock, time);
+                    this,
+                    runConfig.guard().get(),
+                    runConfig.programLock(),
+                    files,
+                    new SurvivorReport(membership, alerts),
+                    daemonReport.orElseThrow(),
+                    uptimeClock,
+                    time);
             this.membership = membership;
             this.epoch = epoch;
         }
@@ -326,7 +331,7 @@ final class Supervisor implements PrimaryListener {
 
         /** Runs the on-primary hook. The program is started whatever its result. */
         void runOnPrimaryHook(ProcessSpec hook) {
-            Optional<WatchedProcess> ended = keepTrying(() -> processes.runToEnd(hook, false, runConfig.hookTimeout()));
+            Optional<GuardedProcess> ended = keepTrying(() -> processes.runToEnd(hook, runConfig.hookTimeout()));
             ended.filter(process -> process.exitStatus() != 0)
                     .ifPresent(process ->
                             reporter.accept("The on-primary hook exited with " + process.exitStatus() + "."));
@@ -338,8 +343,7 @@ final class Supervisor implements PrimaryListener {
             while (true) {
                 long started = uptimeClock.hundredths();
                 ProcessSpec program = runConfig.program().forLease(epoch.toString(), cause);
-                Optional<WatchedProcess> ended =
-                        keepTrying(() -> processes.runToEnd(program, inspect(program), NO_TIMEOUT));
+                Optional<GuardedProcess> ended = keepTrying(() -> processes.runToEnd(inspect(program), NO_TIMEOUT));
                 // If this process was frozen, it notices the end of the lease and an earlier exit at the same time.
                 boolean hasExitedByItself =
                         ended.filter(process -> !process.wasCutOff()).isPresent() && !superseded && !isLast();
@@ -383,12 +387,12 @@ final class Supervisor implements PrimaryListener {
         @Override
         public Optional<ScheduledProgram.Exit> runCommand(
                 ProcessSpec program, ActiveRun run, Consumer<Boolean> onBackgroundEnd) {
-            return keepTrying(() -> processes.runCommand(program, inspect(program), run, onBackgroundEnd))
+            return keepTrying(() -> processes.runCommand(inspect(program), run, onBackgroundEnd))
                     .map(ended ->
                             new ScheduledProgram.Exit(ended.exitStatus(), ended.wasCutOff(), backgroundOf(ended)));
         }
 
-        private ScheduledProgram.Leftovers backgroundOf(WatchedProcess ended) {
+        private ScheduledProgram.Leftovers backgroundOf(GuardedProcess ended) {
             if (processes.isInBackground(ended)) {
                 return ScheduledProgram.Leftovers.CONTINUE;
             }
@@ -412,8 +416,11 @@ final class Supervisor implements PrimaryListener {
             return true;
         }
 
-        /** Returns whether even the daemons of the program belong to it, and reports when that begins. */
-        private boolean inspect(ProcessSpec program) {
+        /** Declares that daemons are stopped if the program's work would look like one, and reports when that begins. */
+        private ProcessSpec inspect(ProcessSpec program) {
+            if (program.daemons() != Daemons.UNDECLARED) {
+                return program;
+            }
             String text = program.commandText();
             boolean before = disguisesWork;
             disguisesWork = CommandInspection.disguisesWork(text)
@@ -423,7 +430,7 @@ final class Supervisor implements PrimaryListener {
                         "The command or one of its scripts uses & with setsid -w or su -p. So everything that it"
                                 + " starts is stopped with the lease, also a daemon.");
             }
-            return disguisesWork;
+            return disguisesWork ? program.withDaemons(Daemons.STOP) : program;
         }
 
         /**
@@ -432,11 +439,11 @@ final class Supervisor implements PrimaryListener {
          *
          * @return empty if it had to stop before it was started, or could not be started
          */
-        private Optional<WatchedProcess> keepTrying(ProcessStart start) {
+        private Optional<GuardedProcess> keepTrying(ProcessStart start) {
             long lastTry = currentDeadlines().stopAt();
             while (!mustStop(currentDeadlines())) {
                 try {
-                    WatchedProcess ended = start.run();
+                    GuardedProcess ended = start.run();
                     if (ended.hasStarted()) {
                         return Optional.of(ended);
                     }

@@ -20,7 +20,7 @@ final class SurvivorReport {
 
     private final Membership membership;
     private final Consumer<String> alerts;
-    private final Map<WatchedProcess, String> reported = new LinkedHashMap<>();
+    private final Map<GuardedProcess, String> reported = new LinkedHashMap<>();
 
     SurvivorReport(Membership membership, Consumer<String> alerts) {
         this.membership = membership;
@@ -32,7 +32,7 @@ final class SurvivorReport {
     }
 
     /** Reports the processes of a program that should be dead by now, once. */
-    void add(WatchedProcess program) {
+    void add(GuardedProcess program) {
         if (reported.containsKey(program)) {
             return;
         }
@@ -46,7 +46,7 @@ final class SurvivorReport {
     }
 
     /** Withdraws the report about a program whose processes have ended. */
-    void remove(WatchedProcess program) {
+    void remove(GuardedProcess program) {
         if (reported.remove(program) != null) {
             publish();
             alerts.accept("The processes that could not be stopped have ended.");

@@ -21,7 +21,7 @@ public enum SystemTool {
     BASH,
     FLOCK,
     GETENT,
-    SETPRIV,
+    ID,
     SETSID,
     SH;
 
@@ -51,14 +51,6 @@ public enum SystemTool {
         builder.environment().clear();
         builder.environment().put("PATH", searchPath());
         return builder;
-    }
-
-    /**
-     * Returns the command that runs a script which becomes a user's program, and so must inherit its variables. The
-     * script can use the functions of {@code environment.sh}. Its name and its arguments must follow.
-     */
-    public static List<String> startScript(String script) {
-        return List.of(BASH.path(), "-p", "-c", Watchdog.resource("environment.sh") + script);
     }
 
     private Optional<String> find() {

@@ -3,7 +3,6 @@ package dev.coordinator.cli.daemon.run;
 import static com.google.common.collect.Comparators.max;
 import static com.google.common.collect.Comparators.min;
 
-import dev.coordinator.cli.daemon.run.ProgramSessions.ProcessSession;
 import dev.coordinator.cli.daemon.run.StopTimeBudget.StopDeadlines;
 import dev.coordinator.client.Registration;
 import dev.coordinator.time.Time;
@@ -13,17 +12,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The processes of one epoch as primary: the program or hook in the foreground, and earlier runs of a job that still work in
- * the background. Each has its own watchdog. All methods run on the thread of the {@link Supervisor}.
+ * the background. Each has its own guard. All methods run on the thread of the {@link Supervisor}.
  *
- * <p>No method returns a process as ended while one of its sessions lives, however long that takes. So the lease is
+ * <p>No method returns a process as ended while its work lives, however long that takes. So the lease is
  * never released before the work has ended.
  */
 final class TermProcesses {
@@ -34,14 +31,11 @@ final class TermProcesses {
     /** Longest pause at other times. Whatever needs a quick reaction wakes the supervisor. */
     static final Duration REST_INTERVAL = Duration.ofSeconds(1);
 
-    /** How late the watchdog may kill a program before the supervisor does, in hundredths of a second. */
-    private static final int WATCHDOG_GRACE = 10;
+    /** How late the guard may kill a program before the supervisor checks that guard, in hundredths of a second. */
+    private static final int GUARD_GRACE = 10;
 
     /** How long after KILL a process counts as one that can't be stopped, in hundredths of a second. */
     private static final int SURVIVOR_DELAY = 200;
-
-    /** How long a run is watched closely after its command has ended: the last process of a pipe usually follows at once. */
-    private static final int LEFTOVER_DELAY = 30;
 
     /** The lease, as the processes see it. */
     interface LeaseTerm {
@@ -75,30 +69,34 @@ final class TermProcesses {
     }
 
     /** @param onEnd receives whether the work was cut off */
-    private record BackgroundRun(
-            WatchedProcess process, BooleanSupplier mustStop, Consumer<Boolean> onEnd, long since) {}
+    private record BackgroundRun(GuardedProcess process, BooleanSupplier mustStop, Consumer<Boolean> onEnd) {}
 
     private final LeaseTerm term;
-    private final Path lock;
+    private final Guard guard;
+    private final ProgramRecords records;
+    private final DaemonReport daemons;
     private final ProgramFiles files;
     private final SurvivorReport survivors;
     private final UptimeClock uptimeClock;
     private final Time time;
     private final List<BackgroundRun> background = new ArrayList<>();
 
-    private Optional<WatchedProcess> foreground = Optional.empty();
+    private Optional<GuardedProcess> foreground = Optional.empty();
     private Optional<Registration> providedFiles = Optional.empty();
-    private List<ProcessSession> recordedSessions = List.of();
 
     TermProcesses(
             LeaseTerm term,
+            Guard guard,
             Path lock,
             ProgramFiles files,
             SurvivorReport survivors,
+            DaemonReport daemons,
             UptimeClock uptimeClock,
             Time time) {
         this.term = term;
-        this.lock = lock;
+        this.guard = guard;
+        this.records = new ProgramRecords(lock);
+        this.daemons = daemons;
         this.files = files;
         this.survivors = survivors;
         this.uptimeClock = uptimeClock;
@@ -110,9 +108,9 @@ final class TermProcesses {
      *
      * @throws IOException if this host can't start it now
      */
-    WatchedProcess runToEnd(ProcessSpec spec, boolean disguisesWork, Duration longest) throws IOException {
+    GuardedProcess runToEnd(ProcessSpec spec, Duration longest) throws IOException {
         long[] end = {time.nanoTime() + longest.toNanos()};
-        return run(spec, disguisesWork, process -> {
+        return run(spec, process -> {
             follow(process, () -> {
                 if (!process.hasStarted()) {
                     end[0] = time.nanoTime() + longest.toNanos();
@@ -130,34 +128,31 @@ final class TermProcesses {
      * @param onBackgroundEnd called later, if the process {@linkplain #isInBackground is in the background}
      * @throws IOException if this host can't start it now
      */
-    WatchedProcess runCommand(ProcessSpec spec, boolean disguisesWork, ActiveRun run, Consumer<Boolean> onBackgroundEnd)
-            throws IOException {
-        return run(spec, disguisesWork, process -> {
+    GuardedProcess runCommand(ProcessSpec spec, ActiveRun run, Consumer<Boolean> onBackgroundEnd) throws IOException {
+        return run(spec, process -> {
             follow(
                     process,
                     () -> run.mustStop()
                             ? Duration.ZERO
                             : max(POLL_INTERVAL, run.remainingTime().orElse(Duration.ofDays(1))));
             if (process.killDeadline().isEmpty() && !process.isPastDeadline() && process.hasLiveProcess()) {
-                background.add(new BackgroundRun(process, run::mustStop, onBackgroundEnd, uptimeClock.hundredths()));
+                background.add(new BackgroundRun(process, run::mustStop, onBackgroundEnd));
             } else {
                 finish(process);
             }
         });
     }
 
-    boolean isInBackground(WatchedProcess process) {
+    boolean isInBackground(GuardedProcess process) {
         return background.stream().anyMatch(run -> run.process().equals(process));
     }
 
-    private WatchedProcess run(ProcessSpec spec, boolean disguisesWork, Consumer<WatchedProcess> supervision)
-            throws IOException {
+    private GuardedProcess run(ProcessSpec spec, Consumer<GuardedProcess> supervision) throws IOException {
         try {
             if (providedFiles.isEmpty()) {
                 providedFiles = Optional.of(files.provide());
             }
-            WatchedProcess process = WatchedProcess.start(
-                    spec, disguisesWork, lock, term.stopTime(), term.currentDeadlines(), uptimeClock, time);
+            GuardedProcess process = start(spec);
             foreground = Optional.of(process);
             try {
                 supervision.accept(process);
@@ -165,6 +160,7 @@ final class TermProcesses {
                 kill(process);
                 throw unexpected;
             }
+            process.requireWorkingGuard();
             return process;
         } finally {
             foreground = Optional.empty();
@@ -172,10 +168,23 @@ final class TermProcesses {
         }
     }
 
+    private GuardedProcess start(ProcessSpec spec) throws IOException {
+        GuardRequest request = new GuardRequest(spec, term.stopTime());
+        GuardedProcess.Listeners listeners =
+                new GuardedProcess.Listeners(term::wake, daemon -> daemons.add(daemon, spec.daemons()));
+        GuardedProcess process = new GuardedProcess(guard, spec, term.currentDeadlines(), listeners, uptimeClock, time);
+        try {
+            records.add(process, request);
+        } catch (IOException e) {
+            process.abandon();
+            throw e;
+        }
+        process.begin(request);
+        return process;
+    }
+
     /** @param remaining returns the time until the process must stop, apart from the lease */
-    private void follow(WatchedProcess process, Supplier<Duration> remaining) {
-        CompletableFuture<Void> unused = process.process().onExit().thenRun(term::wake);
-        process.onEndOfWatchdog(term::wake);
+    private void follow(GuardedProcess process, Supplier<Duration> remaining) {
         try (WallClockAlarm alarm = new WallClockAlarm(term::wake, time)) {
             while (process.isAlive()) {
                 Duration left = remaining.get();
@@ -183,7 +192,7 @@ final class TermProcesses {
                     forwardSignals(process);
                     Duration untilStop = process.guardedTime();
                     alarm.ringIn(untilStop);
-                    // Until the program has started, it is the watchdog that acts.
+                    // Until the program has started, it is the guard that acts.
                     pause(process.hasStarted() ? pauseBefore(min(untilStop, left)) : POLL_INTERVAL.multipliedBy(4));
                 } else {
                     continueStop(process);
@@ -193,10 +202,10 @@ final class TermProcesses {
         }
     }
 
-    /** Passes the current deadlines to the watchdog, and returns true, unless the process must stop. */
-    private boolean mayContinue(WatchedProcess process, boolean hasOwnReason) {
+    /** Passes the current deadlines to the guard, and returns true, unless the process must stop. */
+    private boolean mayContinue(GuardedProcess process, boolean hasOwnReason) {
         StopDeadlines deadlines = term.currentDeadlines();
-        if (process.killDeadline().isEmpty() && process.isUnwatched() && !term.mustStop(deadlines)) {
+        if (process.killDeadline().isEmpty() && process.isUnguarded() && !term.mustStop(deadlines)) {
             term.stopFor(Supervisor.UNGUARDED);
         }
         if (term.mustStop(deadlines) || hasOwnReason || process.killDeadline().isPresent()) {
@@ -206,7 +215,7 @@ final class TermProcesses {
         return true;
     }
 
-    private void forwardSignals(WatchedProcess process) {
+    private void forwardSignals(GuardedProcess process) {
         if (process.hasStarted()) {
             for (Optional<String> signal = term.nextSignal(); signal.isPresent(); signal = term.nextSignal()) {
                 process.signal(signal.get());
@@ -214,21 +223,21 @@ final class TermProcesses {
         }
     }
 
-    /** Pauses get shorter as a deadline comes closer, so that a late renewal still reaches the watchdog in time. */
+    /** Pauses get shorter as a deadline comes closer, so that a late renewal still reaches the guard in time. */
     private static Duration pauseBefore(Duration untilDeadline) {
         return max(POLL_INTERVAL, min(REST_INTERVAL, untilDeadline.dividedBy(20)));
     }
 
     /** Begins to stop a process, or takes the next step. */
-    private void continueStop(WatchedProcess process) {
+    private void continueStop(GuardedProcess process) {
         long now = uptimeClock.hundredths();
         long planned = process.killDeadline().orElse(now + StopTimeBudget.hundredths(term.stopTime()));
         long kill = Math.min(
                 planned,
                 term.killsNow() ? now : Math.max(now, term.currentDeadlines().killAt()));
         process.stop(term.endingSignal(), kill);
-        if (now > kill + WATCHDOG_GRACE) {
-            process.killWithoutWatchdog();
+        if (now > kill + GUARD_GRACE) {
+            process.enforceStop();
         }
         if (now > kill + SURVIVOR_DELAY) {
             survivors.add(process);
@@ -240,21 +249,23 @@ final class TermProcesses {
     }
 
     /** Stops what the first process has left behind, and waits until nothing of it lives. */
-    private void finish(WatchedProcess process) {
+    private void finish(GuardedProcess process) {
         boolean wasAskedToStop = process.killDeadline().isPresent();
-        process.stopLeftovers();
         while (process.hasLiveProcess()) {
             continueStop(process);
             pauseWhileStopping();
         }
-        if (process.finish() && !wasAskedToStop) {
+        if (process.isUnguarded()) {
+            term.stopFor(Supervisor.UNGUARDED);
+        } else if (process.wasCutOff() && !wasAskedToStop) {
             term.stopFor("LEASE_ENDING");
         }
-        while (!process.survivors().isEmpty()) { // Only the watchdog had found them.
-            continueStop(process);
-            pauseWhileStopping();
-        }
-        survivors.remove(process);
+        forget(process);
+    }
+
+    private void forget(GuardedProcess ended) {
+        ended.awaitLastOutput();
+        survivors.remove(ended);
     }
 
     /** Pauses, and looks after the runs in the background before and afterwards. */
@@ -271,14 +282,13 @@ final class TermProcesses {
     private Duration tendBackground() {
         Duration limit = REST_INTERVAL;
         for (BackgroundRun run : List.copyOf(background)) {
-            WatchedProcess process = run.process();
-            if (!process.hasLiveProcess() && hasEndedForGood(process)) {
+            GuardedProcess process = run.process();
+            if (!process.hasLiveProcess()) {
                 background.remove(run);
-                survivors.remove(process);
+                forget(process);
                 run.onEnd().accept(process.wasBackgroundCutOff());
             } else if (mayContinue(process, run.mustStop().getAsBoolean())) {
-                boolean isNew = uptimeClock.hundredths() < run.since() + LEFTOVER_DELAY;
-                limit = min(limit, isNew ? POLL_INTERVAL : pauseBefore(process.guardedTime()));
+                limit = min(limit, pauseBefore(process.guardedTime()));
             } else {
                 continueStop(process);
                 limit = min(limit, survivors.isEmpty() ? POLL_INTERVAL : REST_INTERVAL);
@@ -286,12 +296,6 @@ final class TermProcesses {
         }
         updateFiles();
         return limit;
-    }
-
-    /** The watchdog may have found a session that this process has missed. */
-    private static boolean hasEndedForGood(WatchedProcess process) {
-        process.finish();
-        return process.survivors().isEmpty();
     }
 
     /** Waits until the runs in the background have ended. Call it when they must stop. */
@@ -312,32 +316,17 @@ final class TermProcesses {
     }
 
     /** Kills the process and waits for its end, whatever the state of clock and lease. */
-    private void kill(WatchedProcess process) {
-        try {
-            process.kill();
-        } catch (RuntimeException noClock) {
-            process.killWithoutWatchdog(); // A command to the watchdog needs a reading of the clock.
-        }
-        term.pause(POLL_INTERVAL);
+    private void kill(GuardedProcess process) {
+        process.kill();
         while (process.hasLiveProcess()) {
-            process.killWithoutWatchdog();
             term.pause(POLL_INTERVAL);
+            process.enforceStop();
         }
-        process.finish();
     }
 
-    /** Records the sessions for the next incarnation, and removes the program's files when no process needs them. */
+    /** Records the processes for the next incarnation, and removes the program's files when no process needs them. */
     private void updateFiles() {
-        List<ProcessSession> sessions = Stream.concat(
-                        foreground.stream()
-                                .flatMap(process -> process.sessions().stream()
-                                        .filter(session -> session.id()
-                                                != process.process().pid())),
-                        background.stream().flatMap(run -> run.process().sessions().stream()))
-                .toList();
-        if (!sessions.equals(recordedSessions) && SessionRecord.tryWrite(lock, sessions)) {
-            recordedSessions = sessions;
-        }
+        records.update();
         if (foreground.isEmpty() && background.isEmpty()) {
             providedFiles.ifPresent(Registration::close);
             providedFiles = Optional.empty();

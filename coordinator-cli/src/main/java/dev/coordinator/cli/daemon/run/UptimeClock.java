@@ -3,14 +3,13 @@ package dev.coordinator.cli.daemon.run;
 import dev.coordinator.time.Time;
 
 /**
- * Clock that coordctl and its watchdogs share: hundredths of a second of {@code /proc/uptime}, which counts
+ * Clock that coordctl and its guards share: hundredths of a second of {@code /proc/uptime}, which counts
  * suspensions. An incarnation has one instance, so that all its parts use the same offset.
  *
  * <p>In some sandboxes the uptime follows the wall clock. If that were set back, a lease would seem to last longer, so
- * this clock never falls behind monotonic time. A watchdog starts with the {@link #offset}, and corrects its clock in
- * the same way from then on.
+ * this clock never falls behind monotonic time. A guard receives its deadlines without that {@link #offset}.
  *
- * <p>The client library's clock can't be used, because a shell script must read the same time.
+ * <p>The client library's clock can't be used, because a guard must read the same time.
  */
 final class UptimeClock {
 

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -20,12 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @FullTier("starts processes")
 class ProcessGroupRecordTest {
-
-    /** Programs of other tests on this machine must not match. */
-    private static final String POOL = "orders-" + ProcessHandle.current().pid();
-
-    private static final Map<String, String> PROGRAM =
-            Map.of("COORDINATOR_POOL", POOL, "COORDINATOR_INSTANCE", "app-1", "COORDINATOR_REASON", "GRANTED");
 
     @TempDir
     private Path directory;
@@ -39,7 +32,7 @@ class ProcessGroupRecordTest {
 
     @Test
     void aProcessOfTheGroupIsFoundAfterItsLeaderEnded() throws Exception {
-        ProcessGroupRecord record = ProcessGroupRecord.of(start(Map.of(), "sleep 600 & echo $! >\"$0\"; read line"));
+        ProcessGroupRecord record = ProcessGroupRecord.of(start("sleep 600 & echo $! >\"$0\"; read line"));
         long child = child();
         assertThat(record.liveProcesses()).contains(record.group(), child);
 
@@ -48,31 +41,45 @@ class ProcessGroupRecordTest {
 
         kill(child);
         await().until(() -> record.liveProcesses().isEmpty());
-        assertThat(record.possibleSurvivor(POOL, "app-1")).isEmpty();
     }
 
-    /** Its group is gone and its open files are closed: what is left is the environment. */
     @Test
-    void aProcessInItsOwnSessionMayStillRun() throws Exception {
-        ProcessGroupRecord record =
-                ProcessGroupRecord.of(start(PROGRAM, "setsid sleep 600 & echo $! >\"$0\"; read line"));
+    void onlyAMarkThatItsGuardHasLeftCausesDoubt() throws Exception {
+        ProcessGroupRecord record = ProcessGroupRecord.of(start("setsid sleep 600 & echo $! >\"$0\"; read line"));
         long child = child();
         await().until(() -> !record.liveProcesses().contains(child));
         kill(record.group());
         await().until(() -> record.liveProcesses().isEmpty());
+        assertThat(record.possibleSurvivor(fileWith(record, false))).isEmpty();
 
-        assertThat(record.possibleSurvivor(POOL, "app-1"))
-                .hasValueSatisfying(why -> assertThat(why).contains(Long.toString(child)));
-        assertThat(record.possibleSurvivor(POOL, "app-10")).isEmpty();
-        assertThat(record.possibleSurvivor(POOL + "2", "app-1")).isEmpty();
+        assertThat(record.possibleSurvivor(fileWith(record, true))).isPresent();
+    }
+
+    /** As after systemd has killed all processes of a unit. */
+    @Test
+    void aKilledGuardCausesNoDoubtIfItsControlGroupHasNoOtherProcess() throws Exception {
+        ProcessGroupRecord own = ProcessGroupRecord.of(start("read line"));
+        ProcessGroupRecord record = new ProcessGroupRecord(
+                1, 1, own.bootId(), own.namespace(), false, Optional.of(new ProcessGroupRecord.Writer(0, "0badcafe")));
+
+        assertThat(record.possibleSurvivor(fileWith(record, true))).isEmpty();
+    }
+
+    @Test
+    void aRecordThatAnEarlierReleaseHasLeftAlwaysCausesDoubt() throws Exception {
+        Path file = Files.writeString(
+                directory.resolve("lock"), "1 1 " + ProcessGroupRecord.currentPlace() + " false 0b1c-token\n");
+
+        assertThat(ProcessGroupRecord.read(file).orElseThrow().possibleSurvivor(file))
+                .isPresent();
     }
 
     @Test
     void anotherProcessWithTheSamePidIsNotTheProgram() throws Exception {
-        ProcessGroupRecord now = ProcessGroupRecord.of(start(Map.of(), "read line"));
+        ProcessGroupRecord now = ProcessGroupRecord.of(start("read line"));
 
-        ProcessGroupRecord earlier =
-                new ProcessGroupRecord(now.group(), now.started() - 1, now.bootId(), now.namespace(), false);
+        ProcessGroupRecord earlier = new ProcessGroupRecord(
+                now.group(), now.started() - 1, now.bootId(), now.namespace(), false, now.writer());
 
         assertThat(now.liveProcesses()).containsExactly(now.group());
         assertThat(earlier.liveProcesses()).isEmpty();
@@ -80,43 +87,44 @@ class ProcessGroupRecordTest {
 
     @Test
     void noProcessSurvivesARebootButOneMayRunInAnotherContainer() throws Exception {
-        ProcessGroupRecord here = ProcessGroupRecord.of(start(PROGRAM, "read line"));
-        ProcessGroupRecord before =
-                new ProcessGroupRecord(here.group(), here.started(), "another boot", here.namespace(), false);
+        ProcessGroupRecord here = ProcessGroupRecord.of(start("read line"));
+        ProcessGroupRecord before = new ProcessGroupRecord(
+                here.group(), here.started(), "another boot", here.namespace(), false, here.writer());
         ProcessGroupRecord elsewhere =
-                new ProcessGroupRecord(here.group(), here.started(), here.bootId(), "pid:[1]", false);
-        ProcessGroupRecord ended = new ProcessGroupRecord(here.group(), here.started(), here.bootId(), "pid:[1]", true);
+                new ProcessGroupRecord(here.group(), here.started(), here.bootId(), "pid:[1]", false, here.writer());
+        ProcessGroupRecord ended =
+                new ProcessGroupRecord(here.group(), here.started(), here.bootId(), "pid:[1]", true, here.writer());
 
         assertThat(List.of(before, elsewhere, ended))
                 .allMatch(record -> record.liveProcesses().isEmpty());
-        assertThat(before.possibleSurvivor(POOL, "app-1")).isEmpty();
-        assertThat(elsewhere.possibleSurvivor(POOL, "app-1")).isPresent();
-        assertThat(ended.possibleSurvivor(POOL, "app-1")).isEmpty();
+        assertThat(before.possibleSurvivor(fileWith(here, true))).isEmpty();
+        assertThat(elsewhere.possibleSurvivor(fileWith(here, true))).isPresent();
+        assertThat(ended.possibleSurvivor(fileWith(here, true))).isEmpty();
     }
 
     @Test
-    void aRecordIsKeptWhileItsProgramRuns() throws Exception {
-        Path file = Files.createFile(directory.resolve("lock"));
-        assertThat(ProcessGroupRecord.read(file)).isEmpty();
-        ProcessGroupRecord record = ProcessGroupRecord.of(start(Map.of(), "read line"));
+    void aRecordIsReadAsWrittenUntilItIsCleared() throws Exception {
+        ProcessGroupRecord record = ProcessGroupRecord.of(start("read line"));
+        Path file = fileWith(record, true);
+        assertThat(ProcessGroupRecord.read(file)).hasValue(record);
 
-        record.write(file, "");
-        assertThat(ProcessGroupRecord.read(file)).isEqualTo(Optional.of(record));
-        record.write(file, "word");
         ProcessGroupRecord.clear(file);
-        assertThat(ProcessGroupRecord.read(file)).isEqualTo(Optional.of(record));
 
-        kill(record.group());
-        await().until(() -> record.liveProcesses().isEmpty());
-        ProcessGroupRecord.clear(file);
         assertThat(ProcessGroupRecord.read(file)).isEmpty();
     }
 
+    private Path fileWith(ProcessGroupRecord record, boolean hasMark) throws IOException {
+        Path file = directory.resolve("lock");
+        ProcessGroupRecord.erase(file);
+        record.write(file);
+        ProcessGroupRecord.setMark(file, ProcessGroupRecord.markOffsets().max().orElseThrow(), hasMark);
+        return file;
+    }
+
     /** A script in a session of its own, which finds the name of a file in $0. */
-    private long start(Map<String, String> environment, String script) throws IOException {
+    private long start(String script) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
                 "setsid", "bash", "-c", script, directory.resolve("child").toString());
-        builder.environment().putAll(environment);
         long process = builder.start().pid();
         started.add(process);
         await().until(() ->

@@ -4,7 +4,6 @@ import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.coordinator.cli.daemon.run.StopTimeBudget.StopDeadlines;
 import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.ShellSetting;
 import dev.coordinator.time.Time;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The scripts of {@code coordctl run}, when its caller has exported settings for shells. */
 @FullTier("starts processes")
@@ -41,7 +39,7 @@ final class ShellSettingsTest {
 
     @ParameterizedTest
     @EnumSource
-    void aProgramGetsTheCallersEnvironmentAndIsKilledInEveryWay(ShellSetting setting) throws Exception {
+    void theStandInPassesTheCallersEnvironmentOnAndKillsItsProgram(ShellSetting setting) throws Exception {
         Process coordctl = start(
                 setting,
                 System.getProperty("java.home") + "/bin/java",
@@ -50,22 +48,16 @@ final class ShellSettingsTest {
                 System.getProperty("java.class.path"),
                 Coordctl.class.getName(),
                 folder.toString());
-        await("the last program").until(() -> Files.exists(folder.resolve("ready")) || !coordctl.isAlive());
-        assertThat(output()).isEqualTo("at the deadline: 137\nwithout a watchdog: 137\n");
+        await("the last program").until(() -> folder.resolve("ready").toFile().length() > 0 || !coordctl.isAlive());
+        assertThat(output()).isEqualTo("137\n");
         coordctl.descendants().forEach(started::add);
-        long program = ProcessGroupRecord.read(folder.resolve("lock"))
-                .orElseThrow()
-                .liveProcesses()
-                .get(0);
-        assertThat(environmentOf(program)).containsExactlyInAnyOrderElementsOf(environmentOf(coordctl.pid()));
+        ProcessHandle program = ProcessHandle.of(Long.parseLong(Files.readString(folder.resolve("ready"))))
+                .orElseThrow();
+        assertThat(environmentOf(program.pid())).containsExactlyInAnyOrderElementsOf(environmentOf(coordctl.pid()));
 
         coordctl.destroyForcibly();
 
-        await("the end of the program")
-                .until(() -> ProcessGroupRecord.read(folder.resolve("lock"))
-                        .orElseThrow()
-                        .liveProcesses()
-                        .isEmpty());
+        await("the end of the program").until(() -> !program.isAlive());
     }
 
     @ParameterizedTest
@@ -89,33 +81,6 @@ final class ShellSettingsTest {
     @Test
     void theCommandForCheckpointsNamesTheBashOfThisHost() {
         assertThat(CheckpointExchange.script(Path.of("/nix/bin/bash"))).startsWith("#!/nix/bin/bash -p\n# Reads");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aScriptWithoutAnInterpreterRunsWithBash(boolean isFoundInThePath) throws Exception {
-        Path script = Files.writeString(folder.resolve("sleep"), "[[ $BASH != */sh ]] && echo \"$1\" >\"$0.out\"\n");
-        assertThat(script.toFile().setExecutable(true)).isTrue();
-        List<String> command = List.of(isFoundInThePath ? "sleep" : script.toString(), "a b");
-        ProcessSpec spec =
-                new ProcessSpec(command, Map.of("PATH", folder + ":" + System.getenv("PATH")), Optional.empty(), false);
-        UptimeClock clock = new UptimeClock(Time.system());
-        long end = clock.hundredths() + 60_000;
-
-        WatchedProcess program = WatchedProcess.start(
-                spec,
-                false,
-                Files.createFile(folder.resolve("lock")),
-                Duration.ofMillis(50),
-                new StopDeadlines(end, end),
-                clock,
-                Time.system());
-        started.add(program.process().toHandle());
-
-        assertThat(program.process().waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
-                .isTrue();
-        program.finish();
-        assertThat(folder.resolve("sleep.out")).hasContent("a b");
     }
 
     private Optional<Path> request() throws IOException {
@@ -149,7 +114,7 @@ final class ShellSettingsTest {
                 .split("\0", -1));
     }
 
-    /** Process that has inherited the setting. It ends two programs that ignore their stop signal, and then waits beside a third. */
+    /** Process that has inherited the setting. It ends a program that ignores its stop signal, and then waits beside another. */
     static final class Coordctl {
 
         private static final UptimeClock CLOCK = new UptimeClock(Time.system());
@@ -158,33 +123,29 @@ final class ShellSettingsTest {
 
         public static void main(String[] arguments) throws Exception {
             Path folder = Path.of(arguments[0]);
-            Path lock = Files.createFile(folder.resolve("lock"));
 
-            WatchedProcess stopped = startProgram(lock);
+            GuardedProcess stopped = startProgram();
             stopped.stop(Optional.empty(), CLOCK.hundredths() + 5);
-            System.out.println("at the deadline: " + stopped.process().waitFor());
-            stopped.finish();
+            System.out.println(TestGuards.awaitStatus(stopped));
 
-            WatchedProcess killed = startProgram(lock);
-            killed.killWithoutWatchdog();
-            System.out.println("without a watchdog: " + killed.process().waitFor());
-            killed.finish();
+            GuardedProcess last = startProgram();
+            Files.writeString(folder.resolve("ready"), Long.toString(idOf(last)));
+            TestGuards.awaitStatus(last);
+        }
 
-            WatchedProcess last = startProgram(lock);
-            Files.createFile(folder.resolve("ready"));
-            last.process().waitFor();
+        private static long idOf(GuardedProcess program) {
+            return program.firstSession().orElseThrow().id();
         }
 
         /** The program is no shell, which would change its own environment. */
-        private static WatchedProcess startProgram(Path lock) throws Exception {
-            long end = CLOCK.hundredths() + 60_000;
+        private static GuardedProcess startProgram() throws Exception {
             ProcessSpec spec = new ProcessSpec(List.of("/bin/sleep", "600"), Map.of(), Optional.of("WINCH"), false);
-            WatchedProcess program = WatchedProcess.start(
-                    spec, false, lock, Duration.ofMillis(50), new StopDeadlines(end, end), CLOCK, Time.system());
-            Path commandLine = Path.of("/proc/" + program.process().pid() + "/cmdline");
+            GuardedProcess program = TestGuards.start(TestGuards.standIn(), spec);
             await().pollInterval(Duration.ofMillis(10))
                     .atMost(PATIENCE)
-                    .until(() -> Files.readString(commandLine).startsWith("/bin/sleep"));
+                    .until(() -> program.hasStarted()
+                            && Files.readString(Path.of("/proc/" + idOf(program) + "/cmdline"))
+                                    .startsWith("/bin/sleep"));
             return program;
         }
     }

@@ -22,6 +22,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.BeforeEach;
@@ -303,7 +304,7 @@ class StateDirectoryTest {
             Process program = new ProcessBuilder("setsid", "sleep", "600").start();
             try {
                 ProcessGroupRecord record = ProcessGroupRecord.of(program.pid());
-                record.write(directory.programLock(), "word");
+                record.write(directory.programLock());
                 // The group exists only when setsid has run.
                 await().until(() -> !record.liveProcesses().isEmpty());
 
@@ -327,7 +328,8 @@ class StateDirectoryTest {
         try (StateDirectory directory = open("orders", "app-1")) {
             ProcessGroupRecord own =
                     ProcessGroupRecord.of(ProcessHandle.current().pid());
-            new ProcessGroupRecord(1, 1, own.bootId(), "pid:[1]", false).write(directory.programLock(), "word");
+            new ProcessGroupRecord(1, 1, own.bootId(), "pid:[1]", false, Optional.empty())
+                    .write(directory.programLock());
 
             assertThat(directory.awaitEndOfEarlierPrograms(Duration.ZERO, timeout -> false, time))
                     .isTrue();

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SupervisorTest {
 
     private static final Epoch EPOCH = new Epoch(7);
-    private static final String REAL_PROGRAM = "starts a program, whose watchdog follows the machine's uptime";
+    private static final String REAL_PROGRAM = "starts a program, whose guard follows the machine's uptime";
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     @TempDir
@@ -267,6 +267,7 @@ class SupervisorTest {
                 never,
                 Optional.empty(),
                 budget,
+                () -> Guard.choose(directory, new StateRoots(List.of()), Time.system()),
                 lock(),
                 false);
         return new Supervisor(runConfig, term::add, term::add, source);

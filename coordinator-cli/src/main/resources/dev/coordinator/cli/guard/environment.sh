@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Beginning of each script that becomes a user's program. Run by `bash -p -c`, which ignores BASH_ENV, options and exported functions.
+# Beginning of stand-in.sh and start.sh, which pass their environment on to a user's program. Run by `bash -p -c`, which ignores BASH_ENV, options and exported functions.
 # This part removes the other settings of the caller. The program gets them back through `coordctl_find_changes`.
 unset BASH_COMPAT CDPATH EXECIGNORE FUNCNEST GLOBIGNORE POSIXLY_CORRECT TMOUT "${!coordctl_@}"
 export -n BASHOPTS SHELLOPTS
@@ -18,10 +18,4 @@ coordctl_find_changes() {
   while IFS= read -r -d '' entry; do
     [[ $entry != [!=]*=* || -n ${unchanged[$entry]:-} ]] || coordctl_restore+=("$entry")
   done </proc/self/environ
-}
-
-# Sets coordctl_command to this command in a form that `env` accepts: it takes a first word with a `=` for a variable, even after `--`.
-coordctl_set_command() { # COMMAND...
-  coordctl_command=("$@")
-  [[ $1 != *=* ]] || coordctl_command=("$(type -P nice)" -n 0 "${coordctl_command[@]}")
 }

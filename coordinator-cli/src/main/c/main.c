@@ -1,0 +1,98 @@
+/* The guard: parent of one program of coordctl. README.md describes it. */
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "channel.h"
+#include "program.h"
+#include "request.h"
+#include "supervision.h"
+
+enum { STATUS_DONE = 0, STATUS_FAILED = 1, STATUS_INVALID_REQUEST = 2 };
+
+static struct request request;
+
+static int fail(const char *action) {
+    dprintf(STDERR_FILENO, "primary-guard: can't %s: %s\n", action, strerror(errno));
+    return STATUS_FAILED;
+}
+
+/* The guard's folder may have "coordctl" in its name. `pkill -f coordctl` must not match the guard. */
+static void remove_folder_from_command_line(char *path) {
+    const char *slash = strrchr(path, '/');
+    if (slash != NULL) {
+        size_t whole = strlen(path);
+        size_t name = strlen(slash + 1);
+        memmove(path, slash + 1, name);
+        memset(path + name, '\0', whole - name);
+    }
+}
+
+/* Signals for coordctl, for its terminal or for all processes of a service must not end the guard before the program. */
+static void shield_from_signals(void) {
+    sigset_t all;
+    sigfillset(&all);
+    sigprocmask(SIG_SETMASK, &all, NULL);
+    (void)signal(SIGCHLD, SIG_DFL); /* If it were ignored, the kernel would discard the exit statuses. */
+    setsid();
+}
+
+/* Returns the open file, or -1. Both processes of the guard share the lock, and the program doesn't inherit it. */
+static int take_lock(const char *path) {
+    int file = open(path, O_RDWR | O_CLOEXEC);
+    return file >= 0 && flock(file, LOCK_SH) == 0 ? file : -1;
+}
+
+/* The mark tells the next coordctl that the guard has seen the end of all work, and wasn't killed before. */
+static int finish(struct outcome outcome, int lock) {
+    if (lock >= 0 && request.mark_offset > 0) {
+        ssize_t failure_only_delays_a_restart = pwrite(lock, " ", 1, request.mark_offset);
+        (void)failure_only_delays_a_restart;
+    }
+    report("ended %d %s", outcome.status, outcome.stopped);
+    return STATUS_DONE;
+}
+
+static int run_inner_process(int lock) {
+    return supervision_prepare() ? finish(supervise(&request), lock) : fail("supervise a program");
+}
+
+static int run_outer_process(pid_t inner, int lock) {
+    release_standard_streams();
+    int status = 0;
+    while (waitpid(inner, &status, 0) < 0 && errno == EINTR) {
+        /* A debugger has interrupted the wait. */
+    }
+    return WIFEXITED(status) && WEXITSTATUS(status) == STATUS_DONE ? STATUS_DONE : finish(kill_inherited_program(), lock);
+}
+
+/* With any argument, it only checks that it can work on this host. */
+int main(int count, char **arguments) {
+    if (count > 0) {
+        remove_folder_from_command_line(arguments[0]);
+    }
+    shield_from_signals();
+    if (!supervision_prepare()) {
+        return fail("adopt processes or set a timer");
+    }
+    if (count > 1) {
+        return STATUS_DONE;
+    }
+    if (!channel_open() || !request_read(&request)) {
+        return STATUS_INVALID_REQUEST;
+    }
+    int lock = request.lock != NULL ? take_lock(request.lock) : -1;
+    if (request.lock != NULL && lock < 0) {
+        return fail("lock its file in the state directory");
+    }
+    pid_t inner = fork();
+    if (inner < 0) {
+        return fail("start a process");
+    }
+    return inner == 0 ? run_inner_process(lock) : run_outer_process(inner, lock);
+}

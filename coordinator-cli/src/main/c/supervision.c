@@ -1,0 +1,369 @@
+#include "supervision.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "program.h"
+
+enum phase {
+    /* The first process runs. */
+    RUNNING,
+    /* It has just exited. A daemon that it has forked may still be on its way into a session of its own. */
+    SETTLING,
+    /* Work that it has left behind continues. */
+    BACKGROUND,
+    /* All work has received the stop signal. */
+    STOPPING,
+    /* All work receives KILL, again and again. */
+    KILLING,
+};
+
+/* A look reads all of /proc. So the pause between two looks grows with the age of the phase, within these limits. */
+static const struct {
+    ticks shortest;
+    ticks longest;
+} LOOK_PAUSES[] = {
+    [RUNNING] = {50, 1000}, [SETTLING] = {1, 10}, [BACKGROUND] = {10, 1000}, [STOPPING] = {5, 100}, [KILLING] = {1, 100},
+};
+
+enum {
+    LONGEST_SETTLING = TICKS_PER_SECOND,
+    /* The guard wakes this often, in case it was stopped and a command waits. */
+    LONGEST_SLEEP = TICKS_PER_SECOND,
+    MAX_COMMANDS_AT_ONCE = 10000,
+    MAX_REPORTED_DAEMONS = 16,
+    MAX_REPORTED_SESSIONS = 100,
+    SESSIONS_BYTES = MAX_REPORTED_SESSIONS * 32,
+    STATUS_NOT_STARTED = 126,
+};
+
+static const ticks NEVER = INT64_MAX;
+
+/* A guard has one program, so this is the state of the process. */
+static enum phase phase;
+static ticks phase_began;
+static ticks next_look;
+static struct deadlines deadlines;
+/* The signal for the stop at `deadlines.stop_at`. */
+static int stop_signal;
+static bool is_connected;
+static pid_t first_group;
+static bool has_reported_exit;
+static struct outcome outcome = {.stopped = "nothing"};
+static struct family family;
+static struct process_table table;
+static int signal_events;
+static int reported_daemons;
+
+static ticks earlier(ticks one, ticks other) {
+    return one < other ? one : other;
+}
+
+static bool is_stopping(void) {
+    return phase == STOPPING || phase == KILLING;
+}
+
+static void schedule_look(void) {
+    ticks now = clock_now();
+    ticks pause = earlier((now - phase_began) / 2, LOOK_PAUSES[phase].longest);
+    next_look = now + (pause > LOOK_PAUSES[phase].shortest ? pause : LOOK_PAUSES[phase].shortest);
+}
+
+static void enter(enum phase next) {
+    phase = next;
+    phase_began = clock_now();
+    schedule_look();
+}
+
+/* ---- Reports ---- */
+
+static void report_daemon(const struct process *daemon) {
+    if (reported_daemons < MAX_REPORTED_DAEMONS) {
+        reported_daemons++;
+        report("daemon %d %lld %s", (int)daemon->id, (long long)daemon->started, daemon->name);
+    }
+}
+
+/* Lets coordctl and its next incarnation find the work if both processes of the guard are killed. */
+static void report_sessions(void) {
+    static char reported[SESSIONS_BYTES];
+    char text[SESSIONS_BYTES] = "";
+    size_t length = 0;
+    int count = 0;
+    for (size_t i = 0; i < table.count && count < MAX_REPORTED_SESSIONS; i++) {
+        const struct process *process = &table.items[i];
+        if (process->role != ROLE_WORK || process->session == getsid(0)) {
+            continue;
+        }
+        const struct process *leader = table_find(&table, process->session);
+        char entry[32];
+        (void)snprintf(entry, sizeof entry, " %d:", (int)process->session);
+        if (strstr(text, entry) == NULL) {
+            length += (size_t)snprintf(text + length, sizeof entry, " %d:%lld", (int)process->session,
+                                       leader != NULL ? (long long)leader->started : 0);
+            count++;
+        }
+    }
+    if (strcmp(text, reported) != 0 && reports_were_read()) {
+        memcpy(reported, text, length + 1);
+        report("sessions%s", text);
+    }
+}
+
+/* ---- Commands ---- */
+
+static bool obey(const struct command *command) {
+    int number = 0;
+    struct deadlines given;
+    if (command_is(command, "until") && parse_deadlines(command->value, &given)) {
+        if (!is_stopping() && deadlines.stop_at != 0) {
+            deadlines = given;
+        }
+        return true;
+    }
+    if (command_is(command, "stop") && parse_stop(command->value, &number, &given.kill_at)) {
+        stop_signal = is_stopping() ? stop_signal : number;
+        deadlines = (struct deadlines){.stop_at = 0, .kill_at = given.kill_at};
+        return true;
+    }
+    if (command_is(command, "signal") && parse_signal(command->value, &number)) {
+        if (family.first_process != 0) {
+            kill(-family.first_process, number);
+        }
+        return true;
+    }
+    return false;
+}
+
+static void obey_commands(ticks stop_time) {
+    for (int count = 0; is_connected && count < MAX_COMMANDS_AT_ONCE; count++) {
+        struct command command;
+        enum reading result = channel_read(&command);
+        if (result == READ_NOTHING_YET) {
+            return;
+        }
+        if (result == READ_END || !obey(&command)) {
+            is_connected = false;
+            deadlines = (struct deadlines){.stop_at = 0, .kill_at = earlier(deadlines.kill_at, clock_now() + stop_time)};
+        }
+    }
+}
+
+/* ---- Children ---- */
+
+enum children { NO_CHILDREN, SOME_HAVE_EXITED, NONE_HAS_EXITED };
+
+static void note_exit_of_first_process(int wait_status) {
+    outcome.status = WIFEXITED(wait_status) ? WEXITSTATUS(wait_status) : 128 + WTERMSIG(wait_status);
+    family.first_process = 0;
+    if (phase == RUNNING) {
+        family_note_exit(&family, outcome.status, clock_now());
+        enter(SETTLING);
+    }
+}
+
+static enum children reap_children(void) {
+    enum children result = NONE_HAS_EXITED;
+    int wait_status = 0;
+    for (pid_t child = 0; (child = waitpid(-1, &wait_status, WNOHANG | __WALL)) != 0;) {
+        if (child < 0) {
+            return errno == ECHILD ? NO_CHILDREN : SOME_HAVE_EXITED;
+        }
+        if (child == family.first_process) {
+            note_exit_of_first_process(wait_status);
+        }
+        result = SOME_HAVE_EXITED;
+    }
+    return result;
+}
+
+static bool has_starting_work(ticks now) {
+    for (size_t i = 0; i < table.count; i++) {
+        if (table.items[i].role == ROLE_WORK && process_is_starting(&table.items[i], now)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_visible_daemon(void) {
+    for (size_t i = 0; i < table.count; i++) {
+        if (table.items[i].role == ROLE_DAEMON) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Reads the processes and their roles. Returns whether that proves that only daemons are left.
+ *
+ * Processes fork and exit while the table is read. But all work descends from a child of the guard. That child is either
+ * in the table, or it has exited meanwhile. */
+static bool look(void) {
+    pid_t first_process = family.first_process;
+    bool is_complete = table_read(&table);
+    enum children children = reap_children();
+    if (family.first_process != first_process) { /* The table may show the first process, or only some of its orphans. */
+        is_complete = table_read(&table);
+        children = reap_children();
+    }
+    size_t work = family_assign_roles(&family, &table, clock_now());
+    report_sessions();
+    schedule_look();
+    if (children == NO_CHILDREN) {
+        return true;
+    }
+    if (!is_complete || work > 0 || children == SOME_HAVE_EXITED || family.first_process != 0 ||
+        family.declaration == DECLARED_STOP) {
+        return false;
+    }
+    /* /proc may hide the processes of other users. Those in the program's own group are work. */
+    if (family.declaration == UNDECLARED && kill(-first_group, 0) != 0 && errno == EPERM) {
+        return false;
+    }
+    if (!has_visible_daemon()) {
+        report("daemon 0 0 hidden");
+    }
+    return true;
+}
+
+/* ---- Phases ---- */
+
+static void signal_work(int number) {
+    table_signal_work(&table, number);
+    if (family.first_process != 0 && table_find(&table, family.first_process) == NULL) {
+        kill(-family.first_process, number); /* /proc is unreadable, or hides it. */
+    }
+}
+
+static void begin_stop(ticks now) {
+    outcome.stopped = family.first_process != 0 ? "program" : "leftovers";
+    enter(STOPPING);
+    if (now < deadlines.kill_at) {
+        signal_work(stop_signal);
+        signal_work(SIGCONT); /* A stopped process could not handle it. */
+    }
+    family.parents_killed_at = clock_now();
+}
+
+static void report_exit_once(void) {
+    if (has_reported_exit || family.first_process != 0) {
+        return;
+    }
+    has_reported_exit = true;
+    report("exited %d %s", outcome.status, outcome.stopped);
+    if (phase == STOPPING && stop_signal != SIGTERM) {
+        signal_work(SIGTERM); /* The other processes may not know the stop signal of the first one. */
+    }
+}
+
+/* Takes the steps that are due. The table has just been read. */
+static void advance(void) {
+    ticks now = clock_now();
+    if (phase == SETTLING && (!has_starting_work(now) || now - phase_began >= LONGEST_SETTLING)) {
+        enter(BACKGROUND);
+    }
+    if (!is_stopping() && now >= deadlines.stop_at) {
+        begin_stop(now);
+    }
+    if (phase == STOPPING && now >= deadlines.kill_at) {
+        family.parents_killed_at = NEVER;
+        enter(KILLING);
+    }
+    if (phase == KILLING) {
+        signal_work(SIGKILL);
+    }
+    if (phase != SETTLING) {
+        report_exit_once();
+    }
+}
+
+static ticks next_step(void) {
+    ticks deadline = is_stopping() ? deadlines.kill_at : deadlines.stop_at;
+    return earlier(next_look, phase == KILLING ? NEVER : deadline);
+}
+
+static void await_event(void) {
+    alarm_ring_at(earlier(next_step(), clock_now() + LONGEST_SLEEP));
+    struct pollfd events[] = {
+        {.fd = signal_events, .events = POLLIN},
+        {.fd = is_connected ? COMMAND_PIPE : -1, .events = POLLIN},
+    };
+    poll(events, 2, 1000 * LONGEST_SLEEP / TICKS_PER_SECOND);
+    struct signalfd_siginfo received[4];
+    ssize_t only_the_waking_counts = read(signal_events, received, sizeof received);
+    (void)only_the_waking_counts;
+}
+
+static struct outcome follow_program(ticks stop_time) {
+    for (;;) {
+        await_event();
+        obey_commands(stop_time);
+        enum children children = reap_children();
+        if (children == NO_CHILDREN) {
+            return outcome;
+        }
+        if (children == SOME_HAVE_EXITED && family.first_process == 0) {
+            /* That may have been the last work. */
+            next_look = earlier(next_look, clock_now() + LOOK_PAUSES[phase].shortest);
+        }
+        if (clock_now() >= next_step()) {
+            if (look()) {
+                return outcome;
+            }
+            advance();
+        }
+    }
+}
+
+bool supervision_prepare(void) {
+    sigset_t waking;
+    sigemptyset(&waking);
+    sigaddset(&waking, SIGCHLD);
+    sigaddset(&waking, SIGCONT);
+    signal_events = signalfd(-1, &waking, SFD_CLOEXEC | SFD_NONBLOCK);
+    family.guard = getpid();
+    family.parents_killed_at = -1;
+    family.on_daemon = report_daemon;
+    return signal_events >= 0 && alarm_create() && prctl(PR_SET_CHILD_SUBREAPER, 1L, 0L, 0L, 0L) == 0;
+}
+
+struct outcome supervise(const struct request *request) {
+    deadlines = request->deadlines;
+    stop_signal = request->stop_signal;
+    is_connected = true;
+    report("guard %d", (int)family.guard);
+    obey_commands(request->stop_time); /* If the guard has started slowly, later deadlines are waiting. */
+    pid_t first = clock_now() < deadlines.stop_at ? fork() : -1;
+    if (first == 0) {
+        become_program(request);
+    }
+    if (first < 0) {
+        outcome.status = STATUS_NOT_STARTED;
+        return outcome;
+    }
+    report("started %d", (int)first);
+    release_standard_streams();
+    first_group = first;
+    family.declaration = request->declaration;
+    family.can_use_su = geteuid() == 0 && request->id_count == 0;
+    family_begin(&family, first);
+    enter(RUNNING);
+    return follow_program(request->stop_time);
+}
+
+struct outcome kill_inherited_program(void) {
+    report("lost");
+    outcome = (struct outcome){.status = 128 + SIGKILL, .stopped = "program"};
+    family.declaration = DECLARED_STOP;
+    has_reported_exit = true;
+    enter(KILLING);
+    next_look = 0;
+    return follow_program(0);
+}

@@ -1,0 +1,90 @@
+package dev.coordinator.cli.daemon.run;
+
+import com.google.common.base.Splitter;
+import dev.coordinator.cli.daemon.run.ProcessTable.ProcessStat;
+import dev.coordinator.cli.text.SanitizedText;
+import dev.coordinator.client.Membership;
+import dev.coordinator.client.internal.job.JobChannel;
+import dev.coordinator.v1.HostProblemKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Report of the daemons that a program has left outside its lease, for the log and as a finding. Safe for use by any thread. */
+final class DaemonReport {
+
+    /** A job may leave a daemon with every run. The finding names the oldest ones that still live. */
+    private static final int MAX_REMEMBERED = 16;
+
+    private static final int MAX_NAMED = 4;
+
+    /** @param id 0 if {@code /proc} hides the process */
+    record LeftDaemon(long id, long started, String name) {
+
+        /** Parses the guard's report. */
+        static LeftDaemon parse(String text) {
+            List<String> words = Splitter.on(' ').limit(3).splitToList(text);
+            return new LeftDaemon(Long.parseLong(words.get(0)), Long.parseLong(words.get(1)), words.get(2));
+        }
+
+        /** The end of a hidden process can't be seen. */
+        boolean mayLive() {
+            return id == 0
+                    || ProcessStat.of(id)
+                            .filter(process -> process.started() == started && process.isAlive())
+                            .isPresent();
+        }
+
+        String describe() {
+            return id == 0 ? "a hidden process" : "process " + id + " (" + SanitizedText.of(name) + ")";
+        }
+    }
+
+    private final Membership membership;
+    private final Consumer<String> reporter;
+    private final Consumer<String> alerts;
+    private final List<LeftDaemon> daemons = new ArrayList<>();
+
+    DaemonReport(Membership membership, Consumer<String> reporter, Consumer<String> alerts) {
+        this.membership = membership;
+        this.reporter = reporter;
+        this.alerts = alerts;
+    }
+
+    /** A daemon that the user has declared is only logged. */
+    void add(LeftDaemon daemon, Daemons declaration) {
+        if (declaration == Daemons.KEEP) {
+            reporter.accept("As declared, " + daemon.describe() + " stays outside the lease.");
+            return;
+        }
+        alerts.accept(
+                "A daemon stays outside the lease, and can run on two hosts: " + daemon.describe()
+                        + ". Declare --daemons=stop or --daemons=keep, or in a crontab '# daemons: stop' or '# daemons: keep'.");
+        remember(daemon);
+    }
+
+    private synchronized void remember(LeftDaemon daemon) {
+        daemons.removeIf(earlier -> !earlier.mayLive() || earlier.equals(daemon));
+        if (daemons.size() < MAX_REMEMBERED) {
+            daemons.add(daemon);
+        }
+        publish();
+    }
+
+    /** Withdraws the finding about daemons that have ended. To be called periodically. */
+    synchronized void refresh() {
+        if (daemons.removeIf(daemon -> !daemon.mayLive())) {
+            publish();
+        }
+    }
+
+    private void publish() {
+        String names =
+                daemons.stream().limit(MAX_NAMED).map(LeftDaemon::describe).collect(Collectors.joining(", "));
+        String text = names + (daemons.size() > MAX_NAMED ? " and more" : "");
+        JobChannel.of(membership)
+                .setProblems(
+                        HostProblemKind.HOST_PROBLEM_KIND_DAEMON_STAYS, daemons.isEmpty() ? List.of() : List.of(text));
+    }
+}

@@ -1,0 +1,65 @@
+package dev.coordinator.cli.daemon.run;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.TreeMap;
+
+/** The commands that tell a guard what to run, up to {@code start}. {@code src/main/c/README.md} describes them. */
+final class GuardRequest {
+
+    private final ByteArrayOutputStream commands = new ByteArrayOutputStream();
+
+    /**
+     * Describes a process.
+     *
+     * @param stopTime how long it may take to stop after coordctl has died
+     * @throws IOException if its user can't be looked up
+     */
+    GuardRequest(ProcessSpec spec, Duration stopTime) throws IOException {
+        InheritedProcessState.rawArguments(spec.command()).forEach(argument -> add("argument", argument));
+        add("bash", SystemTool.BASH.path());
+        InheritedProcessState.ignoredSignals()
+                // As under cron: the guard takes a process that ignores INT and QUIT for one that & has started.
+                .filter(signal -> spec.login().isEmpty() || signal != Signals.number("QUIT"))
+                .forEach(signal -> add("ignore", Integer.toString(signal)));
+        InheritedProcessState.openFilesLimit().ifPresent(limit -> add("open-files", limit));
+        if (spec.login().isPresent()) {
+            addLogin(spec.login().get());
+        }
+        if (spec.daemons() != Daemons.UNDECLARED) {
+            add("daemons", spec.daemons().word());
+        }
+        add("stop-signal", Integer.toString(Signals.number(spec.stopSignal().orElse("TERM"))));
+        add("stop-time", Long.toString(StopTimeBudget.hundredths(stopTime)));
+    }
+
+    private void addLogin(Login login) throws IOException {
+        if (login.otherUser().isPresent()) {
+            add("user", String.join(" ", login.otherUser().get().lookUp()));
+        }
+        new TreeMap<>(login.variables()).forEach((name, value) -> add("variable", name + "=" + value));
+        add(login.requiresDirectory() ? "directory" : "optional-directory", login.directory());
+    }
+
+    /** Lets the guard lock the file, and remove its mark there when no work is left. */
+    void addLock(Path file, int markOffset) {
+        add("lock", file.toString());
+        add("mark", Integer.toString(markOffset));
+    }
+
+    byte[] bytes() {
+        return commands.toByteArray();
+    }
+
+    private void add(String word, String value) {
+        add(word, InheritedProcessState.encode(value));
+    }
+
+    private void add(String word, byte[] value) {
+        commands.writeBytes(InheritedProcessState.encode(word + " "));
+        commands.writeBytes(value);
+        commands.write(0);
+    }
+}

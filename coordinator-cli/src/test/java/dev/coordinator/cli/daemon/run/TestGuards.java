@@ -1,0 +1,77 @@
+package dev.coordinator.cli.daemon.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.cli.daemon.run.StopTimeBudget.StopDeadlines;
+import dev.coordinator.testing.InstalledTools;
+import dev.coordinator.testing.Timeouts;
+import dev.coordinator.time.Time;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Guards for tests. */
+public final class TestGuards {
+
+    /** Time from TERM to KILL after coordctl has died. */
+    static final Duration STOP_TIME = Duration.ofMillis(300);
+
+    private TestGuards() {}
+
+    /** The guard of the jar, or the one that {@code -Dcoordctl.guard} names. */
+    static Guard nativeIn(Path folder) {
+        InstalledTools.require("cc");
+        String chosen = System.getProperty("coordctl.guard", "");
+        try {
+            return Guard.of(
+                    chosen.isEmpty()
+                            ? GuardFile.install(folder, new StateRoots(List.of()), Time.system())
+                            : () -> Path.of(chosen));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static Guard standIn() {
+        return Guard.standIn("a test asks for it");
+    }
+
+    /** Starts a process whose deadlines are far away. */
+    static GuardedProcess start(Guard guard, ProcessSpec spec) throws IOException {
+        UptimeClock clock = new UptimeClock(Time.system());
+        long end = clock.hundredths() + 60_000;
+        GuardedProcess process = new GuardedProcess(
+                guard,
+                spec,
+                new StopDeadlines(end, end),
+                new GuardedProcess.Listeners(() -> {}, daemon -> {}),
+                clock,
+                Time.system());
+        process.begin(new GuardRequest(spec, STOP_TIME));
+        return process;
+    }
+
+    static int awaitStatus(GuardedProcess process) throws InterruptedException {
+        assertThat(process.awaitEnd(Timeouts.PATIENCE)).isTrue();
+        process.awaitLastOutput();
+        return process.exitStatus();
+    }
+
+    /** Runs a job of a crontab once, with these variables of coordctl, and returns its exit status. */
+    public static int runJob(SupervisedJob.JobSpec job, Map<String, String> inherited, boolean usesStandIn, Path folder)
+            throws IOException, InterruptedException {
+        ProcessSpec spec = new ProcessSpec(
+                job.command(),
+                inherited,
+                Optional.empty(),
+                false,
+                Optional.of(job.detachment()),
+                Optional.of(job.login()),
+                job.daemons());
+        return awaitStatus(start(usesStandIn ? standIn() : nativeIn(folder), spec));
+    }
+}
