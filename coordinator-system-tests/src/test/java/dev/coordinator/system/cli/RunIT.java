@@ -174,51 +174,40 @@ class RunIT {
     }
 
     @Test
-    void aKilledWatchdogIsReplaced() throws Exception {
+    void aKilledGuardTakesItsProgramAlongAndTheInstanceContinues() throws Exception {
         Process coordctl = run("a");
-        SupervisedProgram program = cluster.awaitProgram(pool, 0);
-        ProcessHandle watchdog = watchdogOf(pool);
-        assertThat(watchdog.info().commandLine().orElse(""))
+        SupervisedProgram before = cluster.awaitProgram(pool, 0);
+        ProcessHandle guard = ProcessHandle.of(before.process())
+                .flatMap(ProcessHandle::parent)
+                .orElseThrow();
+        assertThat(Path.of("/proc/" + guard.pid() + "/cmdline"))
                 .as("what pkill -f coordctl looks at")
+                .content()
                 .doesNotContain("coordctl");
 
-        watchdog.destroyForcibly();
-        await().atMost(ClusterFixture.PATIENCE)
-                .until(() -> cluster.watchdogs().stream()
-                        .anyMatch(each -> each.pid() != watchdog.pid() && isOf(each, pool) && holdsItsLock(each)));
-        assertThat(program.isAlive()).isTrue();
-        coordctl.destroyForcibly().waitFor();
+        guard.destroyForcibly();
 
-        cluster.awaitEnd(program);
+        SupervisedProgram after = cluster.awaitProgram(pool, 1);
+        assertThat(before.isAlive()).isFalse();
+        coordctl.destroyForcibly().waitFor();
+        cluster.awaitEnd(after);
     }
 
     @Test
-    void aSecondCoordctlIsRejectedWhileAProgramOfTheFirstLives() throws Exception {
-        Process coordctl = runStubborn();
-        SupervisedProgram orphan = cluster.awaitProgram(pool, 0);
-        String[] again = {
-            "run",
-            "--pool",
-            pool,
-            "--id",
-            "a",
-            SHORT_STOP,
-            "--state-dir",
-            cluster.state().toString(),
-            "true"
-        };
+    void aDaemonThatStaysIsNamedUntilItEnds() throws Exception {
+        Process coordctl = cluster.startRun(pool, "a", List.of("--on-primary", "setsid -f sleep 600"));
+        cluster.awaitProgram(pool, 0);
+        await("the finding")
+                .until(() -> cluster.run("pool", pool) == 0 && cluster.output().contains("(sleep)"));
+        String daemon = cluster.output().replaceFirst("(?s).*process (\\d+) \\(sleep\\).*", "$1");
+        assertThat(cluster.output()).contains("--daemons=stop");
+        assertThat(cluster.file("run-a.log")).content().contains("process " + daemon + " (sleep)");
 
-        assertThat(cluster.runProcess(again)).isEqualTo(5);
-        assertThat(cluster.output()).contains(pool, Long.toString(coordctl.pid()));
+        ClusterFixture.signal("KILL", Long.parseLong(daemon));
 
-        ClusterFixture.signal("STOP", watchdogOf(pool).pid());
-        coordctl.destroyForcibly().waitFor();
-        assertThat(cluster.runProcess(again)).isEqualTo(5);
-        assertThat(cluster.output()).contains(pool);
-
-        ClusterFixture.signal("CONT", watchdogOf(pool).pid());
-        cluster.awaitEnd(orphan);
-        assertThat(cluster.runProcess(again)).isZero();
+        await("the end of the finding")
+                .until(() -> cluster.run("pool", pool) == 0 && !cluster.output().contains("(sleep)"));
+        stop(coordctl, 3);
     }
 
     @Test
@@ -382,32 +371,33 @@ class RunIT {
         assertThat(Files.readString(cluster.file("run-a.log"))).doesNotContain("thread dump");
     }
 
-    /**
-     * sudo, daemons and the child processes of many languages close inherited files. Here coordctl and its watchdog are
-     * killed.
-     */
     @Test
-    void aProgramThatClosedItsLockPreventsASecondOne() throws Exception {
-        Process coordctl = cluster.startRun(pool, "a", List.of(SHORT_STOP), STUBBORN, "closed");
+    void aSecondCoordctlIsRejectedWhileTheFirstOneOrItsProgramLives() throws Exception {
+        Process coordctl = runStubborn();
         SupervisedProgram orphan = cluster.awaitProgram(pool, 0);
-        ProcessHandle watchdog = watchdogOf(pool);
-        ClusterFixture.signal("STOP", watchdog.pid());
-        coordctl.destroyForcibly().waitFor();
-        watchdog.destroyForcibly();
-        await().atMost(ClusterFixture.PATIENCE).until(() -> !watchdog.isAlive());
+        String[] again = {
+            "run",
+            "--pool",
+            pool,
+            "--id",
+            "a",
+            SHORT_STOP,
+            "--state-dir",
+            cluster.state().toString(),
+            "true"
+        };
+        assertThat(cluster.runProcess(again)).isEqualTo(5);
+        assertThat(cluster.output()).contains(pool, Long.toString(coordctl.pid()));
 
-        assertThat(cluster.runProcess(
-                        "run",
-                        "--pool",
-                        pool,
-                        "--id",
-                        "a",
-                        SHORT_STOP,
-                        "--state-dir",
-                        cluster.state().toString(),
-                        "true"))
-                .isEqualTo(5);
-        assertThat(cluster.output()).contains(Long.toString(orphan.process()));
+        // The guard must not see coordctl die, nor the outer process the inner one.
+        List<ProcessHandle> guards =
+                coordctl.descendants().filter(ClusterFixture::isGuard).toList();
+        ClusterFixture.signal("STOP", coordctl.pid());
+        guards.forEach(ProcessHandle::destroyForcibly);
+        coordctl.destroyForcibly().waitFor();
+
+        assertThat(cluster.runProcess(again)).isEqualTo(5);
+        assertThat(cluster.output()).contains(pool, Long.toString(orphan.process()));
         assertThat(orphan.isAlive()).isTrue();
         ClusterFixture.signal("KILL", orphan.process());
     }
@@ -427,22 +417,6 @@ class RunIT {
 
     private void awaitSuccessor() {
         await().atMost(ClusterFixture.PATIENCE).until(() -> cluster.hasSuccessor(pool));
-    }
-
-    private static ProcessHandle watchdogOf(String pool) {
-        return cluster.watchdogs().stream()
-                .filter(each -> isOf(each, pool))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    /** Only then has it received its script. */
-    private static boolean holdsItsLock(ProcessHandle watchdog) {
-        return Files.exists(Path.of("/proc/" + watchdog.pid() + "/fd/9"));
-    }
-
-    private static boolean isOf(ProcessHandle watchdog, String pool) {
-        return ClusterFixture.commandLineAndEnvironment(watchdog).contains("/" + pool + ".d/");
     }
 
     private static double uptime() throws Exception {

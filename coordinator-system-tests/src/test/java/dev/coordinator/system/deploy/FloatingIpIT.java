@@ -112,13 +112,12 @@ final class FloatingIpIT {
         awaitAddress(a, true);
         assertThat(b.hasAddress(ADDRESS)).isFalse();
 
-        // The script survives coordctl and its watchdog.
+        // The script survives coordctl and its guard.
         onA.descendants().forEach(processes::add);
-        List<ProcessHandle> watchdogs = onA.children()
-                .filter(child -> child.info().commandLine().orElse("").endsWith("primary-guard"))
-                .toList();
-        assertThat(watchdogs).isNotEmpty();
-        kill(a, Stream.concat(watchdogs.stream(), Stream.of(onA)));
+        List<ProcessHandle> guards =
+                onA.descendants().filter(ClusterFixture::isGuard).toList();
+        assertThat(guards).isNotEmpty();
+        kill(a, Stream.concat(guards.stream(), Stream.of(onA)));
         awaitAddress(a, false);
 
         assertThat(observation)

@@ -25,12 +25,11 @@ public final class ClusterFixture implements AutoCloseable {
 
     /**
      * Program that writes the time while it runs, by a clock that all processes share. TERM ends it with 3, unless it
-     * is stubborn. With {@code closed} as its second argument it closes its lock.
+     * is stubborn.
      */
     private static final String PROGRAM = """
         #!/bin/bash
         [[ ${1:-} == stubborn ]] && trap '' TERM || trap 'exit 3' TERM
-        [[ ${2:-} == closed ]] && exec 9<&-
         trap 'echo "$COORDINATOR_INSTANCE got USR1" >>"$0.signals"' USR1
         exec 8<> <(:) # Never has input. Waiting for it is cheaper than a process of sleep.
         while :; do
@@ -222,11 +221,13 @@ public final class ClusterFixture implements AutoCloseable {
         new ProcessBuilder("kill", "-" + name, Long.toString(process)).start().waitFor();
     }
 
-    /** The watchdogs of this cluster's programs. */
-    public List<ProcessHandle> watchdogs() {
-        return processes().stream()
-                .filter(process -> process.info().commandLine().orElse("").endsWith("primary-guard"))
-                .toList();
+    /** The processes of the guards of this cluster's programs. */
+    public List<ProcessHandle> guards() {
+        return processes().stream().filter(ClusterFixture::isGuard).toList();
+    }
+
+    public static boolean isGuard(ProcessHandle process) {
+        return process.info().commandLine().orElse("").strip().endsWith("primary-guard");
     }
 
     private List<ProcessHandle> processes() {
@@ -235,7 +236,7 @@ public final class ClusterFixture implements AutoCloseable {
                 .toList();
     }
 
-    /** Command line and environment, where watchdogs have their lock. */
+    /** Command line and environment, where guards have the path of the state directory. */
     public static String commandLineAndEnvironment(ProcessHandle process) {
         String commandLine = process.info().commandLine().orElse("");
         try {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.coordinator.cli.CliRunner;
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
-import dev.coordinator.client.Member;
 import dev.coordinator.cli.daemon.run.Daemons;
+import dev.coordinator.client.Member;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,7 +59,9 @@ final class CronCommandTest {
     void onlyRootRunsJobsOfOtherUsers() {
         String line = "www:x:33:34::/var/www:/bin/false";
 
-        assertThat(Account.parse("www", line, "0")).extracting(Account::isOther, Account::uid, Account::gid).containsExactly(true, "33", "34");
+        assertThat(Account.parse("www", line, "0"))
+                .extracting(Account::isOther, Account::uid, Account::gid)
+                .containsExactly(true, "33", "34");
         assertThat(Account.parse("www", line, "33").isOther()).isFalse();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Account.parse("www", line, "1000"))
@@ -127,7 +129,8 @@ final class CronCommandTest {
                 false,
                 user -> Account.parse(user, "", "0"),
                 (name, line) -> {},
-                new JobSpecs.RunOptions(Optional.empty(), Daemons.UNDECLARED, 0, false), Time.system());
+                new JobSpecs.RunOptions(Optional.empty(), Daemons.UNDECLARED, 0, false),
+                Time.system());
         Dialect dialect = new Dialect(false, true, ZoneOffset.UTC);
 
         Crontab crontab = specs.of(CrontabParser.parseValidLines(text, dialect, name -> true), folder)

@@ -3,9 +3,9 @@ package dev.coordinator.cli.daemon.cron;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
+import dev.coordinator.cli.daemon.run.Daemons;
 import dev.coordinator.client.Member;
 import dev.coordinator.job.internal.JobLabels;
-import dev.coordinator.cli.daemon.run.Daemons;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -109,7 +109,8 @@ final class JobNamingTest {
                 false,
                 user -> new Account(user, "1", "1", "/", false),
                 (name, line) -> {},
-                new JobSpecs.RunOptions(Optional.empty(), Daemons.UNDECLARED, 0, false), Time.system());
+                new JobSpecs.RunOptions(Optional.empty(), Daemons.UNDECLARED, 0, false),
+                Time.system());
         return new CrontabReader(DIALECT, naming, List::of, message -> {})
                 .parse(TEXT, specs)
                 .jobs()

@@ -16,8 +16,6 @@ import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +24,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -58,7 +58,10 @@ final class GuardTest {
         }
     }
 
-    /** The same source with all warnings as errors, and with the sanitizers for addresses and undefined behaviour. */
+    /**
+     * The same source with all warnings as errors, and with the sanitizers for addresses and undefined behaviour. The search
+     * for leaks is off: it stops the process through ptrace, and hangs if the guard's alarm sends SIGCONT meanwhile.
+     */
     @Nested
     final class SanitizedGuardTest extends NativeContract {
 
@@ -69,7 +72,7 @@ final class GuardTest {
         static void compile() throws Exception {
             InstalledTools.require("cc");
             Files.writeString(build.resolve("options.c"), """
-                    const char *__asan_default_options(void) { return "log_path='%1$s/finding'"; }
+                    const char *__asan_default_options(void) { return "detect_leaks=0:log_path='%1$s/finding'"; }
                     const char *__ubsan_default_options(void) { return "log_path='%1$s/finding'"; }
                     """.formatted(build));
             String command = "cc -std=c11 -D_GNU_SOURCE -O1 -g -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror"
