@@ -529,6 +529,34 @@ tests:
         exp_samples:
           - {labels: '{alertname="CoordinatorPoolsWithoutSuccessor"}', value: 1}
 
+  # A standby has a doubt from minute 0, and fails to start at minute 20. From minute 30, the lease circles between hosts that
+  # all fail. One failed start at minute 5, a daemon and the stand-in cause no alert.
+  - interval: 15s
+    input_series:
+      - series: 'coordinator_host_problems{job="coordinator", instance="n1", kind="start_doubted"}'
+        values: '1x79 0x80'
+      - series: 'coordinator_host_problems{job="coordinator", instance="n1", kind="start_failed"}'
+        values: '0x19 1x1 0x57 1x80'
+      - series: 'coordinator_host_problems{job="coordinator", instance="n1", kind="daemon_stays"}'
+        values: '1x160'
+      - series: 'coordinator_host_problems{job="coordinator", instance="n1", kind="guard_stand_in"}'
+        values: '1x160'
+      - series: 'coordinator_pools_unable_to_start{job="coordinator", instance="n1"}'
+        values: '0x19 1x1 0x97 1x3 0 1x3 0 1x3 0 1x3 0 1x3 0'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorStartInDoubt", severity="ticket"}', value: 1}
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 34m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorStartFailed", severity="ticket"}', value: 1}
+          - {labels: '{alertname="CoordinatorNoInstanceCanStart", severity="page"}', value: 1}
+
   # An overdue job and an interrupted run. A run that the next primary repeats within minutes causes no alert.
   - interval: 15s
     input_series:

@@ -157,6 +157,37 @@ groups:
             If the primary fails, no instance can take over. coordctl pools shows 0 SUCCESSORS. Start a second instance, or check
             why the others aren't electable.
 
+      - alert: CoordinatorNoInstanceCanStart
+        # The metric is 0 for a moment whenever the lease moves to the next host that will fail.
+        expr: max by (job) (max_over_time(coordinator_pools_unable_to_start[1m])) > 0
+        for: 3m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.job }}: in {{ $value }} pools, no instance can start the program"
+          description: >-
+            The primary has failed to start its program, and the other instances have failed too or have a doubt. coordctl doctor
+            names the hosts and the reasons. See docs/guide/run.md#start-checks.
+
+      - alert: CoordinatorStartFailed
+        expr: max by (job) (coordinator_host_problems{kind="start_failed"}) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} instances have failed to start their program"
+          description: >-
+            They are unelectable, or coordctl has exited. coordctl doctor names the hosts and the reasons. See
+            docs/guide/run.md#start-checks.
+
+      - alert: CoordinatorStartInDoubt
+        expr: max by (job) (coordinator_host_problems{kind="start_doubted"}) > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} instances may fail to start their program"
+          description: >-
+            A program, a user or a directory is missing, or the host can't start a process. A failover to it would probably fail.
+            coordctl doctor names the hosts and the reasons. See docs/guide/run.md#start-checks.
+
       - alert: CoordinatorJobsOverdue
         expr: max by (job) (coordinator_job_findings{kind="overdue"}) > 0
         for: 5m

@@ -5,6 +5,7 @@ import dev.coordinator.lease.ReportedJobs.ProblemKind;
 import dev.coordinator.lease.ReportedJobs.ReportedProblem;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Read-only view of what the instances of a pool have reported about their scheduled jobs and their hosts.
@@ -21,7 +22,16 @@ public record JobsView(
     public static final JobsView NONE = new JobsView(List.of(), 0, List.of(), false);
 
     /** The report of an instance. It holds the lease if the incarnation that has reported is the primary. */
-    public record InstanceReport(InstanceId instance, boolean live, boolean holdsLease, ReportedJobs report) {}
+    public record InstanceReport(InstanceId instance, boolean live, boolean holdsLease, ReportedJobs report) {
+
+        /** The problems that still count. A process may survive its instance, and a failed start may have ended it. */
+        public Stream<ReportedProblem> standingProblems() {
+            return report.problems().stream()
+                    .filter(problem -> live
+                            || problem.kind() == ProblemKind.PROCESS_SURVIVES
+                            || problem.kind() == ProblemKind.START_FAILED);
+        }
+    }
 
     static JobsView of(Pool pool, ClusterTime now) {
         PoolJobState state = pool.jobState();

@@ -1,5 +1,7 @@
 package dev.coordinator.lease;
 
+import dev.coordinator.lease.ReportedJobs.ProblemKind;
+import dev.coordinator.lease.ReportedJobs.ReportedProblem;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -53,6 +55,8 @@ public final class StateStatistics {
     private int withoutSuccessor;
     private int idle;
     private int withoutPrimary;
+    private int unableToStart;
+    private final Map<ProblemKind, Integer> hostProblems = new EnumMap<>(ProblemKind.class);
     private final BiConsumer<PoolName, Boolean> observer;
 
     /** Also keeps separate figures of the first {@code max} pools. */
@@ -69,6 +73,9 @@ public final class StateStatistics {
         }
         for (InstanceState state : InstanceState.values()) {
             instances.put(state, 0);
+        }
+        for (ProblemKind kind : ProblemKind.values()) {
+            hostProblems.put(kind, 0);
         }
     }
 
@@ -101,6 +108,16 @@ public final class StateStatistics {
         return withoutPrimary;
     }
 
+    /** Number of pools in which {@linkplain JobsView#noInstanceCanStart no instance can start} the program. */
+    public int poolsUnableToStart() {
+        return unableToStart;
+    }
+
+    /** Number of instances that report a problem of their host, by its kind; contains all kinds. */
+    public Map<ProblemKind, Integer> hostProblems() {
+        return Collections.unmodifiableMap(hostProblems);
+    }
+
     /** Figures of the first pools, in the order in which they were added. */
     public List<PoolStatistics> firstPools() {
         return Collections.unmodifiableList(first);
@@ -126,6 +143,9 @@ public final class StateStatistics {
             candidates += instance.isEligible() && !pool.isPrimary(instance.id()) ? 1 : 0;
         }
         withoutSuccessor += pool.held().isPresent() && candidates == 0 ? 1 : 0;
+        if (!pool.jobState().reporters().isEmpty()) {
+            addHostProblems(pool);
+        }
         all++;
         if (first.size() < max) {
             first.add(new PoolStatistics(
@@ -134,6 +154,14 @@ public final class StateStatistics {
                     candidates,
                     pool.pause().isPresent()));
         }
+    }
+
+    private void addHostProblems(Pool pool) {
+        unableToStart += JobsView.noInstanceCanStart(pool) ? 1 : 0;
+        JobsView.reportsOf(pool).stream()
+                .flatMap(report ->
+                        report.standingProblems().map(ReportedProblem::kind).distinct())
+                .forEach(kind -> hostProblems.merge(kind, 1, Integer::sum));
     }
 
     /** Returns the kind of a lease state. */

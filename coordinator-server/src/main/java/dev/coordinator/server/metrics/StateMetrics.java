@@ -25,6 +25,8 @@ public final class StateMetrics {
     private final Gauge instances;
     private final Gauge paused;
     private final Gauge withoutSuccessor;
+    private final Gauge unableToStart;
+    private final Gauge hostProblems;
     private final Gauge idle;
     private final Gauge withoutPrimary;
     private final Gauge requiredWithoutPrimary;
@@ -44,6 +46,14 @@ public final class StateMetrics {
         paused = metrics.settableGauge("coordinator_pools_paused", "Pools whose automatic moves are suspended.");
         withoutSuccessor = metrics.settableGauge(
                 "coordinator_pools_without_successor", "Pools with a primary that no other instance can replace.");
+        unableToStart = metrics.settableGauge(
+                "coordinator_pools_unable_to_start",
+                "Pools whose latest primary has failed to start its program, while no other instance is known to be able to.");
+        hostProblems = metrics.settableGauge(
+                "coordinator_host_problems",
+                "Instances that report a problem of their host: start_failed, start_doubted, process_survives, daemon_stays,"
+                        + " guard_stand_in, line_rejected or file_unreadable.",
+                "kind");
         idle = metrics.settableGauge("coordinator_pools_idle", "Pools that all their instances have left in order.");
         withoutPrimary = metrics.settableGauge(
                 "coordinator_pools_without_primary", "Pools that are vacant or designated, and not idle.");
@@ -105,6 +115,11 @@ public final class StateMetrics {
                         instances.labelValues(CheckInMetrics.label(state)).set(count));
         paused.set(stateStatistics.pausedPools());
         withoutSuccessor.set(stateStatistics.poolsWithoutSuccessor());
+        unableToStart.set(stateStatistics.poolsUnableToStart());
+        stateStatistics
+                .hostProblems()
+                .forEach((kind, count) ->
+                        hostProblems.labelValues(CheckInMetrics.label(kind)).set(count));
         idle.set(stateStatistics.idlePools());
         withoutPrimary.set(stateStatistics.poolsWithoutPrimary());
     }

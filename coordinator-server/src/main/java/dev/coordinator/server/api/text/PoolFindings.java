@@ -376,32 +376,32 @@ public final class PoolFindings {
         }
     }
 
-    /** One finding for each kind of problem that instances report. A process may survive although its host is lost. */
+    /** One finding for each kind of problem that instances report. */
     private void checkHosts() {
         if (pool.jobs().reports().isEmpty()) {
             return;
         }
-        hostProblems(ProblemKind.PROCESS_SURVIVES, true)
+        hostProblems(ProblemKind.PROCESS_SURVIVES)
                 .ifPresent(text -> problem(
                         PoolCheck.PROCESS_SURVIVES,
                         text,
                         "end it as root; until then its instance doesn't release the lease, which can still expire"));
-        hostProblems(ProblemKind.FILE_UNREADABLE, false)
+        hostProblems(ProblemKind.FILE_UNREADABLE)
                 .ifPresent(text -> problem(
                         PoolCheck.CRONTAB_UNREADABLE, text, "restore the file; its jobs keep their records meanwhile"));
-        hostProblems(ProblemKind.LINE_REJECTED, false)
+        hostProblems(ProblemKind.LINE_REJECTED)
                 .ifPresent(text -> problem(
                         PoolCheck.CRONTAB_REJECTED,
                         text,
                         "correct the line, and test the file: coordctl cron --check FILE"));
         checkStarts();
-        hostProblems(ProblemKind.DAEMON_STAYS, false)
+        hostProblems(ProblemKind.DAEMON_STAYS)
                 .ifPresent(text -> warn(
                         PoolCheck.DAEMON_STAYS,
                         text,
                         "declare whether it must end with the lease: --daemons=stop or --daemons=keep, or the comment"
                                 + " '# daemons: stop' or '# daemons: keep' above the line of a crontab"));
-        hostProblems(ProblemKind.GUARD_STAND_IN, false)
+        hostProblems(ProblemKind.GUARD_STAND_IN)
                 .ifPresent(text -> warn(
                         PoolCheck.GUARD_STAND_IN,
                         "a shell stand-in replaces the native guard, so processes that detach or lose their parent can"
@@ -409,10 +409,9 @@ public final class PoolFindings {
                         "remove that cause, and restart coordctl on the host"));
     }
 
-    /** A failure stays a finding when its instance is gone, because {@code coordctl run} exits after it. */
     private void checkStarts() {
         String repair = "repair the host, and start coordctl there again if it has exited";
-        hostProblems(ProblemKind.START_FAILED, true).ifPresent(text -> {
+        hostProblems(ProblemKind.START_FAILED).ifPresent(text -> {
             if (pool.jobs().noInstanceCanStart()) {
                 problem(
                         PoolCheck.NO_INSTANCE_CAN_START,
@@ -422,18 +421,18 @@ public final class PoolFindings {
                 problem(PoolCheck.START_FAILED, "the program has failed to start " + text, repair);
             }
         });
-        hostProblems(ProblemKind.START_DOUBTED, false)
+        hostProblems(ProblemKind.START_DOUBTED)
                 .ifPresent(text -> warn(
                         PoolCheck.START_DOUBTED,
                         "the program may fail to start " + text,
                         "repair the host before it is needed; it stays electable, and repeats its check"));
     }
 
-    private Optional<String> hostProblems(ProblemKind kind, boolean includesLost) {
+    private Optional<String> hostProblems(ProblemKind kind) {
         Map<String, List<String>> instancesByText = new LinkedHashMap<>();
-        pool.jobs().reports().stream()
-                .filter(each -> each.live() || includesLost)
-                .forEach(each -> each.report().problems().stream()
+        pool.jobs()
+                .reports()
+                .forEach(each -> each.standingProblems()
                         .filter(problem -> problem.kind() == kind)
                         .forEach(problem -> instancesByText
                                 .computeIfAbsent(problem.text(), text -> new ArrayList<>())
