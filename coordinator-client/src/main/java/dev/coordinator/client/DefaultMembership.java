@@ -6,6 +6,7 @@ import dev.coordinator.client.ConnectionManager.OutageLog;
 import dev.coordinator.client.LeaseClock.ClockDeadline;
 import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.MembershipStateMachine.Effect;
+import dev.coordinator.client.internal.ElectionVeto;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.v1.CheckInResponse;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * Membership that runs a {@link MembershipStateMachine} on the event loop: passes it the time and the responses, and performs the
  * actions that it requests.
  */
-final class DefaultMembership implements Membership, ResponseHandler, JobChannel.Provider {
+final class DefaultMembership implements Membership, ResponseHandler, JobChannel.Provider, ElectionVeto {
 
     /** Timers stop while the machine is suspended and the lease doesn't, so a holder reads the clock often. */
     private static final Duration MAX_HOLDER_SLEEP = Duration.ofSeconds(1);
@@ -71,6 +72,9 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
 
     private final JobChannel jobChannel =
             new JobChannel(report -> updateReportedState(state -> state.withJobs(report)));
+
+    private Optional<String> declaredUnelectable = Optional.empty();
+    private Optional<String> veto = Optional.empty();
 
     private volatile MembershipSnapshot snapshot = MembershipSnapshot.INITIAL;
     private volatile ReportedState reportedState;
@@ -455,13 +459,25 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
     }
 
     @Override
-    public void unelectable(@Nullable String reason) {
-        updateReportedState(state -> state.withUnelectableReason(Optional.of(reason == null ? "" : reason)));
+    public synchronized void unelectable(@Nullable String reason) {
+        declaredUnelectable = Optional.of(reason == null ? "" : reason);
+        reportElectability();
     }
 
     @Override
-    public void electable() {
-        updateReportedState(state -> state.withUnelectableReason(Optional.empty()));
+    public synchronized void electable() {
+        declaredUnelectable = Optional.empty();
+        reportElectability();
+    }
+
+    @Override
+    public synchronized void setVeto(Optional<String> reason) {
+        veto = reason;
+        reportElectability();
+    }
+
+    private void reportElectability() {
+        updateReportedState(state -> state.withUnelectableReason(declaredUnelectable.or(() -> veto)));
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
+import dev.coordinator.client.internal.ElectionVeto;
 import dev.coordinator.testing.FullTier;
 import java.time.Duration;
 import java.util.Optional;
@@ -65,6 +66,21 @@ final class WorkTest {
         hang.release();
         client.advanceUntil(() -> !runs.isEmpty());
         assertThat(FakeNode.taken(runs)).isEqualTo(2);
+    }
+
+    @Test
+    void vetoAndApplicationDoNotOverrideEachOther() {
+        client.advanceUntil(billing::isPrimary);
+        ElectionVeto.of(billing).setVeto(Optional.of("no program"));
+        billing.electable();
+        client.advanceUntil(() -> billing.status().role() == MemberRole.UNELECTABLE);
+
+        ElectionVeto.of(billing).setVeto(Optional.empty());
+        client.advanceUntil(billing::isPrimary);
+
+        billing.unelectable("the disk is full");
+        ElectionVeto.of(billing).setVeto(Optional.empty());
+        client.advanceUntil(() -> billing.status().role() == MemberRole.UNELECTABLE);
     }
 
     @Test

@@ -159,7 +159,8 @@ record JobSpecs(
                 command,
                 environment,
                 new Detachment(entry.input(), line -> output.accept(name, line), isOwnUser),
-                settings);
+                settings,
+                LineNeeds.of(entry, account, accounts, System.getenv()));
     }
 
     /** Stands for a job that has left the file while coordctl was not running. It only deletes the job's record. */
@@ -170,7 +171,8 @@ record JobSpecs(
                 List.of("false"),
                 Map.of(),
                 new Detachment("", line -> {}, false),
-                RunSettings.withTimeLimit(Optional.empty()));
+                RunSettings.withTimeLimit(Optional.empty()),
+                List.of());
     }
 
     String pool(String name) {

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.run;
 
+import com.google.common.io.MoreFiles;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.daemon.run.SupervisedJob.JobSpec;
@@ -29,11 +30,13 @@ public final class JobHost implements AutoCloseable {
     private final StateDirectory directory;
     private final Coordinator coordinator;
     private final Membership membership;
+    private final StartChecker startChecker;
 
     private JobHost(CommandContext context, Path root, StateDirectory directory, Member member) {
         this.context = context;
         this.root = root;
         this.directory = directory;
+        this.startChecker = new StartChecker(context.time());
         Incarnation incarnation = directory.recordNewIncarnation();
         this.coordinator = context.membershipClientBuilder()
                 .closeTimeout(RunExecution.LEAVE_TIMEOUT)
@@ -98,6 +101,12 @@ public final class JobHost implements AutoCloseable {
         return directory.jobNamingFile();
     }
 
+    /** The same file of a host that is not open. */
+    public static Path jobNamingFile(Path root, Member member) {
+        Path lock = StateDirectory.programLock(root, member.pool(), member.instanceId());
+        return lock.resolveSibling(MoreFiles.getNameWithoutExtension(lock) + ".names");
+    }
+
     CommandContext context() {
         return context;
     }
@@ -123,6 +132,10 @@ public final class JobHost implements AutoCloseable {
         }
     }
 
+    StartChecker startChecker() {
+        return startChecker;
+    }
+
     Coordinator coordinator() {
         return coordinator;
     }
@@ -130,7 +143,8 @@ public final class JobHost implements AutoCloseable {
     /** Call it after all jobs have ended. */
     @Override
     public void close() {
-        try (directory) {
+        try (directory;
+                startChecker) {
             coordinator.close();
         }
     }

@@ -108,6 +108,8 @@ public final class RunCommand extends CliCommand {
 
     private final Supplier<RunLog> log = Suppliers.memoize(() -> new RunLog(context));
 
+    private final Supplier<StartChecker> startChecker = Suppliers.memoize(() -> new StartChecker(context.time()));
+
     private Optional<Time> scheduleTime = Optional.empty();
 
     /** Replaces the time of the schedule only, so that a test can give it a wrong wall clock. */
@@ -118,7 +120,9 @@ public final class RunCommand extends CliCommand {
     @Override
     public Integer call() throws InterruptedException {
         RunLog opened = log.get();
-        try (opened) {
+        StartChecker checker = startChecker.get();
+        try (opened;
+                checker) {
             return run();
         } catch (RunRejectedException rejected) {
             context.printError(String.valueOf(rejected.getMessage()));
@@ -191,6 +195,12 @@ public final class RunCommand extends CliCommand {
                         this::report,
                         log.get()::alert,
                         scheduleTime.orElseGet(context::time))),
+                new StartReadiness(
+                        startChecker.get(),
+                        List.of(new ProgramNeed(command.get(0), context.environmentVariable("PATH"), FileAccess.OWN)),
+                        options.onPrimary(environment).isPresent(),
+                        log.get()::alert,
+                        context.time()),
                 budget.get(),
                 Path.of(""),
                 context.layout().columns().isPresent());

@@ -262,13 +262,23 @@ final class RunExecution {
             Duration hookTimeout,
             RestartPolicy restartPolicy,
             Optional<ScheduledProgram> job,
+            StartReadiness readiness,
             StopTimeBudget budget,
             Path programLock,
             boolean stopsOnHangup) {
 
         RunConfig withProgramLock(Path lock) {
             return new RunConfig(
-                    program, onPrimary, onStandby, hookTimeout, restartPolicy, job, budget, lock, stopsOnHangup);
+                    program,
+                    onPrimary,
+                    onStandby,
+                    hookTimeout,
+                    restartPolicy,
+                    job,
+                    readiness,
+                    budget,
+                    lock,
+                    stopsOnHangup);
         }
     }
 }

@@ -63,6 +63,9 @@ final class ScheduledProgram {
          */
         Optional<Exit> runCommand(ProcessSpec program, ActiveRun run, Consumer<Boolean> onBackgroundEnd);
 
+        /** Why this host has failed to start the latest command; empty if it has not. */
+        Optional<String> startFailure();
+
         /** Waits until the runs in the background have stopped. Call it when this instance no longer continues. */
         void awaitEndOfBackground();
 
@@ -231,7 +234,9 @@ final class ScheduledProgram {
                     run,
                     wasCutOff -> endBackground(run, wasCutOff, membership, epoch));
             settle(
-                    exit.isEmpty() ? runner.cancel(membership, epoch) : recordEnd(run, exit.get(), membership, epoch),
+                    exit.isEmpty()
+                            ? recordNoStart(run, term.startFailure(), membership, epoch)
+                            : recordEnd(run, exit.get(), term.startFailure(), membership, epoch),
                     term);
             return exit.isEmpty()
                     ? OptionalInt.empty()
@@ -242,7 +247,26 @@ final class ScheduledProgram {
         }
     }
 
-    private Future<?> recordEnd(ActiveRun run, Exit exit, Membership membership, Epoch epoch) {
+    /** Nothing of the run has happened, so the next primary may start it. If there is none to try, it has failed. */
+    private Future<?> recordNoStart(ActiveRun run, Optional<String> failure, Membership membership, Epoch epoch) {
+        if (failure.isEmpty() || !membership.status().nextInLine().isEmpty()) {
+            return runner.cancel(membership, epoch);
+        }
+        alerts.accept("The run for " + run.due() + " could not be started.");
+        return runner.fail(
+                membership,
+                epoch,
+                new Mishap(JobIncidentKind.JOB_INCIDENT_KIND_FAILED, OptionalInt.empty(), errorsOf(run, failure)));
+    }
+
+    private static String errorsOf(ActiveRun run, Optional<String> startFailure) {
+        return startFailure
+                .map(reason -> (run.errorOutput() + "\ncoordctl: not started: " + reason).stripLeading())
+                .orElseGet(run::errorOutput);
+    }
+
+    private Future<?> recordEnd(
+            ActiveRun run, Exit exit, Optional<String> startFailure, Membership membership, Epoch epoch) {
         String subject = "The run for " + run.due();
         OptionalInt status = OptionalInt.of(exit.status());
         if (exit.wasCutOff()) {
@@ -265,7 +289,7 @@ final class ScheduledProgram {
                 : runner.fail(
                         membership,
                         epoch,
-                        new Mishap(JobIncidentKind.JOB_INCIDENT_KIND_FAILED, status, run.errorOutput()));
+                        new Mishap(JobIncidentKind.JOB_INCIDENT_KIND_FAILED, status, errorsOf(run, startFailure)));
     }
 
     private void beginBackground(ActiveRun run, Epoch epoch) {

@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.run;
 
 import dev.coordinator.cli.command.CommandContext;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -25,6 +26,11 @@ public final class StateOptions {
      */
     public Path root(CommandContext context) {
         return (directory == null ? defaultRoot(context) : directory).toAbsolutePath();
+    }
+
+    /** Like {@link #root}, but creates nothing; empty if the user has no home directory. */
+    public Optional<Path> rootIfKnown(CommandContext context) {
+        return Optional.ofNullable(directory).or(context::stateDirectory);
     }
 
     private static Path defaultRoot(CommandContext context) {

@@ -29,6 +29,7 @@ public final class SupervisedJob {
      * What a job runs, and when.
      *
      * @param environment in addition to the variables of coordctl
+     * @param needs what this host checks in order to know that it could start the job
      */
     public record JobSpec(
             Member member,
@@ -36,7 +37,8 @@ public final class SupervisedJob {
             List<String> command,
             Map<String, String> environment,
             Detachment detachment,
-            RunSettings settings) {}
+            RunSettings settings,
+            List<StartNeed> needs) {}
 
     private final JobHost host;
     private final Path root;
@@ -73,6 +75,12 @@ public final class SupervisedJob {
                 new RestartPolicy(
                         RestartPolicy.Mode.NEVER, Duration.ZERO, Duration.ZERO, 0, RandomGenerator.getDefault()),
                 Optional.of(program),
+                new StartReadiness(
+                        host.startChecker(),
+                        spec.needs(),
+                        false,
+                        alerts,
+                        host.context().time()),
                 budget,
                 StateDirectory.programLock(root, member.pool(), member.instanceId()),
                 false);
@@ -102,12 +110,14 @@ public final class SupervisedJob {
     public synchronized void replace(JobSpec spec) {
         member = spec.member();
         program.replace(new JobVersion(spec.definition(), process(spec, root), spec.settings()));
+        runConfig.readiness().setNeeds(spec.needs());
         execution.ifPresent(each -> each.update(spec.member()));
     }
 
     /** Lets a current run finish, starts no other, and leaves the pool. */
     public void remove() {
         program.remove();
+        runConfig.readiness().setNeeds(List.of()); // Only an electable instance can delete the record.
     }
 
     /** Stops a current run, and leaves the pool. A second call kills the run. */

@@ -43,6 +43,12 @@ final class Supervisor implements PrimaryListener {
     /** After a signal to exit, how long coordctl still waits for the cluster to confirm the record of its job. */
     private static final Duration LAST_WRITE_TIMEOUT = Duration.ofSeconds(5);
 
+    /** How long a run is tried whose process the host can't start. Meanwhile it is shown as running. */
+    private static final Duration RUN_START_TIMEOUT = Duration.ofSeconds(15);
+
+    /** Longest wait for the cause of a failed start, and for the cluster to receive it. */
+    private static final Duration START_REPORT_TIMEOUT = Duration.ofSeconds(5);
+
     /**
      * Reason for the end of the program if the host could not start it, or a watchdog for it, while the lease lasted.
      */
@@ -156,6 +162,13 @@ final class Supervisor implements PrimaryListener {
      * @return the exit status
      */
     synchronized int supervise(Membership membership, Runnable onIdle, ProgramFiles files) {
+        Registration checks = runConfig.readiness().reportTo(membership);
+        try (checks) {
+            return followLease(membership, onIdle, files);
+        }
+    }
+
+    private int followLease(Membership membership, Runnable onIdle, ProgramFiles files) {
         while (endingSignal.isEmpty() && !superseded && !isJobGone(membership)) {
             if (rejection.isPresent()) {
                 throw MemberOptions.rejection(rejection.get());
@@ -194,6 +207,7 @@ final class Supervisor implements PrimaryListener {
         serving = true;
         served = Optional.of(epoch);
         reporter.accept("Primary, epoch " + epoch + ".");
+        runConfig.readiness().beginTerm();
         PrimaryTerm term = new PrimaryTerm(membership, epoch, files);
         try {
             runConfig.onPrimary().ifPresent(hook -> term.runOnPrimaryHook(hook.forLease(epoch.toString(), "GRANTED")));
@@ -206,11 +220,13 @@ final class Supervisor implements PrimaryListener {
             runConfig
                     .onStandby()
                     .ifPresent(hook -> runOnStandbyHook(hook.forLease(epoch.toString(), term.stopReason()), files));
-            if (term.stopReason().equals(UNGUARDED)) {
-                reporter.accept(
-                        "This host could not start the program or its watchdog in time; handing the lease over.");
+            if (runConfig.readiness().endTerm() || term.stopReason().equals(UNGUARDED)) {
+                reporter.accept("This host could not start the program or its watchdog; handing the lease over.");
                 released = Optional.of(epoch);
                 membership.release();
+                if (status.isPresent()) { // The request to leave the pool carries no report.
+                    term.awaitBriefly(runConfig.readiness()::isDelivered);
+                }
             }
             return status;
         } finally {
@@ -326,7 +342,8 @@ final class Supervisor implements PrimaryListener {
 
         /** Runs the on-primary hook. The program is started whatever its result. */
         void runOnPrimaryHook(ProcessSpec hook) {
-            Optional<WatchedProcess> ended = keepTrying(() -> processes.runToEnd(hook, false, runConfig.hookTimeout()));
+            Optional<WatchedProcess> ended =
+                    keepTrying(() -> processes.runToEnd(hook, false, runConfig.hookTimeout()), NO_TIMEOUT);
             ended.filter(process -> process.exitStatus() != 0)
                     .ifPresent(process ->
                             reporter.accept("The on-primary hook exited with " + process.exitStatus() + "."));
@@ -339,7 +356,8 @@ final class Supervisor implements PrimaryListener {
                 long started = uptimeClock.hundredths();
                 ProcessSpec program = runConfig.program().forLease(epoch.toString(), cause);
                 Optional<WatchedProcess> ended =
-                        keepTrying(() -> processes.runToEnd(program, inspect(program), NO_TIMEOUT));
+                        keepTrying(() -> processes.runToEnd(program, inspect(program), NO_TIMEOUT), NO_TIMEOUT);
+                ended.ifPresent(this::noteStart);
                 // If this process was frozen, it notices the end of the lease and an earlier exit at the same time.
                 boolean hasExitedByItself =
                         ended.filter(process -> !process.wasCutOff()).isPresent() && !superseded && !isLast();
@@ -383,9 +401,37 @@ final class Supervisor implements PrimaryListener {
         @Override
         public Optional<ScheduledProgram.Exit> runCommand(
                 ProcessSpec program, ActiveRun run, Consumer<Boolean> onBackgroundEnd) {
-            return keepTrying(() -> processes.runCommand(program, inspect(program), run, onBackgroundEnd))
-                    .map(ended ->
-                            new ScheduledProgram.Exit(ended.exitStatus(), ended.wasCutOff(), backgroundOf(ended)));
+            Optional<WatchedProcess> process = keepTrying(
+                    () -> processes.runCommand(program, inspect(program), run, onBackgroundEnd), RUN_START_TIMEOUT);
+            Optional<ScheduledProgram.Exit> exit = process.map(
+                    ended -> new ScheduledProgram.Exit(ended.exitStatus(), ended.wasCutOff(), backgroundOf(ended)));
+            process.ifPresent(this::noteStart);
+            startFailure().ifPresent(reason -> stopFor(UNGUARDED));
+            return exit;
+        }
+
+        @Override
+        public Optional<String> startFailure() {
+            return runConfig.readiness().failure();
+        }
+
+        private void noteStart(WatchedProcess ended) {
+            startFailureOf(ended).ifPresentOrElse(runConfig.readiness()::failed, runConfig.readiness()::succeeded);
+        }
+
+        /** A program may itself exit with the statuses of a failed start, so they count only with a visible cause. */
+        private Optional<String> startFailureOf(WatchedProcess ended) {
+            if (ended.wasCutOff() || (ended.exitStatus() != 126 && ended.exitStatus() != 127)) {
+                return Optional.empty();
+            }
+            CompletableFuture<Optional<String>> obstacle = runConfig.readiness().findObstacle();
+            awaitBriefly(obstacle::isDone);
+            return obstacle.getNow(Optional.empty());
+        }
+
+        void awaitBriefly(BooleanSupplier isDone) {
+            long start = time.nanoTime();
+            await(() -> isDone.getAsBoolean() || time.since(start).compareTo(START_REPORT_TIMEOUT) >= 0);
         }
 
         private ScheduledProgram.Leftovers backgroundOf(WatchedProcess ended) {
@@ -427,13 +473,13 @@ final class Supervisor implements PrimaryListener {
         }
 
         /**
-         * Runs one process. If this host can't start it, tries again until the current lease ends: a failure to start is
-         * not an exit of the program.
+         * Runs one process. If this host can't start it, tries again for this time, or until the current lease
+         * ends: a failure to start is not an exit of the program.
          *
          * @return empty if it had to stop before it was started, or could not be started
          */
-        private Optional<WatchedProcess> keepTrying(ProcessStart start) {
-            long lastTry = currentDeadlines().stopAt();
+        private Optional<WatchedProcess> keepTrying(ProcessStart start, Duration longest) {
+            long lastTry = Math.min(currentDeadlines().stopAt(), uptimeClock.hundredths() + longest.toMillis() / 10);
             while (!mustStop(currentDeadlines())) {
                 try {
                     WatchedProcess ended = start.run();
@@ -442,9 +488,13 @@ final class Supervisor implements PrimaryListener {
                     }
                 } catch (IOException e) {
                     reporter.accept("This host can't start the program or hook now, trying again: " + e.getMessage());
+                    runConfig.readiness().failed(String.valueOf(e.getMessage()));
                 }
                 if (uptimeClock.hundredths() >= lastTry) {
                     stopFor(UNGUARDED);
+                }
+                if (stopReason.equals(UNGUARDED) && startFailure().isEmpty()) {
+                    runConfig.readiness().failed("its watchdog did not start in time");
                 }
                 if (mustStopWithin(RETRY_DELAY)) {
                     break;

@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,6 +49,10 @@ class SupervisorTest {
     private final List<String> term = Collections.synchronizedList(new ArrayList<>());
     private final ManualTime time = new ManualTime();
     private final AtomicBoolean released = new AtomicBoolean();
+
+    /** With a clock of its own, so that its timers don't mix with those of the supervisor. */
+    @AutoClose
+    private final StartChecker checker = new StartChecker(new ManualTime());
 
     @BeforeEach
     void makeFiles() throws Exception {
@@ -266,6 +271,7 @@ class SupervisorTest {
                 Duration.ZERO,
                 never,
                 Optional.empty(),
+                new StartReadiness(checker, List.of(), false, term::add, source),
                 budget,
                 lock(),
                 false);

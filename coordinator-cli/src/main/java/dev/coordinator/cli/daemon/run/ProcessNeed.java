@@ -1,0 +1,37 @@
+package dev.coordinator.cli.daemon.run;
+
+import java.io.IOException;
+import java.util.Optional;
+
+/** The need to start any process at all. A host loses that ability at a limit of processes or memory, for example. */
+record ProcessNeed() implements StartNeed {
+
+    @Override
+    public Optional<String> obstacle() {
+        try {
+            ProcessBuilder builder = new ProcessBuilder(SystemTool.SH.path(), "-c", ":")
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .redirectError(ProcessBuilder.Redirect.DISCARD);
+            builder.environment().clear();
+            Process probe = builder.start();
+            probe.getOutputStream().close();
+            int status = probe.waitFor();
+            return status == 0 ? Optional.empty() : Optional.of("an empty shell command has exited with " + status);
+        } catch (IOException | OutOfMemoryError e) { // Java reports a lack of threads as this error.
+            return Optional.of("coordctl can't start a process: " + e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public String subject() {
+        return "the start of a process";
+    }
+
+    @Override
+    public boolean isCostly() {
+        return true;
+    }
+}
