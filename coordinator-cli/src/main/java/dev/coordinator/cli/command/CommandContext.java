@@ -185,6 +185,11 @@ public final class CommandContext {
         return resolved.endpoints();
     }
 
+    /** Whether the user has named a cluster, so that the endpoints aren't the default. */
+    public boolean hasEndpoints() {
+        return resolved.hasEndpoints();
+    }
+
     /** Returns the option, variable or profile that set the endpoints, for messages. */
     public String endpointsSource() {
         return resolved.endpointsSource();

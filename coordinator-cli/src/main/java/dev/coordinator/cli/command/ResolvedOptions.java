@@ -75,6 +75,10 @@ final class ResolvedOptions {
         return endpointsSetting().source();
     }
 
+    boolean hasEndpoints() {
+        return !endpointsSetting().equals(DEFAULT_ENDPOINTS);
+    }
+
     Duration timeout() {
         OptionValue optionValue = option("--timeout", options.timeout)
                 .or(() -> profile().setting(Profile.TIMEOUT))

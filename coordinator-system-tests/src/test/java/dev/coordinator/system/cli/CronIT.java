@@ -240,6 +240,28 @@ final class CronIT {
     }
 
     @Test
+    void aNewHostKeepsThePausedJobThatOnlyTheClusterKnows() throws Exception {
+        String text = "#Ansible: purge\n0 0 0 29 2 * echo purged\n";
+        Process old = cron("replaced", "a", text, "--tool-names=false");
+        awaitLog("replaced", "a", "The next run is due");
+        String file = file("replaced", "a").toString();
+        assertThat(cluster.run("cron", "--check", "--seconds", file)).isZero();
+        String name = cluster.output().substring(0, cluster.output().indexOf(" (line 2)"));
+        assertThat(name).startsWith("echo-");
+        assertThat(cluster.run("jobs", "pause", "cron/replaced/" + name)).isZero();
+        old.destroy();
+        assertThat(old.waitFor()).isEqualTo(143);
+
+        Process fresh = cron("replaced", "new", text + "0 0 0 29 2 * PASSWORD='hunter2' true\n");
+
+        awaitLog("replaced", "new", "Job " + name + ": Primary");
+        awaitLog("replaced", "new", "Job true-");
+        assertThat(cluster.file("replacednew.log")).content().doesNotContain("Job purge", "hunter2");
+        awaitOutput("Paused ", "jobs", "show", "cron/replaced/" + name);
+        fresh.destroy();
+    }
+
+    @Test
     void aDrainMovesBusyJobsAndCutsNothingOff() throws Exception {
         String text = """
                 # name: queue

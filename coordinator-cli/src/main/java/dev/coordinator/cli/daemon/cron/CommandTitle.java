@@ -16,6 +16,9 @@ import java.util.regex.Pattern;
  *
  * <p>Everyone who may read the pool sees it, and a command may contain passwords. So a title has only the name of the
  * program, and the task if the program is known to take one. It never has options, variables or other arguments.
+ *
+ * <p>The program of the title also names a job whose line begins with a quoted value. A change for such lines renames
+ * their jobs.
  */
 final class CommandTitle {
 
@@ -107,12 +110,19 @@ final class CommandTitle {
             } else if (word.matches("[;&|()]+")) {
                 steps.add(new ArrayList<>());
             } else {
-                boolean isQuoted =
-                        word.length() > 1 && "'\"".indexOf(word.charAt(0)) >= 0 && word.endsWith(word.substring(0, 1));
-                steps.get(steps.size() - 1).add(isQuoted ? word.substring(1, word.length() - 1) : word);
+                steps.get(steps.size() - 1).add(unquoted(word));
             }
         }
         return steps;
+    }
+
+    /** The word may be a command for another shell, whose own quotes must count again. */
+    private static String unquoted(String word) {
+        if (word.length() < 2 || "'\"".indexOf(word.charAt(0)) < 0 || !word.endsWith(word.substring(0, 1))) {
+            return word;
+        }
+        String content = word.substring(1, word.length() - 1);
+        return word.startsWith("'") ? content : content.replaceAll("\\\\([\"\\\\$`])", "$1");
     }
 
     private static String ofStep(Deque<String> words, int depth) {

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -280,7 +281,9 @@ public final class CronCommand extends CliCommand {
 
     /** Users are only a warning here, because a file is often checked on another host than it runs on. */
     private Crontab check(CrontabFile file, Dialect dialect, JobSpecs specs) {
-        Crontab crontab = requireValid(file.path(), () -> CrontabParser.parse(file.read(), dialect));
+        String text = requireValid(file.path(), file::read);
+        Crontab unused = requireValid(file.path(), () -> CrontabParser.parse(text, dialect));
+        Crontab crontab = readerForCheck(dialect, specs).parse(text, specs);
         crontab.warnings().forEach(warning -> warn(file + ": " + warning + "."));
         specs.of(crontab, file.path())
                 .crontab()
@@ -290,6 +293,30 @@ public final class CronCommand extends CliCommand {
                 .warning(crontab)
                 .ifPresent(warning -> warn(file + ": " + warning + "."));
         return crontab;
+    }
+
+    /** Names the jobs as a start would. Without a cluster to ask, the state directory stands in for its records. */
+    private CrontabReader readerForCheck(Dialect dialect, JobSpecs specs) {
+        Optional<Path> stateRoot = stateOptions.rootIfKnown(context);
+        List<String> earlierPools =
+                stateRoot.map(root -> JobHost.earlierPools(root, specs.host())).orElse(List.of());
+        boolean earlier = stateRoot
+                .flatMap(root -> new NamingFile(JobHost.jobNamingFile(root, specs.host())).load())
+                .orElse(earlierPools.stream().allMatch(pool -> specs.jobOf(pool).isEmpty()));
+        Optional<Boolean> option =
+                Files.isDirectory(path) ? Optional.of(dialect.usesToolNames()) : Optional.ofNullable(usesToolNames);
+        CrontabReader.Records records = prefix -> {
+            try {
+                if (context.hasEndpoints()) {
+                    return new RecordedJobs(context).poolsBelow(prefix);
+                }
+            } catch (IllegalArgumentException | UsageException e) {
+                warn("The cluster can't be asked for its jobs. Jobs that already run may have other names.");
+            }
+            return Optional.of(Set.copyOf(earlierPools));
+        };
+        return new CrontabReader(
+                dialect, new JobNaming(option, earlier, uses -> {}), records, () -> earlierPools, this::warn);
     }
 
     private static <T> T requireValid(Path file, Supplier<T> reading) {

@@ -1,6 +1,6 @@
 package dev.coordinator.cli.daemon.cron;
 
-import com.google.common.collect.Sets;
+import com.google.common.collect.Comparators;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
@@ -35,6 +35,8 @@ final class CronDaemon {
 
     private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(1);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration FIRST_NAME_CHECK_DELAY = Duration.ofSeconds(3);
+    private static final Duration MAX_NAME_CHECK_DELAY = Duration.ofMinutes(1);
     private static final Set<String> ENDING_SIGNALS = Set.of("TERM", "INT", "QUIT");
 
     /** The kinds of problems that this loop reports in the pool of the hosts. */
@@ -69,6 +71,8 @@ final class CronDaemon {
     private final Set<String> earlierJobs = new HashSet<>();
 
     private Map<String, JobSpec> wanted = Map.of();
+    private Duration nameCheckDelay = FIRST_NAME_CHECK_DELAY;
+    private long nameCheckedNanos;
 
     /** @param member this instance in the pool of the hosts */
     CronDaemon(CommandContext context, RunLog log, CrontabSet crontabs, Member member, DaemonOptions options) {
@@ -95,17 +99,24 @@ final class CronDaemon {
         Membership membership = host.membership();
         HostComparison comparison = new HostComparison(log::report);
         host.earlierPools().forEach(pool -> crontabs.keyOf(pool).ifPresent(earlierJobs::add));
-        // Jobs in a state directory without a decision are those of a release that ignores the names of tools.
+        // Jobs in a state directory without a convention are those of a release that ignores the names of tools.
         boolean isNew = earlierJobs.isEmpty() && HostComparison.canStateToolNames(member);
-        JobNaming naming = new JobNaming(options.usesToolNames(), isNew, host.jobNamingFile(), log::alert);
-        CrontabReader reader = new CrontabReader(options.dialect(), naming, host::earlierPools, log::report);
+        NamingFile memory = new NamingFile(host.jobNamingFile());
+        JobNaming naming = new JobNaming(
+                options.usesToolNames(), memory.load().orElse(isNew), uses -> memory.save(uses, log::alert));
+        CrontabReader reader =
+                new CrontabReader(options.dialect(), naming, new RecordedJobs(context), host::earlierPools, log::alert);
         long start = context.time().nanoTime();
         boolean hintPrinted = false;
         boolean readsAtOnce = true;
         while (membership.status().role() != MemberRole.SUPERSEDED) {
             // No job can run before the first response, and its names may depend on that response.
             if (membership.isRegistered()) {
-                readsAtOnce |= naming.follow(labelsOfOtherPrimary(membership), Sets.union(earlierJobs, jobs.keySet()));
+                readsAtOnce |= naming.follow(labelsOfOtherPrimary(membership));
+                if (isNameCheckDue(membership) && reader.isOutdated()) {
+                    reader.forgetChoices();
+                    readsAtOnce = true;
+                }
                 reload(host, reader, naming, readsAtOnce);
                 readsAtOnce = false;
                 comparison.observe(membership.member(), membership.primary());
@@ -127,6 +138,17 @@ final class CronDaemon {
         return ExitStatus.SUPERSEDED.code();
     }
 
+    /** Other hosts read a changed crontab soon after this one, so the checks become rarer. */
+    private boolean isNameCheckDue(Membership membership) {
+        if (context.time().since(nameCheckedNanos).compareTo(nameCheckDelay) < 0
+                || membership.status().failure().isPresent()) {
+            return false;
+        }
+        nameCheckedNanos = context.time().nanoTime();
+        nameCheckDelay = Comparators.min(nameCheckDelay.multipliedBy(2), MAX_NAME_CHECK_DELAY);
+        return true;
+    }
+
     private String nextSignal(Duration timeout) throws InterruptedException {
         return context.time().poll(signals, timeout).orElse("");
     }
@@ -140,13 +162,15 @@ final class CronDaemon {
     }
 
     private void reload(JobHost host, CrontabReader reader, JobNaming naming, boolean evenIfUnchanged) {
-        Predicate<String> wasRemoved = key -> crontabs.confirmsRemovalOf(key) && !naming.keepsRecordOf(key);
+        Predicate<String> wasRemoved = key -> crontabs.confirmsRemovalOf(key) && !reader.keepsRecordOf(key);
         if (crontabs.refresh(reader, evenIfUnchanged)) {
             host.membership()
                     .update(HostComparison.describe(
                             member, crontabs.merged(), options.dialect().zone(), naming.usesToolNames()));
             jobs.values().removeIf(SupervisedJob::hasEnded); // So a job that was evicted joins again.
             replaceJobs(crontabs.jobs(), wasRemoved);
+            nameCheckDelay = FIRST_NAME_CHECK_DELAY;
+            nameCheckedNanos = context.time().nanoTime();
         }
         reportProblems(JobChannel.of(host.membership()));
         jobs.values().removeIf(job -> job.hasEnded() && !job.wasSuperseded());

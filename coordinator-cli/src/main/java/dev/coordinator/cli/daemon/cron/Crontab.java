@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.cron;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.hash.Hashing;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
  * Jobs of a crontab, by their names.
  *
  * <p>The name decides in which pool a job runs and which record it continues. So every host and every release must
- * compute the same name, wherever the line stands in the file.
+ * compute the same name, wherever the line stands in the file. Where releases differ, {@link CrontabReader} chooses.
  *
  * @param jobs in the order of the file
  * @param warnings about lines that don't do here what their author may expect
@@ -74,8 +75,10 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings, List<Rejec
     private static final int MAX_DESCRIBED = 10;
     private static final int MAX_HINT_LENGTH = 24;
 
-    /** The value of a variable or an option, as the shell reads it. */
-    private static final Pattern VALUE = Pattern.compile("=(?:'[^']*+'|\"[^\"]*+\"|\\\\.|[^\\s;&|()])++");
+    /** With these characters, a value can contain several words. */
+    private static final CharMatcher QUOTING = CharMatcher.anyOf("'\"`\\({");
+
+    private static final Pattern HINT = Pattern.compile("[A-Za-z][A-Za-z0-9._-]*");
 
     /** Words of a command that say little about its job. */
     private static final Set<String> COMMON_WORDS = Set.of(
@@ -111,11 +114,7 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings, List<Rejec
                 warnings.add("line " + entry.line() + ": another line has the same command, so this one becomes a new"
                         + " job when what tells them apart changes. To prevent that, write '# name: NAME' above it");
             }
-            if (!hint(entry.command())
-                    .equals(hint(VALUE.matcher(entry.command()).replaceAll("=")))) {
-                warnings.add("line " + entry.line() + ": the name of this job contains the value of a variable, and all"
-                        + " readers of the cluster see it. If that is a password, write '# name: NAME' above the line");
-            }
+            Predicate<String> isLineKnown = name -> isKnown.test(name) || isKnown.test(formerName(name, entry));
             String base =
                     hint(entry.command()) + "-" + digest(isRepeated ? identityAmong(alike, entry) : entry.action());
             Optional<RejectedLine> twin = wrongLines.stream()
@@ -126,7 +125,7 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings, List<Rejec
                 // self.
                 Optional<String> known = Stream.of(
                                 base, hint(entry.command()) + "-" + digest(identityAmong(alike, entry)))
-                        .filter(isKnown)
+                        .filter(isLineKnown)
                         .findFirst();
                 if (known.isEmpty()) {
                     rejections.add(new RejectedLine(
@@ -146,7 +145,7 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings, List<Rejec
             Optional<RejectedLine> cause = wrongLines.stream()
                     .filter(wrong -> wrong.isVariable() || wrong.hasCommand(entry.command()))
                     .findFirst();
-            if (cause.isPresent() && withSameSchedule(alike, entry).size() > 1 && !isKnown.test(name)) {
+            if (cause.isPresent() && withSameSchedule(alike, entry).size() > 1 && !isLineKnown.test(name)) {
                 rejections.add(new RejectedLine(
                         entry.line(),
                         "",
@@ -218,23 +217,58 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings, List<Rejec
                 .collect(Collectors.joining("\0\0")));
     }
 
+    /**
+     * Returns the name that releases up to 1.2.0 give to the job with this name. It differs if they may take it from the
+     * value of a variable.
+     */
+    static String formerName(String name, CrontabEntry entry) {
+        return entry.givenName().isPresent()
+                ? name
+                : firstPlainWord(entry.command()).text()
+                        + name.substring(hint(entry.command()).length());
+    }
+
     /** Returns the name of the program that the command probably runs, so that people recognize the job. */
     private static String hint(String command) {
+        PlainWord word = firstPlainWord(command);
+        String before = command.substring(0, word.start());
+        if (!before.contains("=") || QUOTING.matchesNoneOf(before)) {
+            return word.text();
+        }
+        // The word may be part of a value, and so a password. The title reads quotes as the shell does.
+        String program = Splitter.on(' ').splitToList(CommandTitle.of(command)).get(0);
+        return HINT.matcher(program).matches() ? shortened(program) : "job";
+    }
+
+    /** @param start its position in the command */
+    private record PlainWord(String text, int start) {}
+
+    /** Ignores quotes. Names depend on its result, so it must never change. */
+    private static PlainWord firstPlainWord(String command) {
+        int stepEnd = 0;
         for (String step : Splitter.onPattern("[;&|]+").trimResults().split(command)) {
+            int position = command.indexOf(step, stepEnd);
+            stepEnd = position + step.length();
             if (step.matches("(?s)(cd|test|command|source|\\.|\\[)\\s.*")) {
                 continue; // It only prepares the next step.
             }
             for (String word : Splitter.onPattern("[\\s'\"(){}]+").split(step)) {
+                int start = command.indexOf(word, position);
+                position = start + word.length();
                 String file = word.substring(word.lastIndexOf('/') + 1);
                 if (!word.contains("=")
-                        && file.matches("[A-Za-z][A-Za-z0-9._-]*")
+                        && HINT.matcher(file).matches()
                         && !file.endsWith(".lock")
                         && !COMMON_WORDS.contains(file)) {
-                    return file.substring(0, Math.min(file.length(), MAX_HINT_LENGTH));
+                    return new PlainWord(shortened(file), start);
                 }
             }
         }
-        return "job";
+        return new PlainWord("job", 0);
+    }
+
+    private static String shortened(String hint) {
+        return hint.substring(0, Math.min(hint.length(), MAX_HINT_LENGTH));
     }
 
     static String digest(String text) {

@@ -34,7 +34,7 @@ final class FollowedCrontab {
         /**
          * Returns the jobs of the valid lines.
          *
-         * @throws IllegalArgumentException if the text as a whole is invalid
+         * @throws IllegalArgumentException if the text as a whole is invalid, or can't be read now
          */
         Crontab parse(String text, JobSpecs specs);
     }
@@ -80,6 +80,9 @@ final class FollowedCrontab {
             problems =
                     List.of(problem(HostProblemKind.HOST_PROBLEM_KIND_FILE_UNREADABLE, String.valueOf(e.getMessage())));
             logFailure(text, String.valueOf(e.getMessage()), unchangedJobs());
+            if (text.isPresent()) {
+                file.retryLater(); // The reader may have needed the cluster.
+            }
             return false;
         }
     }

@@ -1,60 +1,35 @@
 package dev.coordinator.cli.daemon.cron;
 
-import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.job.internal.JobLabels;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Decision whether the comments of Ansible, Puppet and Chef name the jobs of a crontab. Releases up to 1.1.0 ignore them.
+ * Convention whether the comments of Ansible, Puppet and Chef name the jobs of a crontab. Releases up to 1.1.0 ignore
+ * them. It decides for the lines for which the cluster's records don't: see {@link CrontabReader}.
  *
- * <p>All hosts must agree on it, or each job runs in two pools. So it never depends on the text of the crontab, which
- * differs during a deployment. The operator's option counts first, then the primary of the hosts' pool, then this host's
- * earlier decision.
- *
- * <p>Its file in the state directory has the decision in the first line, and then the names whose records must stay.
+ * <p>All hosts must agree on it, or a new job runs in two pools. The operator's option counts first, then the primary of
+ * the hosts' pool, then this host's earlier convention.
  */
 final class JobNaming {
 
-    private static final String TOOL = "tool";
-    private static final String DERIVED = "derived";
-
-    private final Optional<Boolean> option;
-    private final Path file;
-    private final Consumer<String> alerts;
-
-    /** Names that jobs had here before this host followed another one. Only the operator may delete their records. */
-    private final Set<String> formerNames = new TreeSet<>();
+    private final boolean isAutomatic;
+    private final Consumer<Boolean> memory;
 
     private boolean usesToolNames;
-    private boolean isChangeUnreported;
+    private boolean followsOtherHost;
 
     /**
      * @param option as the operator has decided; empty: automatically
-     * @param byDefault the decision if the file has none
+     * @param earlier the convention without an option
+     * @param memory receives the convention, and each change
      */
-    JobNaming(Optional<Boolean> option, boolean byDefault, Path file, Consumer<String> alerts) {
-        this.option = option;
-        this.file = file;
-        this.alerts = alerts;
-        List<String> saved = option.isPresent() ? List.of() : load();
-        usesToolNames =
-                saved.isEmpty() ? option.orElse(byDefault) : saved.get(0).equals(TOOL);
-        saved.stream().skip(1).forEach(formerNames::add);
-        if (saved.isEmpty()) {
-            save();
-        }
+    JobNaming(Optional<Boolean> option, boolean earlier, Consumer<Boolean> memory) {
+        this.isAutomatic = option.isEmpty();
+        this.memory = memory;
+        this.usesToolNames = option.orElse(earlier);
+        memory.accept(usesToolNames);
     }
 
     boolean usesToolNames() {
@@ -62,66 +37,34 @@ final class JobNaming {
     }
 
     boolean isAutomatic() {
-        return option.isEmpty();
+        return isAutomatic;
     }
 
-    boolean keepsRecordOf(String name) {
-        return formerNames.contains(name);
+    boolean followsOtherHost() {
+        return followsOtherHost;
     }
 
     /**
-     * Takes the decision of another host. Returns whether that is a change, after which the crontab must be read again.
+     * Takes the convention of another host. Returns whether that is a change, after which the crontab must be read again.
      *
-     * @param labels of the primary of the hosts' pool. Until it has read its crontab, they don't show its decision
-     * @param earlierNames of the jobs that this host has had
+     * @param labels of the primary of the hosts' pool. Until it has read its crontab, they don't show its convention
      */
-    boolean follow(Map<String, String> labels, Collection<String> earlierNames) {
-        if (option.isPresent()
-                || !labels.containsKey(JobLabels.FILE)
-                || labels.containsKey(JobLabels.TOOL_NAMES) == usesToolNames) {
-            return false;
-        }
-        usesToolNames = !usesToolNames;
-        formerNames.addAll(earlierNames);
-        isChangeUnreported = true;
-        save();
-        return true;
+    boolean follow(Map<String, String> labels) {
+        followsOtherHost = isAutomatic && labels.containsKey(JobLabels.FILE);
+        return followsOtherHost && change(labels.containsKey(JobLabels.TOOL_NAMES));
     }
 
-    /** Notes the names that the jobs have now. */
-    void noteNames(Set<String> names) {
-        if (formerNames.removeAll(names)) {
-            save();
-        }
-        if (isChangeUnreported && !formerNames.isEmpty()) {
-            alerts.accept("Another host runs the jobs " + (usesToolNames ? "with" : "without")
-                    + " the names of Ansible, Puppet or Chef. This host follows it, so that no job runs twice. The records"
-                    + " and pauses under the former names stay, but don't apply. To return to them, restart all hosts with"
-                    + " --tool-names=" + !usesToolNames + ".");
-        }
-        isChangeUnreported = false;
+    /** Notes that a line with the comment of a tool has a derived name. Returns whether that changes the convention. */
+    boolean noteDerivedName() {
+        return !followsOtherHost && change(false);
     }
 
-    /** Returns the lines of the file; none if it is missing or damaged. */
-    private List<String> load() {
-        try {
-            List<String> lines = Files.isRegularFile(file) ? Files.readAllLines(file) : List.of();
-            return !lines.isEmpty() && Set.of(TOOL, DERIVED).contains(lines.get(0)) ? lines : List.of();
-        } catch (IOException unreadable) {
-            return List.of();
+    private boolean change(boolean uses) {
+        boolean isChange = uses != usesToolNames;
+        if (isChange) {
+            usesToolNames = uses;
+            memory.accept(uses);
         }
-    }
-
-    private void save() {
-        String text = Stream.concat(Stream.of(usesToolNames ? TOOL : DERIVED), formerNames.stream())
-                .collect(Collectors.joining("\n", "", "\n"));
-        try {
-            DurableFiles.writeAtomically(file, text.getBytes(StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            if (isAutomatic()) {
-                alerts.accept("Can't write " + file + " (" + e + "). If comments of Ansible, Puppet or Chef are in the"
-                        + " crontab, give --tool-names=" + usesToolNames + " at the next start.");
-            }
-        }
+        return isChange;
     }
 }

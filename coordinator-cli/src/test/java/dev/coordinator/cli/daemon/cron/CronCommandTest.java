@@ -141,13 +141,24 @@ final class CronCommandTest {
     }
 
     @Test
-    void checkWarnsIfAValueBecomesTheName() throws IOException {
-        for (String value : List.of("'hunter2'", "\"a hunter2\"", "a\\&hunter2")) {
-            assertThat(warnings("@daily PGPASSWORD=" + value + " pg_dump db")).contains("the value of a variable");
-        }
-        assertThat(warnings("@daily PGPASSWORD=hunter2 pg_dump --file='a b'")).isEmpty();
-        assertThat(warnings("# name: dump\n@daily PGPASSWORD='hunter2' pg_dump"))
-                .isEmpty();
+    void checkShowsNoValueInTheNameOfANewJob() throws IOException {
+        CliRunner.Result result = cli.run("cron", "--check", file("@daily PGPASSWORD='hunter2' pg_dump db"));
+
+        assertThat(result.out()).contains("cron/my_jobs/pg_dump-").doesNotContain("hunter2-");
+        assertThat(result.err()).isEmpty();
+    }
+
+    @Test
+    void checkShowsThePoolsThatTheStateDirectoryHas() throws IOException {
+        String file = file("#Ansible: purge\n@daily purge-orders");
+        String[] check = {"cron", "--check", "--id=a", "--state-dir=" + folder, file};
+        assertThat(cli.run(check).out()).contains("cron/my_jobs/purge\n");
+        String derived = "purge-orders-" + Crontab.digest("\0purge-orders\0");
+
+        Files.createFile(Files.createDirectory(folder.resolve("cron+my_jobs+" + derived + ".d"))
+                .resolve("a.state"));
+
+        assertThat(cli.run(check).out()).contains("cron/my_jobs/" + derived + "\n");
     }
 
     @Test
