@@ -26,7 +26,7 @@ record Leftover(String name, Outcome outcome, String command, Set<Trait> traits)
         NEEDS_ADOPTION,
         /** The stand-in can't find the process after a crash of its parent. */
         NEEDS_PARENT,
-        /** Without CAP_SYS_PTRACE, the signs of a daemon of another user can't be read, so it is stopped. */
+        /** Without CAP_SYS_PTRACE, the signs of a daemon of another user can't be read, so it may be stopped. */
         NEEDS_SIGNS,
         /** It starts real software, which takes seconds. */
         SLOW

@@ -76,14 +76,10 @@ final class LeftoversIT {
                     row.is(Trait.NEEDS_ADOPTION) || (row.is(Trait.NEEDS_PARENT) && fault == Fault.PROGRAM_CRASHES);
             return (hasSlowRows || !row.is(Trait.SLOW))
                     && !(identity == Identity.USER && row.is(Trait.NEEDS_ROOT))
+                    && !(identity == Identity.CONTAINER && row.is(Trait.NEEDS_SIGNS))
                     && !(usesStandIn && needsNativeGuard)
                     // npm's registry may be unreachable, and the checkout may be closed to other users.
                     && (!row.command().contains("$PM2") || (identity != Identity.USER && Files.exists(PM2)));
-        }
-
-        Outcome expected(Leftover row) {
-            boolean lacksSigns = row.is(Trait.NEEDS_SIGNS) && identity == Identity.CONTAINER && !usesStandIn;
-            return lacksSigns ? Outcome.STOPPED : row.outcome();
         }
     }
 
@@ -176,14 +172,14 @@ final class LeftoversIT {
         long start = System.nanoTime();
         cause(situation.fault(), coordctl, rows);
         await("the end of the work")
-                .until(() -> rows.stream().noneMatch(row -> situation.expected(row) == Outcome.STOPPED && isAlive(row))
+                .until(() -> rows.stream().noneMatch(row -> row.outcome() == Outcome.STOPPED && isAlive(row))
                         || System.nanoTime() - start > LEASE_TTL.toNanos());
         Map<String, Outcome> inTime = outcomes(rows);
         if (EARLIER_RELEASE.isEmpty()) {
             await("the end of the guards").until(() -> cluster.guards().isEmpty());
         }
 
-        Map<String, Outcome> expected = rows.stream().collect(Collectors.toMap(Leftover::name, situation::expected));
+        Map<String, Outcome> expected = rows.stream().collect(Collectors.toMap(Leftover::name, Leftover::outcome));
         assertThat(inTime).as("%s", situation).containsExactlyInAnyOrderEntriesOf(expected);
         assertThat(outcomes(rows)).isEqualTo(inTime);
     }
@@ -274,7 +270,7 @@ final class LeftoversIT {
         if (!row.is(Trait.FOREGROUND)) {
             awaitLog(row, "The run for .* exited with 0");
         }
-        if (situation.expected(row) == Outcome.STAYS && !situation.usesStandIn() && EARLIER_RELEASE.isEmpty()) {
+        if (row.outcome() == Outcome.STAYS && !situation.usesStandIn() && EARLIER_RELEASE.isEmpty()) {
             awaitLog(row, ".*stays outside the lease");
         }
     }

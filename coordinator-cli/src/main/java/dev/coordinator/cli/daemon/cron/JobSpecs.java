@@ -123,7 +123,8 @@ record JobSpecs(
                 login,
                 daemons(entry),
                 new Detachment(entry.input(), line -> output.accept(name, line), isOwnUser),
-                settings);
+                settings,
+                LineNeeds.of(entry, account, accounts, System.getenv()));
     }
 
     /** The job starts in its home directory. If the crontab sets HOME, that must exist. Some accounts have none. */
@@ -157,7 +158,8 @@ record JobSpecs(
                 new Login(Optional.empty(), Map.of(), "/", false),
                 Daemons.STOP,
                 new Detachment("", line -> {}, false),
-                RunSettings.withTimeLimit(Optional.empty()));
+                RunSettings.withTimeLimit(Optional.empty()),
+                List.of());
     }
 
     String pool(String name) {

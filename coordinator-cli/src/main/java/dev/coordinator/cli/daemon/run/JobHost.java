@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.run;
 
+import com.google.common.io.MoreFiles;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.daemon.run.SupervisedJob.JobSpec;
@@ -30,12 +31,16 @@ public final class JobHost implements AutoCloseable {
     private final Coordinator coordinator;
     private final Membership membership;
     private final Guard guard;
+    private final JobThreads threads;
+    private final StartChecker startChecker;
 
     private JobHost(CommandContext context, Path root, StateDirectory directory, Member member) {
         this.context = context;
         this.root = root;
         this.directory = directory;
         this.guard = Guard.choose(directory.root(), StateRoots.of(context), context.time());
+        this.startChecker = new StartChecker(context.time());
+        this.threads = new JobThreads(context.time());
         Incarnation incarnation = directory.recordNewIncarnation();
         this.coordinator = context.membershipClientBuilder()
                 .closeTimeout(RunExecution.LEAVE_TIMEOUT)
@@ -86,6 +91,10 @@ public final class JobHost implements AutoCloseable {
         guard.reportStandIn(membership, alerts);
     }
 
+    JobThreads threads() {
+        return threads;
+    }
+
     Guard guard() {
         return guard;
     }
@@ -107,6 +116,12 @@ public final class JobHost implements AutoCloseable {
     /** File in the state directory that records how this instance names its jobs. */
     public Path jobNamingFile() {
         return directory.jobNamingFile();
+    }
+
+    /** The same file of a host that is not open. */
+    public static Path jobNamingFile(Path root, Member member) {
+        Path lock = StateDirectory.programLock(root, member.pool(), member.instanceId());
+        return lock.resolveSibling(MoreFiles.getNameWithoutExtension(lock) + ".names");
     }
 
     CommandContext context() {
@@ -134,6 +149,10 @@ public final class JobHost implements AutoCloseable {
         }
     }
 
+    StartChecker startChecker() {
+        return startChecker;
+    }
+
     Coordinator coordinator() {
         return coordinator;
     }
@@ -141,7 +160,9 @@ public final class JobHost implements AutoCloseable {
     /** Call it after all jobs have ended. */
     @Override
     public void close() {
-        try (directory) {
+        try (directory;
+                threads;
+                startChecker) {
             coordinator.close();
         }
     }

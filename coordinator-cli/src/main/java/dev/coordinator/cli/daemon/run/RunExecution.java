@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -81,17 +82,57 @@ final class RunExecution {
         }
     }
 
-    /** Executes one of several incarnations of this process. The caller owns the connection and the signals. */
-    int executeBesideOthers(Supervisor supervisor, RunConfig runConfig, Coordinator coordinator)
+    /**
+     * Begins one of several incarnations of this process. The caller owns the connection and the signals.
+     *
+     * @return empty if a signal has ended it first
+     */
+    Optional<SteppedIncarnation> joinBesideOthers(Supervisor supervisor, RunConfig runConfig, Coordinator coordinator)
             throws InterruptedException {
         if (!mayBegin(supervisor, runConfig)) {
-            return supervisor.signalExitStatus();
+            return Optional.empty();
         }
         Incarnation incarnation = directory.recordNewIncarnation();
-        try (Membership membership = join(coordinator, incarnation, supervisor)) {
-            try {
-                return supervise(supervisor, membership, new StandbyMonitor(membership, incarnation, false));
-            } finally {
+        return Optional.of(new SteppedIncarnation(supervisor, join(coordinator, incarnation, supervisor), incarnation));
+    }
+
+    /** Incarnation that has a thread only while it {@linkplain #advance advances}. */
+    final class SteppedIncarnation implements AutoCloseable {
+
+        private final Supervisor supervisor;
+        private final Membership membership;
+        private final StandbyMonitor monitor;
+        private final Registration changes;
+        private final Registration reports;
+
+        private SteppedIncarnation(Supervisor supervisor, Membership membership, Incarnation incarnation) {
+            this.supervisor = supervisor;
+            this.membership = membership;
+            this.monitor = new StandbyMonitor(membership, incarnation, false);
+            this.changes = membership.onPrimaryChange(primary -> supervisor.wake());
+            this.reports = supervisor.reportTo(membership);
+        }
+
+        Membership membership() {
+            return membership;
+        }
+
+        /** Whether the cluster has registered it since the latest step. */
+        boolean isNewlyRegistered() {
+            return !monitor.registered && membership.isRegistered();
+        }
+
+        /** Returns the exit status if it has ended. */
+        OptionalInt advance() {
+            return supervisor.advance(membership, monitor, programFiles(membership));
+        }
+
+        /** Leaves the pool. */
+        @Override
+        public void close() {
+            try (membership;
+                    changes;
+                    reports) {
                 forgetMembership();
             }
         }
@@ -133,13 +174,17 @@ final class RunExecution {
         Optional<TokenFileWriter> file = token.map(config -> startTokenFile(config, membership));
         Registration changes = membership.onPrimaryChange(primary -> supervisor.wake());
         try (changes) {
-            return supervisor.supervise(membership, monitor, () -> {
-                directory.restoreFiles();
-                return CheckpointExchange.open(directory, membership, reporter, time);
-            });
+            return supervisor.supervise(membership, monitor, programFiles(membership));
         } finally {
             file.ifPresent(TokenFileWriter::close);
         }
+    }
+
+    private ProgramFiles programFiles(Membership membership) {
+        return () -> {
+            directory.restoreFiles();
+            return CheckpointExchange.open(directory, membership, reporter, time);
+        };
     }
 
     private TokenFileWriter startTokenFile(TokenFileConfig config, Membership membership) {
@@ -266,6 +311,7 @@ final class RunExecution {
             Duration hookTimeout,
             RestartPolicy restartPolicy,
             Optional<ScheduledProgram> job,
+            StartReadiness readiness,
             StopTimeBudget budget,
             Supplier<Guard> guard,
             Path programLock,
@@ -273,7 +319,17 @@ final class RunExecution {
 
         RunConfig withProgramLock(Path lock) {
             return new RunConfig(
-                    program, onPrimary, onStandby, hookTimeout, restartPolicy, job, budget, guard, lock, stopsOnHangup);
+                    program,
+                    onPrimary,
+                    onStandby,
+                    hookTimeout,
+                    restartPolicy,
+                    job,
+                    readiness,
+                    budget,
+                    guard,
+                    lock,
+                    stopsOnHangup);
         }
     }
 }

@@ -63,6 +63,9 @@ final class ScheduledProgram {
          */
         Optional<Exit> runCommand(ProcessSpec program, ActiveRun run, Consumer<Boolean> onBackgroundEnd);
 
+        /** Why this host has failed to start the latest command; empty if it has not. */
+        Optional<String> startFailure();
+
         /** Waits until the runs in the background have stopped. Call it when this instance no longer continues. */
         void awaitEndOfBackground();
 
@@ -87,6 +90,9 @@ final class ScheduledProgram {
     /** A job as its file or its options define it. */
     record JobVersion(JobDefinition definition, ProcessSpec program, RunSettings settings) {}
 
+    /** The time in which nothing is due, unless the record or a request changes. */
+    private record Rest(Instant from, Instant until) {}
+
     private final Consumer<String> alerts;
     private final Consumer<String> reporter;
     private final Time time;
@@ -99,6 +105,10 @@ final class ScheduledProgram {
     private boolean hasLeft;
     private boolean isInCommand;
     private boolean hasReportedPause;
+    private boolean hasAnnouncedNextRun;
+
+    /** Empty unless {@link #serve} has returned because nothing is to be done. */
+    private Optional<Rest> rest = Optional.empty();
 
     /** The runs that work in the background, by due time. */
     private final NavigableMap<Instant, ActiveRun> background = new TreeMap<>();
@@ -156,9 +166,17 @@ final class ScheduledProgram {
                 .isPresent();
     }
 
-    /** Runs the program at its due times. Returns the exit status if a signal has ended coordctl during a run. */
+    /**
+     * Runs the program at its due times, until the term ends or the job {@linkplain #isResting rests}. Returns the exit status
+     * if a signal has ended coordctl during a run.
+     */
     OptionalInt serve(Membership membership, Epoch epoch, Supervision term) {
+        rest = Optional.empty();
         OptionalInt status = followSchedule(membership, epoch, term);
+        if (isResting()) {
+            return status;
+        }
+        hasAnnouncedNextRun = false;
         term.awaitEndOfBackground();
         if (term.isLast() || hasLeft) { // The request to leave the pool carries no report.
             JobChannel channel = JobChannel.of(membership);
@@ -167,8 +185,25 @@ final class ScheduledProgram {
         return status;
     }
 
+    /** Whether the term continues, but no process runs and no run is due. Call {@link #serve} again later. */
+    boolean isResting() {
+        return rest.isPresent();
+    }
+
+    /** Whether a resting job has something to do: a run is due, an operator has asked for something, or the clock was set back. */
+    boolean isRestOver(Membership membership) {
+        Instant now = time.instant();
+        return rest.filter(quiet ->
+                        now.isBefore(quiet.from()) || !now.isBefore(quiet.until()) || !runner.isIdle(membership))
+                .isPresent();
+    }
+
+    /** Due times are whole seconds. */
+    Duration untilNextSecond() {
+        return SECOND.minusMillis(time.millis() % 1_000);
+    }
+
     private OptionalInt followSchedule(Membership membership, Epoch epoch, Supervision term) {
-        boolean announced = false;
         while (term.continues()) {
             Optional<JobVersion> version = wanted;
             if (background.size() > MAX_BACKGROUND_RUNS || (version.isEmpty() && !background.isEmpty())) {
@@ -179,19 +214,23 @@ final class ScheduledProgram {
                 deleteRecord(membership, epoch, term);
                 continue;
             }
-            announced &= !adopt(version.get().definition());
+            hasAnnouncedNextRun &= !adopt(version.get().definition());
+            Instant checkedAt = time.instant();
             Optional<Instant> due = advance(version.get().settings(), membership, epoch, term);
             if (due.isPresent()) {
                 OptionalInt status = run(version.get(), due.get(), membership, epoch, term);
                 if (term.isLast() && !term.continues()) {
                     return status;
                 }
-                announced = false;
-            } else if (!announced) {
-                announced = true;
-                reporter.accept("The next run is due at " + nextDueTime() + ".");
+                hasAnnouncedNextRun = false;
+            } else if (!hasAnnouncedNextRun) {
+                hasAnnouncedNextRun = true;
+                reporter.accept("The next run is due at " + dueTimeAfter(time.instant()) + ".");
+            } else if (background.isEmpty()) {
+                rest = Optional.of(new Rest(checkedAt, dueTimeAfter(checkedAt)));
+                break;
             } else {
-                term.rest(SECOND.minusMillis(time.millis() % 1_000)); // Due times are whole seconds.
+                term.rest(untilNextSecond());
             }
         }
         return OptionalInt.empty();
@@ -216,8 +255,8 @@ final class ScheduledProgram {
         return true;
     }
 
-    private Instant nextDueTime() {
-        return Instant.ofEpochSecond(definition.schedule().after(time.instant().getEpochSecond()));
+    private Instant dueTimeAfter(Instant moment) {
+        return Instant.ofEpochSecond(definition.schedule().after(moment.getEpochSecond()));
     }
 
     private OptionalInt run(JobVersion version, Instant due, Membership membership, Epoch epoch, Supervision term) {
@@ -231,7 +270,9 @@ final class ScheduledProgram {
                     run,
                     wasCutOff -> endBackground(run, wasCutOff, membership, epoch));
             settle(
-                    exit.isEmpty() ? runner.cancel(membership, epoch) : recordEnd(run, exit.get(), membership, epoch),
+                    exit.isEmpty()
+                            ? recordNoStart(run, term.startFailure(), membership, epoch)
+                            : recordEnd(run, exit.get(), term.startFailure(), membership, epoch),
                     term);
             return exit.isEmpty()
                     ? OptionalInt.empty()
@@ -242,7 +283,26 @@ final class ScheduledProgram {
         }
     }
 
-    private Future<?> recordEnd(ActiveRun run, Exit exit, Membership membership, Epoch epoch) {
+    /** Nothing of the run has happened, so the next primary may start it. If there is none to try, it has failed. */
+    private Future<?> recordNoStart(ActiveRun run, Optional<String> failure, Membership membership, Epoch epoch) {
+        if (failure.isEmpty() || !membership.status().nextInLine().isEmpty()) {
+            return runner.cancel(membership, epoch);
+        }
+        alerts.accept("The run for " + run.due() + " could not be started.");
+        return runner.fail(
+                membership,
+                epoch,
+                new Mishap(JobIncidentKind.JOB_INCIDENT_KIND_FAILED, OptionalInt.empty(), errorsOf(run, failure)));
+    }
+
+    private static String errorsOf(ActiveRun run, Optional<String> startFailure) {
+        return startFailure
+                .map(reason -> (run.errorOutput() + "\ncoordctl: not started: " + reason).stripLeading())
+                .orElseGet(run::errorOutput);
+    }
+
+    private Future<?> recordEnd(
+            ActiveRun run, Exit exit, Optional<String> startFailure, Membership membership, Epoch epoch) {
         String subject = "The run for " + run.due();
         OptionalInt status = OptionalInt.of(exit.status());
         if (exit.wasCutOff()) {
@@ -265,7 +325,7 @@ final class ScheduledProgram {
                 : runner.fail(
                         membership,
                         epoch,
-                        new Mishap(JobIncidentKind.JOB_INCIDENT_KIND_FAILED, status, run.errorOutput()));
+                        new Mishap(JobIncidentKind.JOB_INCIDENT_KIND_FAILED, status, errorsOf(run, startFailure)));
     }
 
     private void beginBackground(ActiveRun run, Epoch epoch) {

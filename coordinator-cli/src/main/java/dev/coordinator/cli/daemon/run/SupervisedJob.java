@@ -12,11 +12,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** One job of a {@link JobHost}: what {@code coordctl run --schedule} does, on a thread of its own. */
+/** One job of a {@link JobHost}: what {@code coordctl run --schedule} does, in steps on the {@link JobThreads}. */
 public final class SupervisedJob {
 
     /** Delay before another attempt, if the job can't join its pool: for example, its last program is still alive. */
@@ -27,6 +29,8 @@ public final class SupervisedJob {
 
     /**
      * What a job runs, and when.
+     *
+     * @param needs what this host checks in order to know that it could start the job
      */
     public record JobSpec(
             Member member,
@@ -35,7 +39,8 @@ public final class SupervisedJob {
             Login login,
             Daemons daemons,
             Detachment detachment,
-            RunSettings settings) {}
+            RunSettings settings,
+            List<StartNeed> needs) {}
 
     private final JobHost host;
     private final Path root;
@@ -44,11 +49,12 @@ public final class SupervisedJob {
     private final ScheduledProgram program;
     private final RunConfig runConfig;
     private final Supervisor supervisor;
-    private final Thread thread;
+    private final Steps steps = new Steps();
 
     private Member member;
     private Optional<RunExecution> execution = Optional.empty();
     private volatile boolean superseded;
+    private volatile boolean ended;
     private volatile Optional<String> survivorOfEarlierProcess = Optional.empty();
 
     SupervisedJob(
@@ -72,14 +78,19 @@ public final class SupervisedJob {
                 new RestartPolicy(
                         RestartPolicy.Mode.NEVER, Duration.ZERO, Duration.ZERO, 0, RandomGenerator.getDefault()),
                 Optional.of(program),
+                new StartReadiness(
+                        host.startChecker(),
+                        spec.needs(),
+                        false,
+                        alerts,
+                        host.context().time()),
                 budget,
                 host::guard,
                 StateDirectory.programLock(root, member.pool(), member.instanceId()),
                 false);
         this.supervisor =
                 new Supervisor(runConfig, reporter, alerts, host.context().time());
-        this.thread =
-                new Thread(this::runUntilItEnds, "job-" + spec.definition().name());
+        supervisor.onEvent(() -> host.threads().wake(steps));
     }
 
     private static ProcessSpec process(JobSpec spec, Path root) {
@@ -102,19 +113,23 @@ public final class SupervisedJob {
     }
 
     public void start() {
-        thread.start();
+        host.threads().add(steps);
     }
 
     /** Changes the job from its next run on. It also takes back a {@link #remove} that is not complete. */
     public synchronized void replace(JobSpec spec) {
         member = spec.member();
         program.replace(new JobVersion(spec.definition(), process(spec, root), spec.settings()));
+        runConfig.readiness().setNeeds(spec.needs());
         execution.ifPresent(each -> each.update(spec.member()));
+        host.threads().wake(steps);
     }
 
     /** Lets a current run finish, starts no other, and leaves the pool. */
     public void remove() {
         program.remove();
+        runConfig.readiness().setNeeds(List.of()); // Only an electable instance can delete the record.
+        host.threads().wake(steps);
     }
 
     /** Stops a current run, and leaves the pool. A second call kills the run. */
@@ -145,7 +160,7 @@ public final class SupervisedJob {
     }
 
     public boolean hasEnded() {
-        return !thread.isAlive();
+        return ended;
     }
 
     /** Whether it has ended because another process has taken its instance id, or an operator has evicted it. */
@@ -153,41 +168,124 @@ public final class SupervisedJob {
         return superseded;
     }
 
-    private void runUntilItEnds() {
-        String lastFailure = "";
-        do {
+    /** The way of the job: it opens its state directory, waits a moment if it is new, joins its pool, and advances. */
+    private final class Steps implements JobThreads.Stepper {
+
+        private Optional<StateDirectory> directory = Optional.empty();
+        private Optional<RunExecution.SteppedIncarnation> incarnation = Optional.empty();
+        private OptionalLong waitsUntilNanos = OptionalLong.empty();
+        private boolean hasFailed;
+        private String lastRejection = "";
+
+        @Override
+        public boolean needsStep() {
+            return incarnation
+                    .filter(joined -> joined.isNewlyRegistered() || program.isRestOver(joined.membership()))
+                    .isPresent();
+        }
+
+        @Override
+        public boolean step() {
+            boolean continues = false;
             try {
-                runOnce();
-                return;
-            } catch (RunRejectedException e) {
-                survivorOfEarlierProcess = e instanceof RunRejectedException.EarlierProgramLives
-                        ? Optional.ofNullable(e.getMessage())
-                        : Optional.empty();
-                if (!lastFailure.equals(e.getMessage())) {
-                    lastFailure = String.valueOf(e.getMessage());
-                    alerts.accept(lastFailure + " Trying again.");
+                continues = tryStep();
+                return continues;
+            } finally {
+                if (!continues) {
+                    end();
                 }
+            }
+        }
+
+        private boolean tryStep() {
+            if (incarnation.isEmpty() && supervisor.awaitEndingSignal(Duration.ZERO)) {
+                return false;
+            }
+            if (waitsUntilNanos.stream().anyMatch(until -> host.context().time().nanoTime() - until < 0)) {
+                return true;
+            }
+            try {
+                return !hasFailed && (incarnation.isPresent() ? advance() : join());
+            } catch (RunRejectedException e) {
+                reportRejection(e);
             } catch (IOException | InterruptedException | RuntimeException e) {
                 alerts.accept("This host has left the pool of the job after an error: " + e);
-                supervisor.awaitEndingSignal(RETRY_DELAY);
-                return;
+                hasFailed = true;
             }
-        } while (!supervisor.awaitEndingSignal(RETRY_DELAY));
-    }
+            release();
+            waitFor(RETRY_DELAY);
+            return true;
+        }
 
-    private void runOnce() throws IOException, InterruptedException {
-        Member first = currentMember();
-        host.restoreRoot(root);
-        try (StateDirectory directory = StateDirectory.open(root, first.pool(), first.instanceId(), reporter)) {
-            if (directory.isNew() && supervisor.awaitEndingSignal(firstDelay(first))) {
-                return;
+        private boolean join() throws IOException, InterruptedException {
+            if (directory.isEmpty()) {
+                Member first = currentMember();
+                host.restoreRoot(root);
+                directory = Optional.of(StateDirectory.open(root, first.pool(), first.instanceId(), reporter));
+                if (directory.get().isNew()) {
+                    waitFor(firstDelay(first));
+                    return true;
+                }
             }
-            int status = newExecution(directory).executeBesideOthers(supervisor, runConfig, host.coordinator());
+            incarnation = newExecution(directory.get()).joinBesideOthers(supervisor, runConfig, host.coordinator());
+            return incarnation.isPresent() && advance();
+        }
+
+        private boolean advance() throws IOException {
+            OptionalInt status = incarnation.orElseThrow().advance();
+            if (status.isEmpty()) {
+                if (supervisor.awaitsLongerLease()) {
+                    host.threads().wakeAfter(TermProcesses.POLL_INTERVAL, this);
+                }
+                return true;
+            }
+            leavePool();
             if (program.hasLeft()) {
-                directory.deleteFiles();
-            } else if (status == ExitStatus.SUPERSEDED.code() && !supervisor.awaitEndingSignal(Duration.ZERO)) {
+                directory.orElseThrow().deleteFiles();
+            } else if (status.getAsInt() == ExitStatus.SUPERSEDED.code()
+                    && !supervisor.awaitEndingSignal(Duration.ZERO)) {
                 superseded = true;
                 alerts.accept("This instance was evicted or replaced. It runs the job again after a restart.");
+            }
+            return false;
+        }
+
+        private void waitFor(Duration delay) {
+            waitsUntilNanos = OptionalLong.of(host.context().time().nanoTime() + delay.toNanos());
+            host.threads().wakeAfter(delay, this);
+        }
+
+        private void reportRejection(RunRejectedException e) {
+            survivorOfEarlierProcess = e instanceof RunRejectedException.EarlierProgramLives
+                    ? Optional.ofNullable(e.getMessage())
+                    : Optional.empty();
+            if (!lastRejection.equals(e.getMessage())) {
+                lastRejection = String.valueOf(e.getMessage());
+                alerts.accept(lastRejection + " Trying again.");
+            }
+        }
+
+        private void leavePool() {
+            Optional<RunExecution.SteppedIncarnation> joined = incarnation;
+            incarnation = Optional.empty();
+            joined.ifPresent(RunExecution.SteppedIncarnation::close);
+        }
+
+        private void release() {
+            Optional<StateDirectory> opened = directory;
+            directory = Optional.empty();
+            try {
+                leavePool();
+            } finally {
+                opened.ifPresent(StateDirectory::close);
+            }
+        }
+
+        private void end() {
+            try {
+                release();
+            } finally {
+                ended = true;
             }
         }
     }

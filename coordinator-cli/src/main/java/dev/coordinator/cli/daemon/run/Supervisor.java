@@ -24,7 +24,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Supervisor that runs the program while the local lease is held. It runs on one thread; other threads report events.
+ * Supervisor that runs the program while the local lease is held. One thread at a time lets it {@link #advance}; other
+ * threads report events.
  *
  * <p>A lease that is still held is released only when no process of the program is alive: {@link #onStandby} waits for
  * that.
@@ -41,6 +42,12 @@ final class Supervisor implements PrimaryListener {
 
     /** After a signal to exit, how long coordctl still waits for the cluster to confirm the record of its job. */
     private static final Duration LAST_WRITE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** How long a run is tried whose process the host can't start. Meanwhile it is shown as running. */
+    private static final Duration RUN_START_TIMEOUT = Duration.ofSeconds(15);
+
+    /** Longest wait for the cause of a failed start, and for the cluster to receive it. */
+    private static final Duration START_REPORT_TIMEOUT = Duration.ofSeconds(5);
 
     /**
      * Reason for the end of the program if the host could not start it while the lease lasted, or its guard was killed.
@@ -65,7 +72,9 @@ final class Supervisor implements PrimaryListener {
     private boolean killNow;
     private boolean superseded;
     private Optional<String> rejection = Optional.empty();
-    private boolean serving;
+    private Optional<PrimaryTerm> currentTerm = Optional.empty();
+    private boolean awaitsLongerLease;
+    private Runnable onEvent = () -> {};
     private boolean disguisesWork;
     private Optional<DaemonReport> daemonReport = Optional.empty();
     private LeaseDurationEstimate leaseDurations = new LeaseDurationEstimate();
@@ -85,15 +94,15 @@ final class Supervisor implements PrimaryListener {
     @Override
     public synchronized void onPrimary(Epoch epoch) {
         grantedEpoch = Optional.of(epoch);
-        notifyAll();
+        wake();
     }
 
     @Override
     public synchronized void onStandby(StandbyReason reason) {
         grantedEpoch = Optional.empty();
         standbyReason = reason;
-        notifyAll();
-        while (serving) {
+        wake();
+        while (currentTerm.isPresent()) {
             pause(POLL_INTERVAL);
         }
     }
@@ -101,13 +110,13 @@ final class Supervisor implements PrimaryListener {
     @Override
     public synchronized void onSuperseded(Successor successor) {
         superseded = true;
-        notifyAll();
+        wake();
     }
 
     @Override
     public synchronized void onRejected(String message) {
         rejection = Optional.of(message);
-        notifyAll();
+        wake();
     }
 
     /**
@@ -123,16 +132,16 @@ final class Supervisor implements PrimaryListener {
         } else {
             signals.add(name);
         }
-        notifyAll();
+        wake();
     }
 
     /** Ends the incarnation as TERM does, but only when its job has no run in progress or in the background. */
     synchronized void finishRuns() {
         runConfig.job().ifPresent(ScheduledProgram::finish);
-        if (!serving) {
+        if (currentTerm.isEmpty()) {
             endAfterLastRun();
         }
-        notifyAll();
+        wake();
     }
 
     private void endAfterLastRun() {
@@ -148,36 +157,85 @@ final class Supervisor implements PrimaryListener {
         return endingSignal.isPresent();
     }
 
+    /** Sets what else {@link #wake} does, for a caller that has no thread between two calls of {@link #advance}. */
+    synchronized void onEvent(Runnable action) {
+        onEvent = action;
+    }
+
     /**
      * Runs until a signal ends the incarnation, the program has ended permanently, or another one has replaced it.
      *
-     * @param onIdle called periodically while there is nothing to run
+     * @param onIdle called periodically while this instance has no lease to use
      * @return the exit status
      */
     synchronized int supervise(Membership membership, Runnable onIdle, ProgramFiles files) {
+        Registration reports = reportTo(membership);
+        try (reports) {
+            OptionalInt status = advance(membership, onIdle, files);
+            while (status.isEmpty()) {
+                pause(timeToRest());
+                status = advance(membership, onIdle, files);
+            }
+            return status.getAsInt();
+        }
+    }
+
+    /** Reports the state of this host through the membership, until the registration is closed. Call it before {@link #advance}. */
+    synchronized Registration reportTo(Membership membership) {
         daemonReport = Optional.of(new DaemonReport(membership, reporter, alerts));
-        while (endingSignal.isEmpty() && !superseded && !isJobGone(membership)) {
+        return runConfig.readiness().reportTo(membership);
+    }
+
+    /**
+     * Does all that is to be done now. It returns on a standby, and between the runs of a job.
+     *
+     * @return the exit status if the incarnation has ended
+     */
+    synchronized OptionalInt advance(Membership membership, Runnable onIdle, ProgramFiles files) {
+        daemonReport.ifPresent(DaemonReport::refresh);
+        if (currentTerm.isEmpty() && !hasEnded(membership)) {
             if (rejection.isPresent()) {
                 throw MemberOptions.rejection(rejection.get());
             }
             onIdle.run();
-            Optional<Lease> lease = grantedEpoch.flatMap(epoch -> held(membership, epoch));
-            lease.ifPresent(leaseDurations::observe);
-            if (lease.isPresent() && !released.equals(grantedEpoch) && leavesTimeToRun(lease.get())) {
-                OptionalInt status = serve(membership, lease.get().epoch(), files);
-                if (status.isPresent()) {
-                    return status.getAsInt();
-                }
-                leaseDurations = new LeaseDurationEstimate();
-            }
-            signals.clear();
-            if (runConfig.job().filter(ScheduledProgram::hasFinished).isPresent()) {
-                endAfterLastRun();
-                break;
-            }
-            pause(lease.isPresent() ? POLL_INTERVAL : REST_INTERVAL);
+            beginTermIfPossible(membership, files);
         }
-        return superseded ? ExitStatus.SUPERSEDED.code() : signalExitStatus();
+        OptionalInt status = currentTerm.map(this::serve).orElse(OptionalInt.empty());
+        if (status.isPresent() || currentTerm.isPresent()) {
+            return status;
+        }
+        signals.clear();
+        if (runConfig.job().filter(ScheduledProgram::hasFinished).isPresent()) {
+            endAfterLastRun();
+        }
+        return hasEnded(membership)
+                ? OptionalInt.of(superseded ? ExitStatus.SUPERSEDED.code() : signalExitStatus())
+                : OptionalInt.empty();
+    }
+
+    private boolean hasEnded(Membership membership) {
+        return endingSignal.isPresent() || superseded || isJobGone(membership);
+    }
+
+    private void beginTermIfPossible(Membership membership, ProgramFiles files) {
+        Optional<Lease> lease = grantedEpoch.flatMap(epoch -> held(membership, epoch));
+        lease.ifPresent(leaseDurations::observe);
+        awaitsLongerLease = lease.isPresent();
+        if (lease.isPresent() && !released.equals(grantedEpoch) && leavesTimeToRun(lease.get())) {
+            currentTerm = Optional.of(new PrimaryTerm(membership, lease.get().epoch(), files));
+        }
+    }
+
+    /** Whether it has a lease that it can't use yet, and so must {@link #advance} again very soon. */
+    synchronized boolean awaitsLongerLease() {
+        return currentTerm.isEmpty() && awaitsLongerLease;
+    }
+
+    private Duration timeToRest() {
+        return currentTerm
+                .flatMap(term -> runConfig.job())
+                .map(ScheduledProgram::untilNextSecond)
+                .orElse(awaitsLongerLease ? POLL_INTERVAL : REST_INTERVAL);
     }
 
     private boolean isJobGone(Membership membership) {
@@ -189,37 +247,34 @@ final class Supervisor implements PrimaryListener {
         return Signals.status(endingSignal.orElse("TERM"));
     }
 
-    /** Runs the program for one epoch, or until the lease is about to end. */
-    private OptionalInt serve(Membership membership, Epoch epoch, ProgramFiles files) {
-        serving = true;
-        served = Optional.of(epoch);
-        reporter.accept("Primary, epoch " + epoch + ".");
-        PrimaryTerm term = new PrimaryTerm(membership, epoch, files);
+    /** Runs the program until the term ends, or until its job can rest. */
+    private OptionalInt serve(PrimaryTerm term) {
+        boolean rests = false;
         try {
-            runConfig.onPrimary().ifPresent(hook -> term.runOnPrimaryHook(hook.forLease(epoch.toString(), "GRANTED")));
+            term.beginOnce();
             OptionalInt status = runConfig
                     .job()
-                    .map(job -> job.serve(membership, epoch, term))
+                    .map(job -> job.serve(term.membership, term.epoch, term))
                     .orElseGet(term::run);
-            String ended = runConfig.job().isPresent() ? "The schedule has stopped" : "The program has ended";
-            reporter.accept(ended + ", epoch " + epoch + ": " + term.stopReason() + ".");
-            runConfig
-                    .onStandby()
-                    .ifPresent(hook -> runOnStandbyHook(hook.forLease(epoch.toString(), term.stopReason()), files));
-            if (term.stopReason().equals(UNGUARDED)) {
-                reporter.accept(
-                        "This host could not start the program in time, or its guard was killed; handing the lease over.");
-                released = Optional.of(epoch);
-                membership.release();
+            rests = runConfig.job().filter(ScheduledProgram::isResting).isPresent();
+            if (!rests) {
+                term.end(status.isPresent());
             }
             return status;
         } finally {
-            try {
-                term.processes.killBackground();
-            } finally {
-                serving = false;
-                notifyAll();
+            if (!rests) {
+                leave(term);
             }
+        }
+    }
+
+    private void leave(PrimaryTerm term) {
+        try {
+            term.processes.killBackground();
+        } finally {
+            currentTerm = Optional.empty();
+            leaseDurations = new LeaseDurationEstimate();
+            wake();
         }
     }
 
@@ -285,6 +340,7 @@ final class Supervisor implements PrimaryListener {
     /** Ends the current pause. */
     synchronized void wake() {
         notifyAll();
+        onEvent.run();
     }
 
     /** Waits, and releases the monitor so that other threads can report events. */
@@ -308,6 +364,10 @@ final class Supervisor implements PrimaryListener {
         private final Membership membership;
         private final Epoch epoch;
         private final TermProcesses processes;
+        private final ProgramFiles files;
+        private boolean hasBegun;
+
+        /** Reason for the end of the program; empty while it may run. */
         private String stopReason = "";
 
         PrimaryTerm(Membership membership, Epoch epoch, ProgramFiles files) {
@@ -322,16 +382,42 @@ final class Supervisor implements PrimaryListener {
                     time);
             this.membership = membership;
             this.epoch = epoch;
+            this.files = files;
         }
 
-        /** Reason for the end of the program; empty while it may run. */
-        String stopReason() {
-            return stopReason;
+        void beginOnce() {
+            if (hasBegun) {
+                return;
+            }
+            hasBegun = true;
+            served = Optional.of(epoch);
+            reporter.accept("Primary, epoch " + epoch + ".");
+            runConfig.readiness().beginTerm();
+            runConfig.onPrimary().ifPresent(hook -> runOnPrimaryHook(hook.forLease(epoch.toString(), "GRANTED")));
+        }
+
+        /** @param isLast whether the incarnation ends with it */
+        void end(boolean isLast) {
+            String ended = runConfig.job().isPresent() ? "The schedule has stopped" : "The program has ended";
+            reporter.accept(ended + ", epoch " + epoch + ": " + stopReason + ".");
+            runConfig
+                    .onStandby()
+                    .ifPresent(hook -> runOnStandbyHook(hook.forLease(epoch.toString(), stopReason), files));
+            if (runConfig.readiness().endTerm() || stopReason.equals(UNGUARDED)) {
+                reporter.accept(
+                        "This host could not start the program, or its guard was killed; handing the lease over.");
+                released = Optional.of(epoch);
+                membership.release();
+                if (isLast) { // The request to leave the pool carries no report.
+                    awaitBriefly(runConfig.readiness()::isDelivered);
+                }
+            }
         }
 
         /** Runs the on-primary hook. The program is started whatever its result. */
         void runOnPrimaryHook(ProcessSpec hook) {
-            Optional<GuardedProcess> ended = keepTrying(() -> processes.runToEnd(hook, runConfig.hookTimeout()));
+            Optional<GuardedProcess> ended =
+                    keepTrying(() -> processes.runToEnd(hook, runConfig.hookTimeout()), NO_TIMEOUT);
             ended.filter(process -> process.exitStatus() != 0)
                     .ifPresent(process ->
                             reporter.accept("The on-primary hook exited with " + process.exitStatus() + "."));
@@ -343,7 +429,9 @@ final class Supervisor implements PrimaryListener {
             while (true) {
                 long started = uptimeClock.hundredths();
                 ProcessSpec program = runConfig.program().forLease(epoch.toString(), cause);
-                Optional<GuardedProcess> ended = keepTrying(() -> processes.runToEnd(inspect(program), NO_TIMEOUT));
+                Optional<GuardedProcess> ended =
+                        keepTrying(() -> processes.runToEnd(inspect(program), NO_TIMEOUT), NO_TIMEOUT);
+                ended.ifPresent(this::noteStart);
                 // If this process was frozen, it notices the end of the lease and an earlier exit at the same time.
                 boolean hasExitedByItself =
                         ended.filter(process -> !process.wasCutOff()).isPresent() && !superseded && !isLast();
@@ -387,9 +475,43 @@ final class Supervisor implements PrimaryListener {
         @Override
         public Optional<ScheduledProgram.Exit> runCommand(
                 ProcessSpec program, ActiveRun run, Consumer<Boolean> onBackgroundEnd) {
-            return keepTrying(() -> processes.runCommand(inspect(program), run, onBackgroundEnd))
-                    .map(ended ->
-                            new ScheduledProgram.Exit(ended.exitStatus(), ended.wasCutOff(), backgroundOf(ended)));
+            Optional<GuardedProcess> process =
+                    keepTrying(() -> processes.runCommand(inspect(program), run, onBackgroundEnd), RUN_START_TIMEOUT);
+            Optional<ScheduledProgram.Exit> exit = process.map(
+                    ended -> new ScheduledProgram.Exit(ended.exitStatus(), ended.wasCutOff(), backgroundOf(ended)));
+            process.ifPresent(this::noteStart);
+            startFailure().ifPresent(reason -> stopFor(UNGUARDED));
+            return exit;
+        }
+
+        @Override
+        public Optional<String> startFailure() {
+            return runConfig.readiness().failure();
+        }
+
+        private void noteStart(GuardedProcess ended) {
+            startFailureOf(ended).ifPresentOrElse(runConfig.readiness()::failed, runConfig.readiness()::succeeded);
+        }
+
+        /**
+         * The guard knows whether it could run the program. But that may be a shell, which exits with 126 or 127 if it
+         * can't run the command. So may any program, so these statuses count only with a visible cause.
+         */
+        private Optional<String> startFailureOf(GuardedProcess ended) {
+            if (ended.startFailure().isPresent()) {
+                return ended.startFailure();
+            }
+            if (ended.wasCutOff() || (ended.exitStatus() != 126 && ended.exitStatus() != 127)) {
+                return Optional.empty();
+            }
+            CompletableFuture<Optional<String>> obstacle = runConfig.readiness().findObstacle();
+            awaitBriefly(obstacle::isDone);
+            return obstacle.getNow(Optional.empty());
+        }
+
+        void awaitBriefly(BooleanSupplier isDone) {
+            long start = time.nanoTime();
+            await(() -> isDone.getAsBoolean() || time.since(start).compareTo(START_REPORT_TIMEOUT) >= 0);
         }
 
         private ScheduledProgram.Leftovers backgroundOf(GuardedProcess ended) {
@@ -434,13 +556,13 @@ final class Supervisor implements PrimaryListener {
         }
 
         /**
-         * Runs one process. If this host can't start it, tries again until the current lease ends: a failure to start is
-         * not an exit of the program.
+         * Runs one process. If this host can't start it, tries again for this time, or until the current lease
+         * ends: a failure to start is not an exit of the program.
          *
          * @return empty if it had to stop before it was started, or could not be started
          */
-        private Optional<GuardedProcess> keepTrying(ProcessStart start) {
-            long lastTry = currentDeadlines().stopAt();
+        private Optional<GuardedProcess> keepTrying(ProcessStart start, Duration longest) {
+            long lastTry = Math.min(currentDeadlines().stopAt(), uptimeClock.hundredths() + longest.toMillis() / 10);
             while (!mustStop(currentDeadlines())) {
                 try {
                     GuardedProcess ended = start.run();
@@ -449,9 +571,13 @@ final class Supervisor implements PrimaryListener {
                     }
                 } catch (IOException e) {
                     reporter.accept("This host can't start the program or hook now, trying again: " + e.getMessage());
+                    runConfig.readiness().failed(String.valueOf(e.getMessage()));
                 }
                 if (uptimeClock.hundredths() >= lastTry) {
                     stopFor(UNGUARDED);
+                }
+                if (stopReason.equals(UNGUARDED) && startFailure().isEmpty()) {
+                    runConfig.readiness().failed("its guard did not start in time");
                 }
                 if (mustStopWithin(RETRY_DELAY)) {
                     break;

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 
 /**
  * The processes of one epoch as primary: the program or hook in the foreground, and earlier runs of a job that still work in
- * the background. Each has its own guard. All methods run on the thread of the {@link Supervisor}.
+ * the background. Each has its own guard. All methods run under the monitor of the {@link Supervisor}.
  *
  * <p>No method returns a process as ended while its work lives, however long that takes. So the lease is
  * never released before the work has ended.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.entry;
 
 import com.google.common.hash.Hashing;
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
+import dev.coordinator.cli.daemon.run.Daemons;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -219,6 +220,29 @@ final class CrontabParserTest {
     void anEmptyFileIsAnErrorButOneWithOnlyCommentsIsNot() {
         assertThatIllegalArgumentException().isThrownBy(() -> parse("")).withMessageContaining("the file is empty");
         assertThat(parse("# No jobs.").jobs()).isEmpty();
+    }
+
+    @Test
+    void aCommentDeclaresTheDaemonsOfTheNextJobOnly() {
+        Crontab crontab = CrontabParser.parse("""
+                #Daemons : STOP\r
+                # name: report
+                @daily report
+                @daily other
+                # daemons: keep
+
+                # daemons: kill
+                @daily ssh host work
+                """, new Dialect(false, false, ZoneOffset.UTC));
+
+        assertThat(crontab.jobs().values())
+                .extracting(CrontabEntry::daemons)
+                .containsExactly(Optional.of(Daemons.STOP), Optional.empty(), Optional.empty());
+        assertThat(crontab.warnings())
+                .satisfiesExactly(
+                        dropped -> assertThat(dropped).startsWith("line 5: the declaration of daemons is not used"),
+                        invalid -> assertThat(invalid).startsWith("line 7: this comment declares nothing"),
+                        delegated -> assertThat(delegated).startsWith("line 8: ssh lets another process"));
     }
 
     @Test

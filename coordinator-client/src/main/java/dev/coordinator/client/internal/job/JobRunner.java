@@ -82,6 +82,9 @@ public final class JobRunner {
     /** The checkpoints as last read. */
     private Checkpoints known = Checkpoints.NONE;
 
+    /** The epoch in which the latest {@link #advance} has found nothing to do; empty if it has found something. */
+    private Optional<Epoch> idleIn = Optional.empty();
+
     private Instant rejectedAt = Instant.MIN;
     private String rejection = "";
 
@@ -196,6 +199,7 @@ public final class JobRunner {
             channel = provider.jobChannel();
         }
         channel.describe(description);
+        idleIn = Optional.empty();
         Instant now = time.instant();
         if (!now.isBefore(rejectedAt) && now.isBefore(rejectedAt.plus(RETRY_DELAY))) {
             return NO_WRITE;
@@ -221,7 +225,15 @@ public final class JobRunner {
         if (step.isPresent()) {
             return commitStep(membership, epoch, step.get(), stored.orElse(""), now.getEpochSecond());
         }
+        idleIn = Optional.of(epoch).filter(any -> !hasChanged);
         return hasChanged ? shrinkHistory(membership, epoch, stored.orElseThrow()) : NO_WRITE;
+    }
+
+    /** Whether {@link #advance} can wait until the next due time. This is much cheaper than that call. */
+    public boolean isIdle(Membership membership) {
+        return idleIn.flatMap(epoch -> read(membership, epoch))
+                .filter(known::equals)
+                .isPresent();
     }
 
     private CompletableFuture<?> commitStep(Membership membership, Epoch epoch, JobStep step, String before, long now) {
