@@ -9,6 +9,7 @@ import dev.coordinator.cli.command.ErrorReporter;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.GlobalOptions;
 import dev.coordinator.cli.text.JsonObjectBuilder;
+import dev.coordinator.common.launch.Preloader;
 import dev.coordinator.common.text.SpellingSuggestion;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -119,7 +120,9 @@ public final class Coordctl {
 
     public static void main(String[] arguments) {
         SilentLogging.configure();
-        ProcessEnvironment.exit(new Coordctl(ProcessEnvironment.current()).run(arguments));
+        Environment environment = ProcessEnvironment.current();
+        Preloader.start(environment.time(), List.of());
+        ProcessEnvironment.exit(new Coordctl(environment).run(arguments));
     }
 
     @Command(
@@ -149,8 +152,8 @@ public final class Coordctl {
     static final class RootCommand extends CommandGroup {}
 
     /**
-     * Logging configuration that discards everything but the warnings about TLS files: coordctl reports the errors of
-     * gRPC and Netty in its own messages.
+     * Logging configuration that discards everything but the warnings about TLS files and about a lease that was not
+     * released: coordctl reports the errors of gRPC and Netty in its own messages.
      *
      * <p>Java instantiates this class when something is logged for the first time. Configuring the loggers at the start
      * instead would need a tenth of a command's run time.
@@ -162,6 +165,8 @@ public final class Coordctl {
         private static final String SETTINGS = """
                 dev.coordinator.client.tls.level=WARNING
                 dev.coordinator.client.tls.handlers=java.util.logging.ConsoleHandler
+                dev.coordinator.client.Membership.level=WARNING
+                dev.coordinator.client.Membership.handlers=java.util.logging.ConsoleHandler
                 java.util.logging.SimpleFormatter.format=Warning: %5$s%n
                 """;
 

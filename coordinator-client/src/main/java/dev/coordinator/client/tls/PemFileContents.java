@@ -13,7 +13,9 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
@@ -24,6 +26,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Content of the TLS files at one moment, from which SSL contexts are created. */
 record PemFileContents(Optional<String> authorities, Optional<String> certificate, Optional<String> key) {
+
+    private static final AtomicReference<X509ExtendedTrustManager> LATEST_OF_JAVA = new AtomicReference<>();
 
     static PemFileContents read(ClientTls tls) {
         return new PemFileContents(
@@ -73,15 +77,24 @@ record PemFileContents(Optional<String> authorities, Optional<String> certificat
         }
     }
 
-    private X509ExtendedTrustManager trusted(ClientTls tls) {
+    X509ExtendedTrustManager trusted(ClientTls tls) {
         try {
             KeyStore store = authorities.isPresent() ? store(tls, authorities.get()) : null;
             TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             factory.init(store);
-            return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+            X509ExtendedTrustManager loaded = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+            return authorities.isPresent() ? loaded : orEarlierOfJava(loaded);
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("this Java can't check certificates", e);
         }
+    }
+
+    /** After an update has removed the folder of the running Java, it finds no authorities, and reports no error. */
+    private static X509ExtendedTrustManager orEarlierOfJava(X509ExtendedTrustManager loaded) {
+        if (loaded.getAcceptedIssuers().length > 0) {
+            LATEST_OF_JAVA.set(loaded);
+        }
+        return Objects.requireNonNullElse(LATEST_OF_JAVA.get(), loaded);
     }
 
     private static KeyStore store(ClientTls tls, String authorities) throws GeneralSecurityException, IOException {

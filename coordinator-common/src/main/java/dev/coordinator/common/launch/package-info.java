@@ -1,4 +1,4 @@
-/** Programs that the launch scripts of nodes and coordctl run. */
+/** Start of a node or of coordctl: its class archive, and the files that it needs from Java. */
 @NullMarked
 package dev.coordinator.common.launch;
 

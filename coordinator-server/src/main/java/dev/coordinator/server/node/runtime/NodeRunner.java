@@ -1,5 +1,6 @@
 package dev.coordinator.server.node.runtime;
 
+import dev.coordinator.common.launch.Preloader;
 import dev.coordinator.server.api.call.DefaultLease;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.NodeConfiguration;
@@ -9,11 +10,14 @@ import dev.coordinator.server.node.command.ServerVersion;
 import dev.coordinator.server.replication.FailStop;
 import dev.coordinator.time.Time;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,6 +90,8 @@ public final class NodeRunner {
                 ServerVersion.current());
         LogQueue.STANDARD_OUTPUT.flush(LAST_LINES);
         started.run();
+        // Java's authorities for webhooks and issuers, and its native library for the metrics.
+        Preloader.start(time, List.of(SSLContext::getDefault, ManagementFactory::getOperatingSystemMXBean));
         stopped.await();
         return ServerExitStatus.OK;
     }
