@@ -62,7 +62,7 @@ final class BackgroundLog {
         }
     }
 
-    /** Returns a future that completes when all earlier messages are written. For tests. */
+    /** Returns a future that completes when all earlier messages are written, unless too many wait. */
     static CompletableFuture<Void> flush() {
         return CompletableFuture.runAsync(() -> {}, WRITER);
     }

@@ -49,6 +49,9 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
     private static final int MAX_NOTICES = 100;
     private static final BackgroundLog LOG = new BackgroundLog(DefaultMembership.class);
 
+    /** For a lease that was not released. coordctl shows this log, and not the one above. */
+    private static final BackgroundLog RELEASE_LOG = new BackgroundLog(Membership.class);
+
     private final InstanceIncarnation instanceIncarnation;
     private final RecordedIncarnation recordedIncarnation;
     private final ClientHost host;
@@ -91,6 +94,8 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
     private CompletableFuture<Void> applicationStopped = CompletableFuture.completedFuture(null);
     /** Incomplete while the state directory is being unlocked, which {@link #close} waits for. */
     private volatile CompletableFuture<Void> unlocked = CompletableFuture.completedFuture(null);
+
+    private volatile CompletableFuture<Void> warningWritten = CompletableFuture.completedFuture(null);
 
     DefaultMembership(
             InstanceIncarnation instanceIncarnation,
@@ -510,11 +515,22 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
                 unlockWhenStopped();
                 return;
             }
-            Future<?> unused =
-                    eventLoop.schedule(closeTimeout, () -> apply(now -> stateMachine.abandon(StandbyReason.CLOSED)));
+            Future<?> unused = eventLoop.schedule(closeTimeout, () -> apply(now -> abandonLeave()));
             apply(stateMachine::leave);
             taskRunners.forEach(PrimaryTaskRunner::endIfExiting);
         });
+    }
+
+    private List<Effect> abandonLeave() {
+        if (stateMachine.hasUnreleasedLease()) {
+            RELEASE_LOG.log(
+                    Level.WARNING,
+                    "{0} has stopped, but no node has confirmed the release of its lease. A standby may have to wait until"
+                            + " the lease expires",
+                    instanceIncarnation);
+            warningWritten = BackgroundLog.flush(); // The process may exit right after the close.
+        }
+        return stateMachine.abandon(StandbyReason.CLOSED);
     }
 
     boolean isCallbackThread() {
@@ -524,7 +540,8 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
 
     /** Isn't interruptible: shutdown code often runs on an interrupted thread, and must still release the lease. */
     void awaitTermination() {
-        CompletableFuture<Void> closed = termination.thenCompose(ended -> unlocked);
+        CompletableFuture<Void> closed =
+                termination.thenCompose(ended -> CompletableFuture.allOf(unlocked, warningWritten));
         boolean interrupted = Thread.interrupted();
         for (boolean waits = true; waits; ) {
             try {

@@ -306,6 +306,11 @@ final class MembershipStateMachine {
         return takeEffects();
     }
 
+    /** Whether the cluster may still assign a lease to this incarnation, as far as it knows. */
+    boolean hasUnreleasedLease() {
+        return !(localLease instanceof NotHeld);
+    }
+
     /** Ends the membership without a further request. A lease that the cluster still knows expires. */
     List<Effect> abandon(StandbyReason reason) {
         if (!ended) {

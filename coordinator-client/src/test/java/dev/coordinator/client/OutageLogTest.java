@@ -87,6 +87,30 @@ final class OutageLogTest {
     }
 
     @Test
+    void releaseThatNoNodeConfirmsIsLoggedBeforeTheCloseReturns() throws Exception {
+        Coordinator coordinator;
+        try (FakeNode node = new FakeNode()) {
+            node.script = request -> Optional.of(
+                    request.getInstanceId().equals(MEMBER.instanceId())
+                            ? Scenario.primary(7, 600_000)
+                            : Scenario.standby());
+            coordinator =
+                    client.connect(Coordinator.to(List.of(node.endpoint())).closeTimeout(Duration.ofMillis(500)));
+            Membership primary = coordinator.join(MEMBER);
+            coordinator.join(Member.of("billing", "billing-2"));
+            await().until(primary::isPrimary);
+        }
+
+        coordinator.close();
+
+        assertThat(logged)
+                .filteredOn(line -> line.contains("no node has confirmed the release"))
+                .singleElement()
+                .asString()
+                .startsWith("WARNING pool=billing instance=billing-1 ");
+    }
+
+    @Test
     void oneNodeOfSeveralMayBeDown() {
         List<Endpoint> endpoints = Endpoint.parseAll("n1,n2");
         OutageLog log = new OutageLog(endpoints);
