@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.net.JarURLConnection;
 import java.net.URL;
 import java.net.URLConnection;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -51,10 +52,9 @@ final class NativeLibraries {
         List<String> reasons = new ArrayList<>();
         if (loadFrom(folder, reasons)) {
             loaded = true;
-            for (String property : List.of("io.netty.native.workdir", "jna.tmpdir")) {
-                if (System.getProperty(property) == null) {
-                    System.setProperty(property, folder.toString());
-                }
+            System.getProperties().putIfAbsent("jna.tmpdir", folder.toString());
+            if (System.getProperties().putIfAbsent("io.netty.native.workdir", folder.toString()) == null) {
+                keepLibrariesOfNetty(folder);
             }
         } else {
             loaded = loadFromTemporaryFolder(reasons);
@@ -63,6 +63,21 @@ final class NativeLibraries {
             throw RaftStartException.ofMachine("RocksDB's native library can't be loaded: " + String.join("; ", reasons)
                     + ". It needs 20 MB in a directory that is not mounted noexec: node.data_dir, or the value of the"
                     + " environment variable ROCKSDB_SHAREDLIB_DIR");
+        }
+    }
+
+    /**
+     * By default Netty deletes a library after loading it, and needrestart then takes the process for outdated. Each start
+     * unpacks them under new names, so this removes those of a killed process.
+     */
+    private static void keepLibrariesOfNetty(Path folder) {
+        try (DirectoryStream<Path> earlier = Files.newDirectoryStream(folder, "libnetty_*.so")) {
+            for (Path library : earlier) {
+                Files.deleteIfExists(library);
+            }
+            System.getProperties().putIfAbsent("io.netty.native.deleteLibAfterLoading", "false");
+        } catch (IOException notRemoved) {
+            // Netty's default applies, so that no more files pile up.
         }
     }
 
