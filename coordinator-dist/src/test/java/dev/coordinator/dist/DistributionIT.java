@@ -168,7 +168,13 @@ final class DistributionIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"coordinator-server.service", "coordctl-run@.service", "coordctl-cron@.service"})
+    @ValueSource(
+            strings = {
+                "coordinator-server.service",
+                "coordctl-agent.service",
+                "coordctl-run@.service",
+                "coordctl-cron@.service"
+            })
     void systemdUnitsAreValid(String name) throws Exception {
         Path unit = product.file("deploy/systemd/" + name);
         assertThat(unit).isNotEmptyFile();

@@ -82,6 +82,7 @@ final class LaunchScriptsTest {
                 .split("ExecStart=/bin/sh -c '", 2)[1]
                 .split("'", 2)[0]
                 .replace("$$", "$")
+                .replaceFirst("test -x \\S+", "true")
                 .replaceFirst("exec \\S+", "echo");
 
         Ended named = run(Map.of(), "sh", "-c", "uname() { echo web1; }; " + command, "billing");

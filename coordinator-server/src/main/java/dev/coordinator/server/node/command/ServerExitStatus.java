@@ -6,7 +6,7 @@ public final class ServerExitStatus {
     /** Success. */
     public static final int OK = 0;
 
-    /** The command line or the configuration is wrong: a restart doesn't help. */
+    /** The command line or the configuration is wrong, or a file that it names can't be used at present. */
     public static final int USAGE = 2;
 
     /** The data directory or a backup was refused: an operator must look. */
