@@ -386,6 +386,12 @@
                       <configuration>true</configuration>
                       <noreplace>true</noreplace>
                     </entry>
+                    <entry>
+                      <name>/etc/needrestart/conf.d/coordinator.conf</name>
+                      <file>${project.build.directory}/package/etc/needrestart/conf.d/coordinator.conf</file>
+                      <configuration>true</configuration>
+                      <noreplace>true</noreplace>
+                    </entry>
                   </entries>
                   <beforeInstallation>
                     <file>${project.basedir}/../deploy/package/rpm/pre</file>

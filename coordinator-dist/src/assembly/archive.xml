@@ -107,6 +107,7 @@
         <include>grafana/*</include>
         <include>kubernetes/**</include>
         <include>licences/THIRD-PARTY.md</include>
+        <include>needrestart/*</include>
         <include>network/*</include>
         <include>prometheus/*</include>
         <include>systemd/*</include>

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class DebianPackageIT {
 
     private static final String CONFIGURATION = "etc/coordinator/coordinator.yaml";
+    private static final String NEEDRESTART = "etc/needrestart/conf.d/coordinator.conf";
 
     @TempDir
     private Path scratch;
@@ -29,7 +30,8 @@ final class DebianPackageIT {
         assertThat(product.run("dpkg-deb", "--raw-extract", deb.toString(), root.toString()))
                 .isEqualTo(new Ended(0, ""));
 
-        assertThat(root.resolve("DEBIAN/conffiles")).hasContent("/" + CONFIGURATION);
+        assertThat(root.resolve("DEBIAN/conffiles")).hasContent("/" + CONFIGURATION + "\n/" + NEEDRESTART);
+        assertThat(root.resolve(NEEDRESTART)).isNotEmptyFile();
         for (String script : List.of("postinst", "prerm", "postrm")) {
             Path file = root.resolve("DEBIAN").resolve(script);
             assertThat(file).isExecutable();

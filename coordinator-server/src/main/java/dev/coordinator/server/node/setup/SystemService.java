@@ -136,6 +136,17 @@ final class SystemService {
         ConfigurationFolder.createFolder(root.resolve("etc/systemd/system"));
         Files.copy(unitOfArchive(), unit);
         out.println("Created " + unit + ".");
+        keepNeedrestartFromRestarting();
+    }
+
+    /** Also without needrestart, which may be installed later. */
+    private void keepNeedrestartFromRestarting() throws IOException {
+        Path folder = root.resolve("etc/needrestart/conf.d");
+        Path rules = folder.resolve("coordinator.conf");
+        if (!Files.exists(rules, LinkOption.NOFOLLOW_LINKS)) {
+            ConfigurationFolder.createFolder(folder);
+            Files.copy(archive.resolve("deploy/needrestart/coordinator.conf"), rules);
+        }
     }
 
     private static void link(Path link, Path target) throws IOException {

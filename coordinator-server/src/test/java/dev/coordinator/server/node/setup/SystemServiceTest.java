@@ -34,6 +34,8 @@ final class SystemServiceTest {
         Files.writeString(
                 Files.createDirectories(archive.resolve("deploy/systemd")).resolve("coordinator-server.service"),
                 "unit");
+        Files.writeString(
+                Files.createDirectories(archive.resolve("deploy/needrestart")).resolve("coordinator.conf"), "rules");
         return new SystemService(
                 root,
                 archive,
@@ -59,6 +61,7 @@ final class SystemServiceTest {
                 .endsWith(
                         "systemctl enable coordinator-server.service", "systemctl restart coordinator-server.service");
         assertThat(root.resolve("etc/" + UNIT)).hasContent("unit");
+        assertThat(root.resolve("etc/needrestart/conf.d/coordinator.conf")).hasContent("rules");
         assertThat(Files.readSymbolicLink(root.resolve("opt/coordinator")))
                 .isEqualTo(root.resolve("opt/coordinator-9"));
         assertThat(root.resolve("usr/local/bin/coordctl")).isSymbolicLink();
