@@ -226,7 +226,10 @@ final class JRaftWorkarounds {
         if (!(response instanceof RequestVoteResponse vote)) {
             return response;
         }
-        boolean grants = vote.getGranted() || (request.getTerm() >= vote.getTerm() && supportsNewVoter(request));
+        // JRaft's leader grants for a moment when one follower has been silent for a timeout, although the others
+        // respond. A leader that has lost the majority steps down, and may grant then.
+        boolean grants = !isLeading()
+                && (vote.getGranted() || (request.getTerm() >= vote.getTerm() && supportsNewVoter(request)));
         if (isMember && !grants && currentLeader.current().isEmpty()) {
             hasDeniedRival = true;
         }
@@ -240,7 +243,7 @@ final class JRaftWorkarounds {
      */
     private boolean supportsNewVoter(RequestVoteRequest request) {
         Duration timeout = Duration.ofMillis(node.getOptions().getElectionTimeoutMs());
-        if (isLeading() || !currentLeader.isSilentFor(timeout)) {
+        if (!currentLeader.isSilentFor(timeout)) {
             return false;
         }
         Configuration voters = ((NodeImpl) node).getCurrentConf();

@@ -211,6 +211,16 @@ final class JRaftWorkaroundsTest {
         assertThat(workarounds.respondToPreVote(ofNewVoter, () -> DENIAL)).isEqualTo(DENIAL);
     }
 
+    @ParameterizedTest
+    @CsvSource({"STATE_LEADER, false", "STATE_TRANSFERRING, false", "STATE_FOLLOWER, true", "STATE_CANDIDATE, true"})
+    void preVoteThatJRaftGrantsStandsUnlessThisNodeLeads(State state, boolean isGranted) {
+        RequestVoteResponse grant = DENIAL.toBuilder().setGranted(true).build();
+        node.state = state;
+
+        assertThat(workarounds.respondToPreVote(voteRequest(true, 2), () -> grant))
+                .isEqualTo(isGranted ? grant : DENIAL);
+    }
+
     private static RequestVoteRequest voteRequest(boolean isPreVote, long term) {
         return RequestVoteRequest.newBuilder()
                 .setGroupId("group")
