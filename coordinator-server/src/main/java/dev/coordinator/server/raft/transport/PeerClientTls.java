@@ -4,11 +4,16 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import dev.coordinator.common.net.RateLimiter;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.tls.ListenerTls;
+import dev.coordinator.server.tls.SubjectAlternativeNames;
 import dev.coordinator.time.Time;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import java.security.cert.X509Certificate;
 import java.util.Optional;
+import java.util.function.Predicate;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLParameters;
 
 /**
  * TLS of the connections that this node opens to others.
@@ -36,15 +41,36 @@ final class PeerClientTls {
         this.logLimiter = RateLimiter.ofLogLines(time);
     }
 
-    /** Adds TLS to a connection to {@code called}. TLS itself checks that the certificate names that host. */
+    /** Adds TLS to a connection to {@code called}. The certificate must name that host. */
     void addTo(ChannelPipeline pipeline, Endpoint called, boolean isFirstAttempt) {
         Optional<SslContext> preferred =
                 boringSsl.filter(context -> isFirstAttempt && ListenerTls.usesBoringSsl(context));
-        SslHandler handler = preferred
-                .orElse(jdk)
-                .newHandler(pipeline.channel().alloc(), HostPort.withoutLastDot(called.getIp()), called.getPort());
+        SslContext context = preferred.orElse(jdk);
+        String host = HostPort.withoutLastDot(called.getIp());
+        boolean javaChecksHost = javaCanCheck(host);
+        SslHandler handler = javaChecksHost
+                ? context.newHandler(pipeline.channel().alloc(), host, called.getPort())
+                : withoutCheckOfHost(context.newHandler(pipeline.channel().alloc()));
         handler.setHandshakeTimeoutMillis(HANDSHAKE_MILLIS);
-        pipeline.addLast(
-                handler, new PeerAuthHandler(preferred.isPresent(), certificate -> true, () -> {}, logLimiter));
+        Predicate<X509Certificate> namesHost =
+                certificate -> javaChecksHost || SubjectAlternativeNames.matchesHost(certificate, host);
+        pipeline.addLast(handler, new PeerAuthHandler(preferred.isPresent(), namesHost, () -> {}, logLimiter));
+    }
+
+    /** Java rejects every certificate for a name that SNI doesn't allow, such as one of Docker's with an underscore. */
+    private static boolean javaCanCheck(String host) {
+        try {
+            return host.contains(":") || !new SNIHostName(host).getAsciiName().isEmpty();
+        } catch (IllegalArgumentException notAllowed) {
+            return false;
+        }
+    }
+
+    /** TLS still checks the chain of the certificate. */
+    private static SslHandler withoutCheckOfHost(SslHandler handler) {
+        SSLParameters parameters = handler.engine().getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("");
+        handler.engine().setSSLParameters(parameters);
+        return handler;
     }
 }
