@@ -13,9 +13,11 @@ import io.netty.handler.ssl.OpenSslSessionContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
+import io.netty.util.ReferenceCounted;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -239,6 +241,7 @@ public final class ListenerTls {
             if (kind.server()) {
                 context.replace(buildFromFilesInUse(kind));
             }
+            context.freeUnused();
         });
     }
 
@@ -345,12 +348,30 @@ public final class ListenerTls {
 
         private volatile SslContext current;
 
+        /** Earlier contexts of BoringSSL that are not freed yet. */
+        private final List<ReferenceCounted> replaced = new ArrayList<>();
+
         ReloadingSslContext(SslContext first) {
             current = first;
         }
 
-        void replace(SslContext next) {
+        synchronized void replace(SslContext next) {
+            if (current instanceof ReferenceCounted inNativeMemory) {
+                replaced.add(inNativeMemory);
+            }
             current = next;
+        }
+
+        /**
+         * Frees the replaced contexts that no connection uses. Otherwise only their finalizers would, after a full garbage
+         * collection. One that is in use must keep this reference, which its finalizer would release a second time.
+         */
+        synchronized void freeUnused() {
+            replaced.removeIf(context -> context.refCnt() == 1 && context.release());
+        }
+
+        synchronized int countReplaced() {
+            return replaced.size();
         }
 
         @Override
@@ -370,23 +391,24 @@ public final class ListenerTls {
         }
 
         @Override
-        public SSLEngine newEngine(ByteBufAllocator allocator) {
+        public synchronized SSLEngine newEngine(ByteBufAllocator allocator) {
             return current.newEngine(allocator);
         }
 
         @Override
-        public SSLEngine newEngine(ByteBufAllocator allocator, String peerHost, int peerPort) {
+        public synchronized SSLEngine newEngine(ByteBufAllocator allocator, String peerHost, int peerPort) {
             return current.newEngine(allocator, peerHost, peerPort);
         }
 
         /** The handler of BoringSSL's own context reads several records in one call. */
         @Override
-        protected SslHandler newHandler(ByteBufAllocator allocator, boolean startTls) {
+        protected synchronized SslHandler newHandler(ByteBufAllocator allocator, boolean startTls) {
             return current.newHandler(allocator);
         }
 
         @Override
-        protected SslHandler newHandler(ByteBufAllocator allocator, String peerHost, int peerPort, boolean startTls) {
+        protected synchronized SslHandler newHandler(
+                ByteBufAllocator allocator, String peerHost, int peerPort, boolean startTls) {
             return current.newHandler(allocator, peerHost, peerPort);
         }
 

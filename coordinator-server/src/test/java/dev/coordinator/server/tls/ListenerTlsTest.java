@@ -8,6 +8,7 @@ import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
 import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;
 import dev.coordinator.testing.ManualTime;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,6 +69,24 @@ final class ListenerTlsTest {
         assertThat(tls.status().loaded()).isEqualTo(time.instant());
         assertThat(tls.serverContext(List.of())).isSameAs(context);
         assertThat(context.sessionContext()).as("no earlier session is resumed").isNotSameAs(sessions);
+    }
+
+    @Test
+    void replacedContextOfBoringSslIsFreedWhenItsLastConnectionHasClosed() {
+        var context = (ListenerTls.ReloadingSslContext) tls.serverContext(List.of("h2"));
+        assertThat(ListenerTls.usesBoringSsl(context)).isTrue();
+        SSLEngine connection = context.newEngine(ByteBufAllocator.DEFAULT);
+
+        for (int round = 0; round < 3; round++) {
+            time.advance(Duration.ofSeconds(SslContextFactory.SESSION_SECONDS));
+            tls.tick();
+        }
+        assertThat(context.countReplaced()).isOne();
+
+        ReferenceCountUtil.release(connection);
+        time.advance(Duration.ofSeconds(SslContextFactory.SESSION_SECONDS));
+        tls.tick();
+        assertThat(context.countReplaced()).isZero();
     }
 
     @Test
