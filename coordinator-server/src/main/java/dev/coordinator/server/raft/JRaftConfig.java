@@ -29,6 +29,12 @@ final class JRaftConfig {
     private static final int MAX_BATCH_BYTES = 64 << 10;
 
     /**
+     * A follower fetches a snapshot in pieces of this size, one per round trip. Each must arrive within JRaft's 10 s, and
+     * delays the other responses on its connection.
+     */
+    private static final int SNAPSHOT_PIECE_BYTES = 512 << 10;
+
+    /**
      * How many entries a joining node may lack when it becomes a voter. JRaft's default of 1000 made a node without a
      * single entry a voter of most clusters immediately, and the quorum then counted a node that could not contribute.
      * The limit must exceed the number of entries in flight to a distant node under load.
@@ -86,6 +92,7 @@ final class JRaftConfig {
         options.setMaxLogsInMemoryBytes(MAX_BUFFERED_BYTES);
         options.setMaxReplicatorInflightMsgs(MAX_REQUESTS_IN_FLIGHT);
         options.setMaxBodySize(MAX_BATCH_BYTES);
+        options.setMaxByteCountPerRpc(SNAPSHOT_PIECE_BYTES);
         options.setMaxElectionDelayMs(electionJitterMillis(settings.electionTimeout()));
         return options;
     }
