@@ -31,14 +31,11 @@ public final class Preloader implements Runnable {
     }
 
     /**
-     * Starts the task. Call it before this process starts another one.
+     * Starts the task.
      *
      * @param ofProgram loads what only this program needs
      */
     public static void start(Time time, List<Callable<?>> ofProgram) {
-        // By default Java starts each process through its program jspawnhelper. An updated one refuses to serve this
-        // JVM.
-        System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
         Thread thread = new Thread(new Preloader(time, ofProgram), "preloader");
         thread.setDaemon(true);
         thread.start();
