@@ -93,6 +93,36 @@ final class ClassArchiveIT {
         assertThat(product.file("lib/coordctl-" + System.getProperty("java.version") + ".jsa"))
                 .isNotEmptyFile();
         assertThat(classesOfCoordctl("manual")).contains(OWN_CLASS_IS_SHARED);
+
+        assertStartsWithADamagedArchive("coordctl", "coordctl");
+    }
+
+    /** Damages the archive next to the jars in several ways. Each would crash Java. */
+    private void assertStartsWithADamagedArchive(String program, String name) throws Exception {
+        String archive = product.file("lib/" + name + "-" + System.getProperty("java.version") + ".jsa")
+                .toString();
+        String[] start = {
+            "env", "COORDCTL_ARCHIVE=manual", product.file("bin/" + program).toString(), "--version"
+        };
+        String overwrite = "dd if=/dev/zero of=\"$0\" bs=1M seek=1 count=30 conv=notrunc";
+        String keepTime = "; touch -r \"$0.size\" \"$0\"";
+        change(archive, "chmod u+w \"$0\"; cp -p \"$0\" \"$0.intact\"");
+
+        for (String damage : List.of("truncate -s 20M \"$0\"" + keepTime, overwrite)) {
+            change(archive, "cp -p \"$0.intact\" \"$0\"; " + damage);
+            assertThat(product.run(start).status()).as(damage).isZero();
+        }
+
+        // As a bad disk does it. Only the crash shows that.
+        change(archive, "cp -p \"$0.intact\" \"$0\"; " + overwrite + keepTime);
+        change(archive, "ulimit -c 0; ! \"$@\"", start);
+        assertThat(product.run(start).status()).isZero();
+    }
+
+    private void change(String archive, String commands, String... arguments) throws Exception {
+        Ended ended = product.run(Stream.concat(Stream.of("sh", "-ec", commands, archive), Stream.of(arguments))
+                .toArray(String[]::new));
+        assertThat(ended.status()).as(ended.output()).isZero();
     }
 
     @Test
@@ -103,6 +133,8 @@ final class ClassArchiveIT {
 
         Ended loading = product.runWith("COORDINATOR_JAVA_OPTS=-Xlog:class+load:stdout", server, "--version");
         assertThat(loading.output()).contains("dev.coordinator.server.node.Main source: shared objects file");
+
+        assertStartsWithADamagedArchive("coordinator-server", "server");
     }
 
     /** A main class among the options takes the place of the script's own. */

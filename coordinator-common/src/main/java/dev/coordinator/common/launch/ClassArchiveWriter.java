@@ -82,15 +82,28 @@ public final class ClassArchiveWriter {
                 lock.truncate(0);
                 Channels.newOutputStream(lock).write(classList(resource));
                 dump(list, draft);
-                Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString("r--r--r--"));
-                try (FileChannel content = FileChannel.open(draft)) {
-                    content.force(true);
-                }
+                finish(draft);
+                Files.deleteIfExists(archive);
+                recordSize(Path.of(archive + ".size"), Files.size(draft));
                 Files.move(draft, archive, StandardCopyOption.ATOMIC_MOVE);
             } finally {
                 Files.deleteIfExists(draft);
                 Files.deleteIfExists(list);
             }
+        }
+    }
+
+    /** The launch scripts load no archive that has another size than this record, or was changed after it. */
+    private static void recordSize(Path record, long bytes) throws IOException {
+        Files.deleteIfExists(record);
+        Files.writeString(record, bytes + "\n", StandardOpenOption.CREATE_NEW);
+        finish(record);
+    }
+
+    private static void finish(Path file) throws IOException {
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--r--r--"));
+        try (FileChannel content = FileChannel.open(file)) {
+            content.force(true);
         }
     }
 
