@@ -13,6 +13,11 @@
 {{- if not (kindIs "slice" $sites) }}
 {{- fail (printf "sites must be a list such as [fra, ams, hel], not %v. With --set, write {fra,ams,hel}." $sites) }}
 {{- end }}
+{{- range append $sites .Values.witnessSite }}
+{{- if kindIs "bool" . }}
+{{- fail (printf "A site is %v, because YAML reads words such as no and on that way. Put it in quotes, or use --set-string." .) }}
+{{- end }}
+{{- end }}
 {{- $sites = toStrings $sites }}
 {{- $witnessSite := .Values.witnessSite | default "" | toString }}
 {{- range compact (list $witnessSite) | concat $sites }}
@@ -23,8 +28,10 @@
 {{- if and $sites .Values.siteLabel }}
 {{- fail "Set sites or siteLabel, not both." }}
 {{- end }}
-{{- if and $sites (lt (len $sites) $replicas) }}
-{{- fail (printf "sites must name the site of each of the %d pods, not of %d." $replicas (len $sites)) }}
+{{- /* The site of a pod that is added later is known only when it runs. */}}
+{{- $firstPods := min $replicas .Values.nodes }}
+{{- if and $sites (lt (len $sites) $firstPods) }}
+{{- fail (printf "sites must name the site of each of the %d pods, not of %d." $firstPods (len $sites)) }}
 {{- end }}
 {{- if and $witnessSite (not .Values.siteLabel) (not (has $witnessSite $sites)) }}
 {{- fail (printf "witnessSite must be one of sites, or needs siteLabel: %s" $witnessSite) }}
@@ -58,9 +65,10 @@ spec:
               start=/opt/coordinator/deploy/container/entrypoint.sh
               {{- if $sites }}
               sites=({{ join " " $sites }})
-              export COORDINATOR_NODE_SITE=${sites[${COORDINATOR_NODE_ID##*-}]}
-              {{- else if .Values.siteLabel }}
-              # A pod without the label starts without a site, and coordctl doctor reports that.
+              SITE=${sites[${COORDINATOR_NODE_ID##*-}]}
+              {{- end }}
+              {{- if or $sites .Values.siteLabel }}
+              # A pod that has no site starts without one, and coordctl doctor reports that.
               [[ -z $SITE ]] || export COORDINATOR_NODE_SITE=$SITE
               {{- end }}
               {{- if $witnessSite }}

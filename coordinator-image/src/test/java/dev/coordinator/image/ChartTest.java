@@ -150,12 +150,15 @@ final class ChartTest {
         sites: [fra, 2, hel]                   | ha-0 | ''  | fra false
         sites: [fra, 2, hel]                   | ha-1 | ''  | 2 false
         sites: [fra, 2, hel]                   | ha-2 | ''  | hel true
+        sites: ["no", se, hel]                 | ha-0 | ''  | no false
+        sites: [fra, ams, hel]                 | ha-4 | ''  | none false
         siteLabel: topology.kubernetes.io/zone | ha-0 | hel | hel true
         siteLabel: topology.kubernetes.io/zone | ha-2 | ''  | none false
         """)
     void eachPodGetsItsSite(String value, String pod, String label, String expected, @TempDir Path folder)
             throws Exception {
-        StatefulSet set = first(StatefulSet.class, render(folder, "insecure: true\nwitnessSite: hel\n" + value));
+        StatefulSet set =
+                first(StatefulSet.class, render(folder, "insecure: true\nreplicas: 5\nwitnessSite: hel\n" + value));
         String script = set.getSpec()
                 .getTemplate()
                 .getSpec()
@@ -176,6 +179,8 @@ final class ChartTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         sites: [fra, ams]                          | each of the 3 pods, not of 2
+        sites: [no, se, dk]                        | Put it in quotes
+        {siteLabel: zone, witnessSite: no}         | Put it in quotes
         sites: fra,ams,hel                         | must be a list
         sites: [fra, new york, hel]                | not "new york"
         {sites: [a, b, c], siteLabel: zone}        | not both
