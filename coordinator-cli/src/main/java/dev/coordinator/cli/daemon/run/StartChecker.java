@@ -33,6 +33,8 @@ final class StartChecker implements AutoCloseable {
         List<StartNeed> needs();
 
         /**
+         * Receives the result of a round.
+         *
          * @param obstacle that of the first need that the host lacks
          * @param begunNanos when the round has begun
          */

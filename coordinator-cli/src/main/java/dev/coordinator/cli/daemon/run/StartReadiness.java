@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.run;
 
+import com.google.common.base.CharMatcher;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
@@ -29,6 +30,8 @@ final class StartReadiness implements StartChecker.CheckedProgram {
 
     /** How long a failure whose cause is unknown remains a doubt, unless the instance tries again. */
     static final Duration UNEXPLAINED_DURATION = Duration.ofHours(1);
+
+    private static final CharMatcher DIGITS = CharMatcher.inRange('0', '9');
 
     /** @param isExplained whether the check has seen an obstacle */
     private record FailedStart(String reason, long nanos, boolean isExplained) {}
@@ -146,8 +149,12 @@ final class StartReadiness implements StartChecker.CheckedProgram {
         publish();
     }
 
+    /** A reason may contain the id of a process, and another id is no news. */
     private void noteDoubt(Optional<String> latest) {
-        if (!latest.equals(doubt) && failure.isEmpty()) {
+        if (latest.map(DIGITS::removeFrom).equals(doubt.map(DIGITS::removeFrom))) {
+            return;
+        }
+        if (failure.isEmpty()) {
             alerts.accept(latest.map(reason -> "The program may fail to start on this host: " + reason + ".")
                     .orElse("Nothing stands in the way of starting the program any more."));
         }

@@ -35,6 +35,14 @@ final class StartReadinessTest {
     }
 
     @Test
+    void aDoubtThatDiffersOnlyInAProcessIdIsNotReportedAgain() {
+        checkAfter(MOMENT, Optional.of("pid 17 has failed"));
+        checkAfter(MOMENT, Optional.of("pid 230 has failed"));
+
+        assertThat(problems()).containsExactly("DOUBTED pid 17 has failed");
+    }
+
+    @Test
     void aFailureBarsTheInstanceUntilItsCauseIsGone() {
         long beforeFailure = time.nanoTime();
         readiness.failed("x is missing");
