@@ -11,6 +11,7 @@ import dev.coordinator.dist.Unpacked.Ended;
 import dev.coordinator.testing.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
@@ -60,7 +61,7 @@ final class UpdatesIT {
                 KeyStore.getInstance(scratch.resolve("keys").toFile(), PASSWORD.toCharArray()), PASSWORD.toCharArray());
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(keys.getKeyManagers(), null, null);
-        receiver = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        receiver = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         receiver.setHttpsConfigurator(new HttpsConfigurator(tls));
         receiver.createContext("/", exchange -> {
             events.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
