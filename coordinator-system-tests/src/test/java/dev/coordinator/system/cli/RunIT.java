@@ -274,7 +274,7 @@ class RunIT {
         Path program = Files.writeString(cluster.file("caller.sh"), """
             printf '<%s>\\n' "$@"
             env -0 | tr '\\n\\0' ' \\n' | grep -av '^\\(_\\|COORD[A-Z_]*\\)=' | sort
-            grep -a '^SigI' /proc/self/status
+            echo $((0x$(sed -n 's/^SigIgn:.//p' /proc/self/status) & ~(3 << 31))) # The C library owns the signals 32 and 33.
             ulimit -a; umask; nice; pwd; cat
             """);
         String caller =

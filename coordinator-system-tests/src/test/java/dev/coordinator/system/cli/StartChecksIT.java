@@ -64,8 +64,8 @@ final class StartChecksIT {
 
         assertThat(b.waitFor()).isEqualTo(127);
         assertThat(cluster.run("doctor", "-o", "json")).isEqualTo(1);
-        assertThat(cluster.output()).contains("start-impossible", "on b: " + onB + " does not exist");
-        awaitOutput("start its program: " + onB, "history", "orders", "-o", "json");
+        assertThat(cluster.output()).contains("start-impossible", "run " + onB + ": No such file or directory");
+        awaitOutput("run " + onB + ": No such file", "history", "orders", "-o", "json");
         assertThat(cluster.nodes().node(0).rest().text("/metrics"))
                 .contains(
                         "coordinator_pools_unable_to_start 1.0",
