@@ -733,8 +733,10 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
             return;
         }
         Duration maxSleep = snapshot.held().isPresent() ? MAX_HOLDER_SLEEP : MAX_STANDBY_SLEEP;
+        // All memberships of a client wake together, because each waking of the thread costs more than their work.
+        Duration sleep = maxSleep.minusNanos(Math.floorMod(now.earliestNanos(), maxSleep.toNanos()));
         Duration until = now.remainingUntil(next).plus(TIMER_MARGIN);
-        wake = Optional.of(eventLoop.schedule(until.compareTo(maxSleep) < 0 ? until : maxSleep, this::onWake));
+        wake = Optional.of(eventLoop.schedule(until.compareTo(sleep) < 0 ? until : sleep, this::onWake));
     }
 
     private void onWake() {

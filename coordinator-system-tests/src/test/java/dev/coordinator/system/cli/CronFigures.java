@@ -5,20 +5,29 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.base.Splitter;
 import dev.coordinator.system.harness.ClusterFixture;
+import dev.coordinator.system.harness.InstalledRelease;
+import dev.coordinator.system.harness.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Measures many jobs of one host that are due in the same second, with a lease of 20 s. It needs a quiet machine. */
+/**
+ * Measures one host with many jobs, and the same for the release that {@code -Dupgrade.from} names. It needs a quiet machine.
+ */
 @Tag("jobs")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class CronFigures {
@@ -26,24 +35,57 @@ final class CronFigures {
     private static final int JOBS = Integer.getInteger("cron.jobs", 100);
     private static final int ROUNDS = Integer.getInteger("cron.rounds", 5);
     private static final int PERIOD_SECONDS = 20;
+    private static final int IDLE_JOBS = 1_000;
+
+    /** Java returns the memory of the start once a minute. */
+    private static final Duration SETTLING = Duration.ofSeconds(70);
+
+    private static final Duration IDLE_TIME = Duration.ofSeconds(60);
     private static final int MILLIS_PER_TICK = 10;
 
     @TempDir
     private Path folder;
 
-    @Test
-    void noRunIsInterruptedOrMissed() throws Exception {
+    static Stream<Path> releases() {
+        return Stream.concat(
+                Stream.of(ServerProcess.THIS_RELEASE),
+                Stream.ofNullable(System.getProperty("upgrade.from")).map(Path::of));
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void idleJobs(Path release) throws Exception {
+        try (ClusterFixture cluster = new ClusterFixture(folder, 1)) {
+            // Release 1.2.0 can't raise the usual limit of open files.
+            String limit = release.equals(ServerProcess.THIS_RELEASE) ? "1024" : "4096";
+            int hour = (ZonedDateTime.now(ZoneOffset.UTC).getHour() + 12) % 24;
+            Process cron = startCron(cluster, release, limit, IDLE_JOBS, "0 0 " + hour + " * * *", "--time-zone=UTC");
+            Thread.sleep(SETTLING.toMillis());
+            long before = cpuMillis(cron)[0];
+            Thread.sleep(IDLE_TIME.toMillis());
+
+            String status = Files.readString(Path.of("/proc/" + cron.pid() + "/status"));
+            System.out.printf(
+                    "CRON %s, %d idle jobs: %.1f %% of a core, %d MiB, %d threads%n",
+                    release,
+                    IDLE_JOBS,
+                    100.0 * (cpuMillis(cron)[0] - before) / IDLE_TIME.toMillis(),
+                    numberIn(status, "VmRSS") / 1_024,
+                    numberIn(status, "Threads"));
+        }
+    }
+
+    private static long numberIn(String status, String field) {
+        return Long.parseLong(status.replaceFirst("(?s).*" + field + ":\\s*(\\d+).*", "$1"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void jobsThatAreDueAtOnce(Path release) throws Exception {
         try (ClusterFixture cluster = new ClusterFixture(folder, 1)) {
             Path log = cluster.file("cron.log");
-            Process cron = cluster.start(
-                    "cron.log",
-                    "cron",
-                    "--seconds",
-                    "--id=h",
-                    "--lease-ttl=20s",
-                    "--state-dir=" + cluster.state(),
-                    crontab().toString());
-            await("all jobs").until(() -> count(log, "The next run is due") >= JOBS);
+            Process cron =
+                    startCron(cluster, release, "4096", JOBS, "*/" + PERIOD_SECONDS + " * * * * *", "--lease-ttl=20s");
             long first = Instant.now().getEpochSecond() / PERIOD_SECONDS * PERIOD_SECONDS + PERIOD_SECONDS;
             awaitRound(log, first); // It warms the JVM up.
             long[] before = cpuMillis(cron);
@@ -57,7 +99,8 @@ final class CronFigures {
                     .noneMatch(line -> line.contains("interrupted") || line.contains("missed"));
             long runs = (long) JOBS * ROUNDS;
             System.out.printf(
-                    "CRON %d jobs at once, %d runs: CPU per run %d ms in coordctl and %d ms in its children; the last run ends %d to %d ms after the due time; load %s%n",
+                    "CRON %s, %d jobs at once, %d runs: CPU per run %d ms in coordctl and %d ms in its children; the last run ends %d to %d ms after the due time; load %s%n",
+                    release,
                     JOBS,
                     runs,
                     (after[0] - before[0]) / runs,
@@ -68,12 +111,33 @@ final class CronFigures {
         }
     }
 
-    private Path crontab() throws IOException {
-        return Files.write(
+    /** Returns when all jobs are scheduled. */
+    private Process startCron(
+            ClusterFixture cluster, Path release, String openFiles, int jobs, String schedule, String option)
+            throws IOException {
+        Path crontab = Files.write(
                 folder.resolve("crontab"),
-                IntStream.range(0, JOBS)
-                        .mapToObj(job -> "*/" + PERIOD_SECONDS + " * * * * * true " + job)
+                IntStream.range(0, jobs)
+                        .mapToObj(job -> schedule + " true " + job)
                         .toList());
+        Path log = cluster.file("cron.log");
+        Process cron = cluster.started(ClusterFixture.withCleanEnvironment(
+                        Map.of("COORDCTL_ENDPOINTS", cluster.nodes().endpointList()),
+                        "sh",
+                        "-c",
+                        "ulimit -Sn $0 && exec \"$@\"",
+                        openFiles,
+                        InstalledRelease.scriptsOf(release).resolve("coordctl").toString(),
+                        "cron",
+                        "--seconds",
+                        "--id=h",
+                        option,
+                        "--state-dir=" + cluster.state(),
+                        crontab.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile()));
+        await("all jobs").atMost(Duration.ofMinutes(5)).until(() -> count(log, "The next run is due") >= jobs);
+        return cron;
     }
 
     /** Returns how long after the due time the last run has ended, in milliseconds. */
