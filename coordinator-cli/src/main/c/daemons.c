@@ -96,9 +96,8 @@ static bool is_shell_or_wrapper(const struct process *process) {
 
 /* `setsid -f` never sleeps: it exits at once. `setsid -w` forks only if it leads its process group. Otherwise it becomes
  * the command, and the shell waits in its place. */
-static bool waits_for(const struct process *parent, const struct process *leader) {
-    return parent->state == 'S' && (is_one_of(parent->name, WAITING_COMMANDS) ||
-                                    (!was_started_with_ampersand(leader) && is_shell_or_wrapper(parent)));
+static bool waits_for_child(const struct process *parent) {
+    return parent->state == 'S' && (is_one_of(parent->name, WAITING_COMMANDS) || is_shell_or_wrapper(parent));
 }
 
 static bool runs_as_root(const struct process *process) {
@@ -222,7 +221,10 @@ static void note_attached_session(struct family *family, const struct process_ta
     if (parent == NULL || parent->id == family->guard || kind_of(family, leader->id) == SESSION_WORK) {
         return;
     }
-    bool is_work = now - leader->started > LONGEST_WAIT_FOR_DAEMON || waits_for(parent, leader);
+    if (was_started_with_ampersand(leader) && is_shell_or_wrapper(parent)) {
+        return; /* `setsid server &` has detached on purpose, although its shell still lives. */
+    }
+    bool is_work = now - leader->started > LONGEST_WAIT_FOR_DAEMON || waits_for_child(parent);
     set_kind(family, table, leader->id, is_work ? SESSION_WORK : SESSION_ATTACHED);
 }
 
@@ -281,7 +283,9 @@ void family_begin(struct family *family, pid_t first_process) {
 
 void family_note_exit(struct family *family, int status, ticks now) {
     family->has_failed = status != 0;
-    if (family->declaration == UNDECLARED && status >= FIRST_SIGNAL_STATUS && status <= LAST_SIGNAL_STATUS) {
+    /* With pipefail, any pipe into `head` can give the status of SIGPIPE. */
+    bool was_killed = status >= FIRST_SIGNAL_STATUS && status <= LAST_SIGNAL_STATUS && status != 128 + SIGPIPE;
+    if (family->declaration == UNDECLARED && was_killed) {
         family->parents_killed_at = now;
     }
 }

@@ -42,6 +42,7 @@ struct family {
     /* 0 once it has exited. */
     pid_t first_process;
     bool can_use_su;
+    /* Whether the first process has exited with an error, or the program is being stopped. */
     bool has_failed;
     /* A signal may have ended the parent of any process that had started by this time. */
     ticks parents_killed_at;

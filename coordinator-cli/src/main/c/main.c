@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "channel.h"
@@ -64,11 +63,7 @@ static int run_inner_process(int lock) {
 
 static int run_outer_process(pid_t inner, int lock) {
     release_standard_streams();
-    int status = 0;
-    while (waitpid(inner, &status, 0) < 0 && errno == EINTR) {
-        /* A debugger has interrupted the wait. */
-    }
-    return WIFEXITED(status) && WEXITSTATUS(status) == STATUS_DONE ? STATUS_DONE : finish(kill_inherited_program(), lock);
+    return await_inner_process(inner) ? STATUS_DONE : finish(kill_inherited_program(), lock);
 }
 
 /* With any argument, it only checks that it can work on this host. */

@@ -29,7 +29,7 @@ static const struct {
     ticks shortest;
     ticks longest;
 } LOOK_PAUSES[] = {
-    [RUNNING] = {50, 1000}, [SETTLING] = {1, 10}, [BACKGROUND] = {10, 1000}, [STOPPING] = {5, 100}, [KILLING] = {1, 100},
+    [RUNNING] = {50, 1000}, [SETTLING] = {1, 10}, [BACKGROUND] = {10, 1000}, [STOPPING] = {10, 100}, [KILLING] = {1, 100},
 };
 
 enum {
@@ -53,6 +53,7 @@ static struct deadlines deadlines;
 /* The signal for the stop at `deadlines.stop_at`. */
 static int stop_signal;
 static bool is_connected;
+/* The program's own process group; 0 once it is known to be empty, because its id may then be used again. */
 static pid_t first_group;
 static bool has_reported_exit;
 static struct outcome outcome = {.stopped = "nothing"};
@@ -201,6 +202,24 @@ static bool has_visible_daemon(void) {
     return false;
 }
 
+/* Under `keep`, the program's own group may have daemons. */
+static bool first_group_is_all_work(void) {
+    return first_group != 0 && family.declaration != DECLARED_KEEP;
+}
+
+/* /proc may hide processes, or be unreadable. A signal still finds those in the program's own group. */
+static bool first_group_has_only_hidden_processes(void) {
+    if (first_group != 0 && family.first_process == 0 && kill(-first_group, 0) != 0 && errno == ESRCH) {
+        first_group = 0;
+    }
+    for (size_t i = 0; i < table.count; i++) {
+        if (table.items[i].group == first_group) {
+            return false;
+        }
+    }
+    return first_group != 0;
+}
+
 /* Reads the processes and their roles. Returns whether that proves that only daemons are left.
  *
  * Processes fork and exit while the table is read. But all work descends from a child of the guard. That child is either
@@ -214,17 +233,14 @@ static bool look(void) {
         children = reap_children();
     }
     size_t work = family_assign_roles(&family, &table, clock_now());
+    bool has_hidden_work = first_group_has_only_hidden_processes() && first_group_is_all_work();
     report_sessions();
     schedule_look();
     if (children == NO_CHILDREN) {
         return true;
     }
-    if (!is_complete || work > 0 || children == SOME_HAVE_EXITED || family.first_process != 0 ||
+    if (!is_complete || work > 0 || has_hidden_work || children == SOME_HAVE_EXITED || family.first_process != 0 ||
         family.declaration == DECLARED_STOP) {
-        return false;
-    }
-    /* /proc may hide the processes of other users. Those in the program's own group are work. */
-    if (family.declaration == UNDECLARED && kill(-first_group, 0) != 0 && errno == EPERM) {
         return false;
     }
     if (!has_visible_daemon()) {
@@ -237,13 +253,14 @@ static bool look(void) {
 
 static void signal_work(int number) {
     table_signal_work(&table, number);
-    if (family.first_process != 0 && table_find(&table, family.first_process) == NULL) {
-        kill(-family.first_process, number); /* /proc is unreadable, or hides it. */
+    if (first_group_has_only_hidden_processes() && (family.first_process != 0 || first_group_is_all_work())) {
+        kill(-first_group, number);
     }
 }
 
 static void begin_stop(ticks now) {
     outcome.stopped = family.first_process != 0 ? "program" : "leftovers";
+    family.has_failed = true;
     enter(STOPPING);
     if (now < deadlines.kill_at) {
         signal_work(stop_signal);
@@ -289,8 +306,8 @@ static ticks next_step(void) {
     return earlier(next_look, phase == KILLING ? NEVER : deadline);
 }
 
-static void await_event(void) {
-    alarm_ring_at(earlier(next_step(), clock_now() + LONGEST_SLEEP));
+static void await_event(ticks latest) {
+    alarm_ring_at(earlier(latest, clock_now() + LONGEST_SLEEP));
     struct pollfd events[] = {
         {.fd = signal_events, .events = POLLIN},
         {.fd = is_connected ? COMMAND_PIPE : -1, .events = POLLIN},
@@ -301,9 +318,16 @@ static void await_event(void) {
     (void)only_the_waking_counts;
 }
 
+/* A look needs its time on a crowded host. STOP ends the work at once, and unlike KILL leaves each parent in its place. */
+static void freeze_overdue_work(void) {
+    if (phase != KILLING && clock_now() >= deadlines.kill_at && first_group_is_all_work()) {
+        kill(-first_group, SIGSTOP);
+    }
+}
+
 static struct outcome follow_program(ticks stop_time) {
     for (;;) {
-        await_event();
+        await_event(next_step());
         obey_commands(stop_time);
         enum children children = reap_children();
         if (children == NO_CHILDREN) {
@@ -314,6 +338,7 @@ static struct outcome follow_program(ticks stop_time) {
             next_look = earlier(next_look, clock_now() + LOOK_PAUSES[phase].shortest);
         }
         if (clock_now() >= next_step()) {
+            freeze_overdue_work();
             if (look()) {
                 return outcome;
             }
@@ -356,6 +381,14 @@ struct outcome supervise(const struct request *request) {
     family_begin(&family, first);
     enter(RUNNING);
     return follow_program(request->stop_time);
+}
+
+bool await_inner_process(pid_t inner) {
+    int status = 0;
+    while (waitpid(inner, &status, WNOHANG) == 0) {
+        await_event(NEVER); /* Its alarm also wakes this process after SIGSTOP. */
+    }
+    return WIFEXITED(status) && WEXITSTATUS(status) == 0;
 }
 
 struct outcome kill_inherited_program(void) {

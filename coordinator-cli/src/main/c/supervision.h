@@ -1,4 +1,4 @@
-/* The life of one program under the guard. Both functions return when no work is left. */
+/* The life of one program under the guard. */
 #ifndef GUARD_SUPERVISION_H
 #define GUARD_SUPERVISION_H
 
@@ -16,10 +16,13 @@ struct outcome {
 /* Makes this process ready to supervise. Fails if the kernel lacks a feature or a resource. */
 bool supervision_prepare(void);
 
-/* Starts the program, and follows the commands of coordctl. */
+/* Starts the program, and follows the commands of coordctl until no work is left. */
 struct outcome supervise(const struct request *request);
 
-/* Kills all descendants. For the outer process, when the inner one has died. */
+/* For the outer process. Returns whether the inner one has finished its work. */
+bool await_inner_process(pid_t inner);
+
+/* Kills all descendants, and waits for their end. For the outer process, when the inner one has died. */
 struct outcome kill_inherited_program(void);
 
 #endif

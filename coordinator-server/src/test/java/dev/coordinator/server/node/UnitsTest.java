@@ -31,7 +31,7 @@ final class UnitsTest {
         assertThat(values(unit, "Restart")).containsAnyOf("always", "on-failure");
         assertThat(values(unit, "StartLimitIntervalSec")).containsExactly("0");
         assertThat(values(unit, "RestartPreventExitStatus"))
-                .doesNotContain("1", "" + ServerExitStatus.USAGE, "" + ServerExitStatus.CANNOT_START);
+                .doesNotContain("1", "126", "127", "" + ServerExitStatus.USAGE, "" + ServerExitStatus.CANNOT_START);
     }
 
     @ParameterizedTest

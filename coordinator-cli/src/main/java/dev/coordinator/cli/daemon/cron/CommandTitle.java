@@ -26,7 +26,7 @@ final class CommandTitle {
 
     /** A word of the shell with its quotes, or an operator. Possessive, so that a long line needs no deep stack. */
     private static final Pattern TOKEN = Pattern.compile(
-            "[0-9]*+(?:&>>?+|[<>]++&?+)|[;&|()]++|(?:\\$\\([^)]*+\\)|`[^`]*+`|'[^']*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"|\\\\.|[^\\s;&|()<>'\"`\\\\$]++|\\$)++");
+            "[0-9]*+(?:&>>?+|[<>]++&?+)|[;&|()]++|(?:\\$'(?:[^'\\\\]++|\\\\.)*+'|\\$\\([^)]*+\\)|`[^`]*+`|'[^']*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"|\\\\.|[^\\s;&|()<>'\"`\\\\$]++|\\$)++");
 
     /** Steps that only prepare the next one. */
     private static final Set<String> PREPARATIONS = words(
@@ -103,10 +103,15 @@ final class CommandTitle {
     private static List<List<String>> steps(String command) {
         List<List<String>> steps = new ArrayList<>(List.of(new ArrayList<>()));
         Matcher token = TOKEN.matcher(command);
+        int end = 0;
         while (token.find() && !token.group().startsWith("#")) {
+            if (!command.substring(end, token.start()).isBlank()) {
+                break; // A quote is not closed, as when a % has cut a password off. What follows is its content.
+            }
             String word = token.group();
+            end = token.end();
             if (word.matches("[0-9]*(&>>?|[<>]+&?)")) {
-                boolean unused = token.find(); // Its file.
+                end = token.find() ? token.end() : end; // Its file.
             } else if (word.matches("[;&|()]+")) {
                 steps.add(new ArrayList<>());
             } else {

@@ -105,7 +105,7 @@ final class CrontabReader implements FollowedCrontab.Reader {
         List<LineNames> lines =
                 namesOf(usual, hasConventions ? parse(text, !naming.usesToolNames(), knownHere) : usual);
         List<Candidate> chosen = choose(lines, specs.pool(""), knownHere);
-        if (hasLostToolName(lines, chosen) && naming.noteDerivedName()) {
+        if (hasLostToolName(lines, chosen) && !hasJobWithToolName(lines, specs.pool("")) && naming.noteDerivedName()) {
             return parse(text, specs);
         }
         lines.forEach(line -> line.others().forEach(other -> unusedNames.add(other.name())));
@@ -209,6 +209,15 @@ final class CrontabReader implements FollowedCrontab.Reader {
             }
         }
         return false;
+    }
+
+    /** Then the crontab has run with these names, and a tool has only taken over one of its lines since. */
+    private boolean hasJobWithToolName(List<LineNames> lines, String prefix) {
+        Set<String> pools = records.poolsBelow(prefix).orElse(Set.of());
+        return lines.stream()
+                .filter(line -> !line.others().isEmpty())
+                .map(line -> line.usual().get(0))
+                .anyMatch(usual -> usual.entry().givenName().isPresent() && pools.contains(prefix + usual.name()));
     }
 
     private static String passwordWarning(Candidate job) {

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.daemon.cron;
 
 import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.v1.GetPoolRequest;
@@ -44,7 +45,7 @@ final class RecordedJobs implements CrontabReader.Records {
                 return Optional.empty();
             }
             throw unknown(e);
-        } catch (ClusterUnavailableException e) {
+        } catch (ClusterUnavailableException | UsageException e) { // For example, the token file is being replaced.
             throw unknown(e);
         }
     }

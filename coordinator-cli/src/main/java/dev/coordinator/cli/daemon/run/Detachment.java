@@ -25,6 +25,8 @@ public record Detachment(
     /** A longer line is split, so that no job can fill the memory of coordctl. */
     static final int MAX_LINE_BYTES = 16_384;
 
+    private static final Consumer<String> DISCARD = line -> {};
+
     private static final Set<String> HARMLESS_VARIABLES = Set.of("PATH", "LANG", "LC_ALL", "TZ");
 
     public Detachment(String input, Consumer<String> output, boolean inheritsVariables) {
@@ -33,7 +35,11 @@ public record Detachment(
 
     /** For a process whose output is of no interest. */
     static Detachment silent() {
-        return new Detachment("", line -> {}, true);
+        return new Detachment("", DISCARD, true);
+    }
+
+    private boolean isSilent() {
+        return output.equals(DISCARD);
     }
 
     Detachment copyingErrorsTo(Consumer<String> receiver) {
@@ -41,9 +47,8 @@ public record Detachment(
     }
 
     void prepare(ProcessBuilder builder) {
-        builder.redirectOutput(ProcessBuilder.Redirect.PIPE)
-                .redirectError(ProcessBuilder.Redirect.PIPE)
-                .redirectErrorStream(errors.isEmpty());
+        ProcessBuilder.Redirect target = isSilent() ? ProcessBuilder.Redirect.DISCARD : ProcessBuilder.Redirect.PIPE;
+        builder.redirectOutput(target).redirectError(target).redirectErrorStream(errors.isEmpty());
         if (!input.isEmpty()) {
             builder.redirectInput(ProcessBuilder.Redirect.PIPE);
         }
@@ -54,6 +59,9 @@ public record Detachment(
 
     /** Starts to pass input and output. The latch opens when the output has ended. The guard must be waiting for its request. */
     CountDownLatch connect(Process process) {
+        if (isSilent()) {
+            return new CountDownLatch(0);
+        }
         CountDownLatch ended = new CountDownLatch(errors.isPresent() ? 2 : 1);
         if (!input.isEmpty()) {
             startThread("job-input", () -> writeInput(process.getOutputStream()));

@@ -4,20 +4,22 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** The commands that tell a guard what to run, up to {@code start}. {@code src/main/c/README.md} describes them. */
 final class GuardRequest {
 
     private final ByteArrayOutputStream commands = new ByteArrayOutputStream();
+    private final Optional<Login.UserIds> otherUser;
 
     /**
      * Describes a process.
      *
      * @param stopTime how long it may take to stop after coordctl has died
-     * @throws IOException if its user can't be looked up
      */
-    GuardRequest(ProcessSpec spec, Duration stopTime) throws IOException {
+    GuardRequest(ProcessSpec spec, Duration stopTime) {
+        otherUser = spec.login().flatMap(Login::otherUser);
         InheritedProcessState.rawArguments(spec.command()).forEach(argument -> add("argument", argument));
         add("bash", SystemTool.BASH.path());
         InheritedProcessState.ignoredSignals()
@@ -25,9 +27,7 @@ final class GuardRequest {
                 .filter(signal -> spec.login().isEmpty() || signal != Signals.number("QUIT"))
                 .forEach(signal -> add("ignore", Integer.toString(signal)));
         InheritedProcessState.openFilesLimit().ifPresent(limit -> add("open-files", limit));
-        if (spec.login().isPresent()) {
-            addLogin(spec.login().get());
-        }
+        spec.login().ifPresent(this::addLogin);
         if (spec.daemons() != Daemons.UNDECLARED) {
             add("daemons", spec.daemons().word());
         }
@@ -35,10 +35,7 @@ final class GuardRequest {
         add("stop-time", Long.toString(StopTimeBudget.hundredths(stopTime)));
     }
 
-    private void addLogin(Login login) throws IOException {
-        if (login.otherUser().isPresent()) {
-            add("user", String.join(" ", login.otherUser().get().lookUp()));
-        }
+    private void addLogin(Login login) {
         new TreeMap<>(login.variables()).forEach((name, value) -> add("variable", name + "=" + value));
         add(login.requiresDirectory() ? "directory" : "optional-directory", login.directory());
     }
@@ -49,7 +46,11 @@ final class GuardRequest {
         add("mark", Integer.toString(markOffset));
     }
 
-    byte[] bytes() {
+    /** Returns the commands. Call it once, on a thread that may wait for the lookup of the user. */
+    byte[] complete() throws IOException {
+        if (otherUser.isPresent()) {
+            add("user", String.join(" ", otherUser.get().lookUp()));
+        }
         return commands.toByteArray();
     }
 

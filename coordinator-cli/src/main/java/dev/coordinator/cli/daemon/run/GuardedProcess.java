@@ -147,7 +147,7 @@ final class GuardedProcess {
         boolean hasSeenEnd = false;
         try (GuardPipes opened = GuardPipes.open(guard, time)) {
             output = spec.detachment().map(detachment -> detachment.connect(guard));
-            opened.send(request.bytes());
+            opened.send(request.complete());
             sendStart(opened);
             hasSeenEnd = readReports(opened);
         } catch (IOException e) {
@@ -254,7 +254,7 @@ final class GuardedProcess {
             known = new ProgramSessions(sessions());
         }
         for (List<ProcessStat> live = known.find(); !live.isEmpty(); live = known.find()) {
-            live.forEach(process -> ProcessHandle.of(process.id()).ifPresent(ProcessHandle::destroyForcibly));
+            live.forEach(GuardedProcess::destroy);
             time.awaitUninterruptibly(KILL_INTERVAL, end::await);
         }
     }
@@ -294,6 +294,17 @@ final class GuardedProcess {
     /** Kills all work now. It reads no clock. */
     synchronized void kill() {
         stopWith("KILL", 0);
+    }
+
+    /** Kills a command outside the lease that has exceeded its time limit, with the orphans in its session. */
+    void killWithOrphans() {
+        List<ProcessStat> members = survivors();
+        kill();
+        members.forEach(GuardedProcess::destroy);
+    }
+
+    private static void destroy(ProcessStat process) {
+        ProcessHandle.of(process.id()).ifPresent(ProcessHandle::destroyForcibly);
     }
 
     private void stopWith(String signal, long kill) {

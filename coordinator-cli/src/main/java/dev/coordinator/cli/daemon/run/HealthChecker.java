@@ -113,7 +113,7 @@ final class HealthChecker {
             latestResult = "exited with " + process.exitStatus();
             return process.exitStatus() == 0;
         } finally {
-            process.kill();
+            process.killWithOrphans();
         }
     }
 

@@ -340,6 +340,9 @@ final class ScheduledProgram {
     }
 
     private void endBackground(ActiveRun run, boolean wasCutOff, Membership membership, Epoch epoch) {
+        if (!background.containsKey(run.due())) {
+            return; // It has ended before its command was recorded, which reports that.
+        }
         if (wasCutOff) {
             reportCutOffBackground(run, membership);
         } else {

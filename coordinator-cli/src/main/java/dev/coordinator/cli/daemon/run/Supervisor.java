@@ -308,6 +308,10 @@ final class Supervisor implements PrimaryListener {
                 .filter(remaining -> isFirst && runConfig.budget().mayBeCappedFor(remaining));
     }
 
+    private static boolean isStatusOfFailedStart(int status) {
+        return status == 126 || status == 127;
+    }
+
     private static Optional<Lease> held(Membership membership, Epoch epoch) {
         return membership.lease().filter(lease -> lease.epoch().equals(epoch));
     }
@@ -331,7 +335,7 @@ final class Supervisor implements PrimaryListener {
         }
         process.requireWorkingGuard();
         if (process.isAlive()) {
-            process.kill();
+            process.killWithOrphans();
             reporter.accept("The on-standby hook exceeded its time limit and was killed.");
         } else if (process.exitStatus() != 0) {
             reporter.accept("The on-standby hook exited with " + process.exitStatus() + ".");
@@ -447,6 +451,10 @@ final class Supervisor implements PrimaryListener {
                         + delay.map(wait -> "; restarting it in " + wait.toMillis() + "ms.")
                                 .orElse("."));
                 if (delay.isEmpty()) {
+                    // For example, a library is missing. The pool must not look as if all had left in order.
+                    if (isStatusOfFailedStart(status) && startFailure().isEmpty()) {
+                        runConfig.readiness().failed("the program has exited with " + status);
+                    }
                     stopReason = "PROGRAM_ENDED";
                     return OptionalInt.of(status);
                 }
@@ -478,11 +486,10 @@ final class Supervisor implements PrimaryListener {
                 ProcessSpec program, ActiveRun run, Consumer<Boolean> onBackgroundEnd) {
             Optional<GuardedProcess> process =
                     keepTrying(() -> processes.runCommand(inspect(program), run, onBackgroundEnd), RUN_START_TIMEOUT);
-            Optional<ScheduledProgram.Exit> exit = process.map(
-                    ended -> new ScheduledProgram.Exit(ended.exitStatus(), ended.wasCutOff(), backgroundOf(ended)));
-            process.ifPresent(this::noteStart);
+            process.ifPresent(this::noteStart); // It may wait, and the work in the background may end meanwhile.
             startFailure().ifPresent(reason -> stopFor(UNGUARDED));
-            return exit;
+            return process.map(
+                    ended -> new ScheduledProgram.Exit(ended.exitStatus(), ended.wasCutOff(), backgroundOf(ended)));
         }
 
         @Override
@@ -502,7 +509,7 @@ final class Supervisor implements PrimaryListener {
             if (ended.startFailure().isPresent()) {
                 return ended.startFailure();
             }
-            if (ended.wasCutOff() || (ended.exitStatus() != 126 && ended.exitStatus() != 127)) {
+            if (ended.wasCutOff() || !isStatusOfFailedStart(ended.exitStatus())) {
                 return Optional.empty();
             }
             CompletableFuture<Optional<String>> obstacle = runConfig.readiness().findObstacle();

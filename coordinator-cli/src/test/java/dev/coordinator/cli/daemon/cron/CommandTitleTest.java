@@ -36,6 +36,9 @@ final class CommandTitleTest {
             restic --password-command hunter2 backup => restic
             php -r 'hunter2();' => php
             echo hello => echo
+            PGPASSWORD='hunter2 => ~~
+            PGPASSWORD=$'it\\'s hunter2' pg_dump => pg_dump
+            tar cf backup-"$(date + => tar
             $SCRIPT hunter2 => ~~
             """)
     void aTitleHasTheProgramAndAKnownTask(String command, String title) {

@@ -68,6 +68,7 @@ final class CrontabReaderTest {
         inCluster.add(SPECS.pool("report"));
 
         assertThat(names(first + ANSIBLE)).containsExactly("report", DERIVED);
+        assertThat(naming.usesToolNames()).isTrue();
     }
 
     @Test

@@ -47,6 +47,10 @@ final class GuardTest {
             "setsid -f sh -c 'echo $$ >daemon; exec sleep 600'; " + "until [ -s daemon ]; do sleep 0.01; done; ";
 
     private static final String WORKER = "sh -c 'echo $$ >child; exec sleep 600'";
+
+    /** As a program that is no shell starts a worker: in a session of its own, and without ignoring any signal. */
+    private static final String WITH_WORKER = "(trap - INT QUIT; exec setsid " + WORKER + ") & ";
+
     private static final String STUBBORN = "trap '' TERM; echo $$ >ready; while :; do sleep 0.01; done";
 
     @Nested
@@ -157,13 +161,70 @@ final class GuardTest {
 
         @Test
         void aWorkerWhoseParentFailsIsNoDaemon() throws Exception {
-            GuardedProcess process = start("setsid " + WORKER + " & until [ -e go ]; do sleep 0.01; done; exit 1");
+            GuardedProcess process = start(WITH_WORKER + "until [ -e go ]; do sleep 0.01; done; exit 1");
             long worker = awaitId("child");
             await("a look").until(() -> process.sessions().size() == 2);
 
             Files.createFile(directory.resolve("go"));
 
             assertLeftoverIsWork(process, worker);
+        }
+
+        @Test
+        void aWorkerThatTheProgramStartsWhileItStopsIsNoDaemon() throws Exception {
+            GuardedProcess process = start(
+                    "last() { sleep 0.5; " + WITH_WORKER
+                            + "until [ -e go ]; do sleep 0.01; done; exit 0; }; trap last TERM; echo $$ >ready; sleep 600 & wait");
+            awaitId("ready");
+            process.stop(Optional.empty(), clock.hundredths() + LONG);
+            long worker = awaitId("child");
+            await("a look").until(() -> process.sessions().size() == 2);
+
+            Files.createFile(directory.resolve("go"));
+            awaitExit(process);
+            process.kill();
+
+            awaitStatus(process);
+            assertThat(isAlive(worker)).isFalse();
+        }
+
+        @ParameterizedTest
+        @ValueSource(ints = {1, 141})
+        void aDaemonThatAShellHasStartedStaysIfTheShellFails(int status) throws Exception {
+            GuardedProcess process =
+                    start("setsid " + WORKER + " & until [ -e go ]; do sleep 0.01; done; exit " + status);
+            long daemon = awaitId("child");
+            await("a look").until(() -> process.sessions().size() == 2);
+
+            Files.createFile(directory.resolve("go"));
+
+            assertThat(awaitStatus(process)).isEqualTo(status);
+            assertThat(isAlive(daemon)).isTrue();
+        }
+
+        @Test
+        void anOuterProcessThatHasReceivedStopStillTakesOver() throws Exception {
+            GuardedProcess process = start(STUBBORN);
+            long program = awaitId("ready");
+            signal("STOP", process.guardId());
+
+            kill(ProcessStat.of(program).orElseThrow().parent());
+
+            awaitStatus(process);
+            assertThat(isAlive(program)).isFalse();
+        }
+
+        @Test
+        void aCommandOutsideTheLeaseLeavesNoOrphanAtItsTimeLimit() throws Exception {
+            ProcessSpec check = script("x=$(" + WORKER + " &)").detachedBy(Detachment.silent());
+            GuardedProcess process =
+                    GuardedProcess.startOutsideLease(guard(), check, Duration.ofMinutes(5), () -> {}, Time.system());
+            long orphan = awaitId("child");
+            await("the start").until(process::hasStarted);
+
+            process.killWithOrphans();
+
+            await("the end of the orphan").until(() -> !isAlive(orphan));
         }
 
         @Test
@@ -647,7 +708,7 @@ final class GuardTest {
             GuardRequest request = new GuardRequest(script(script), TestGuards.STOP_TIME);
             request.addLock(lock(), 200);
             GuardPipes pipes = GuardPipes.open(guard().start(new ProcessBuilder()), Time.system());
-            pipes.send(request.bytes());
+            pipes.send(request.complete());
             pipes.send("start " + distantDeadlines().stopAt() + " "
                     + distantDeadlines().killAt());
             return pipes;
