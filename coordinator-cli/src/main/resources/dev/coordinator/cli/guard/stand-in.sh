@@ -60,7 +60,7 @@ read_request() {
 # The variables of a crontab must not apply to the programs that change the user, and every user can read arguments. So they
 # travel in variables of other names.
 start_program() {
-  local as_user=() groups i
+  local as_user=() groups i coordctl_restore=()
   if ((${#ids[@]})); then
     groups=${ids[*]:2}
     as_user=("$(type -P setpriv)" "--reuid=${ids[0]}" "--regid=${ids[1]}" "--groups=${groups// /,}" --)
