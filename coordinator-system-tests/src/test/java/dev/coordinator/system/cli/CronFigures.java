@@ -60,9 +60,9 @@ final class CronFigures {
             String limit = release.equals(ServerProcess.THIS_RELEASE) ? "1024" : "4096";
             int hour = (ZonedDateTime.now(ZoneOffset.UTC).getHour() + 12) % 24;
             Process cron = startCron(cluster, release, limit, IDLE_JOBS, "0 0 " + hour + " * * *", "--time-zone=UTC");
-            Thread.sleep(SETTLING.toMillis());
+            requireNoExitWithin(SETTLING, cron);
             long before = cpuMillis(cron)[0];
-            Thread.sleep(IDLE_TIME.toMillis());
+            requireNoExitWithin(IDLE_TIME, cron);
 
             String status = Files.readString(Path.of("/proc/" + cron.pid() + "/status"));
             System.out.printf(
@@ -73,6 +73,10 @@ final class CronFigures {
                     numberIn(status, "VmRSS") / 1_024,
                     numberIn(status, "Threads"));
         }
+    }
+
+    private static void requireNoExitWithin(Duration time, Process cron) throws InterruptedException {
+        assertThat(cron.waitFor(time.toMillis(), TimeUnit.MILLISECONDS)).isFalse();
     }
 
     private static long numberIn(String status, String field) {

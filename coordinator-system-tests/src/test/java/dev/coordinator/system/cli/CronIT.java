@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -286,6 +288,31 @@ final class CronIT {
                 .allSatisfy(log -> assertThat(log).content().doesNotContain("interrupted"));
         first.destroy();
         second.destroy();
+    }
+
+    @Test
+    void jobsBeyondTheSoftLimitOfOpenFilesRunAndThoseBeyondTheHardOneAreReported() throws Exception {
+        Path file = Files.write(
+                file("limits", "a"),
+                IntStream.range(0, 70).mapToObj(job -> "0 0 29 2 * true " + job).toList());
+        Process cron = cluster.started(ClusterFixture.withCleanEnvironment(
+                        Map.of("COORDCTL_ENDPOINTS", cluster.nodes().endpointList()),
+                        "bash",
+                        "-c",
+                        "ulimit -Sn 80 && ulimit -Hn 130 && exec \"$0\" cron --id=a --state-dir=\"$1\" \"$2\"",
+                        ClusterFixture.BIN.resolve("coordctl").toString(),
+                        cluster.state().toString(),
+                        file.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(cluster.file("limitsa.log").toFile()));
+
+        awaitOutput("4 of 70 jobs", "pool", "cron/limits");
+        await("the other jobs")
+                .untilAsserted(() -> assertThat(Files.readAllLines(cluster.file("limitsa.log")))
+                        .filteredOn(line -> line.contains("The next run is due"))
+                        .hasSize(66));
+        cron.destroy();
+        assertThat(cron.waitFor()).isEqualTo(143);
     }
 
     /** Repeats a command until its output contains the text. */

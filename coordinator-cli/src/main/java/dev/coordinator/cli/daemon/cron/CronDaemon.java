@@ -1,6 +1,7 @@
 package dev.coordinator.cli.daemon.cron;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Streams;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
@@ -59,6 +60,7 @@ final class CronDaemon {
     private final CrontabSet crontabs;
     private final Member member;
     private final DaemonOptions options;
+    private final JobCapacity capacity = JobCapacity.ofThisProcess();
     private final BlockingQueue<String> signals = new LinkedBlockingQueue<>();
 
     /** By key. Also contains removed jobs, until they have left their pools. */
@@ -170,6 +172,7 @@ final class CronDaemon {
                             member, crontabs.merged(), options.dialect().zone(), naming.usesToolNames()));
             jobs.values().removeIf(SupervisedJob::hasEnded); // So a job that was evicted joins again.
             replaceJobs(crontabs.jobs(), wasRemoved);
+            capacity.shortageFor(wanted.size()).ifPresent(shortage -> log.alert(shortage + "."));
             nameCheckDelay = FIRST_NAME_CHECK_DELAY;
             nameCheckedNanos = context.time().nanoTime();
         }
@@ -177,7 +180,7 @@ final class CronDaemon {
         jobs.values().removeIf(job -> job.hasEnded() && !job.wasSuperseded());
         suspended.retainAll(jobs.keySet());
         wanted.forEach((key, spec) -> {
-            if (!jobs.containsKey(key)) {
+            if (!jobs.containsKey(key) && jobs.size() < capacity.jobs()) {
                 addJob(host, key, spec).start();
             }
         });
@@ -185,8 +188,15 @@ final class CronDaemon {
     }
 
     private void reportProblems(JobChannel channel) {
-        List<HostProblem> problems = Stream.concat(
-                        jobs.values().stream().flatMap(job -> job.problem().stream()), crontabs.problems().stream())
+        Stream<HostProblem> shortage = capacity.shortageFor(wanted.size()).stream()
+                .map(text -> HostProblem.newBuilder()
+                        .setKind(HostProblemKind.HOST_PROBLEM_KIND_LINE_REJECTED)
+                        .setText(text)
+                        .build());
+        List<HostProblem> problems = Streams.concat(
+                        shortage,
+                        jobs.values().stream().flatMap(job -> job.problem().stream()),
+                        crontabs.problems().stream())
                 .toList();
         for (HostProblemKind kind : OWN_PROBLEMS) {
             channel.setProblems(

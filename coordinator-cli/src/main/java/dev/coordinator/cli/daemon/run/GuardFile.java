@@ -19,7 +19,7 @@ import java.util.Objects;
  * File of the native guard, unpacked from the jar into a folder that no other user can change. Each build has its own
  * folder, so an upgrade leaves the guard of a running coordctl alone.
  */
-final class GuardFile implements Guard.NativeGuard {
+final class GuardFile implements ProgramGuard.NativeGuard {
 
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(30);
 
@@ -78,7 +78,7 @@ final class GuardFile implements Guard.NativeGuard {
         Files.createDirectories(
                 folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         requirePrivate(folder);
-        Path target = folder.resolve(Guard.NAME);
+        Path target = folder.resolve(ProgramGuard.NAME);
         if (!isIntact(target)) {
             Path next = Files.createTempFile(folder, null, null);
             try {

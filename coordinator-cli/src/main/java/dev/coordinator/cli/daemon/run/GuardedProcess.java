@@ -18,7 +18,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Program under a {@link Guard}, which is its parent, owns its deadlines, and alone sends it signals. This is coordctl's side
+ * Program under a {@link ProgramGuard}, which is its parent, owns its deadlines, and alone sends it signals. This is coordctl's side
  * of the protocol in {@code src/main/c/README.md}. A thread of its own reads the reports; any thread may call the methods.
  */
 final class GuardedProcess {
@@ -33,7 +33,7 @@ final class GuardedProcess {
     private static final Duration KILL_INTERVAL = Duration.ofMillis(100);
     private static final Duration LAST_OUTPUT_TIMEOUT = Duration.ofMillis(200);
 
-    private enum Phase {
+    private enum ProgramPhase {
         STARTING,
         /** The first process lives. */
         RUNNING,
@@ -43,7 +43,7 @@ final class GuardedProcess {
     }
 
     /** What still ran when the guard began to stop the program. */
-    private enum Stopped {
+    private enum StoppedPart {
         NOTHING,
         LEFTOVERS,
         PROGRAM
@@ -64,7 +64,7 @@ final class GuardedProcess {
     private final long lastStartAt;
     private final CountDownLatch end = new CountDownLatch(1);
 
-    private Phase phase = Phase.STARTING;
+    private ProgramPhase phase = ProgramPhase.STARTING;
     private StopDeadlines deadlines;
     private boolean wasAskedToStop;
 
@@ -76,7 +76,7 @@ final class GuardedProcess {
     private Optional<ProcessSession> firstSession = Optional.empty();
     private List<ProcessSession> sessions = List.of();
     private int status = STATUS_KILLED;
-    private Stopped stopped = Stopped.NOTHING;
+    private StoppedPart stopped = StoppedPart.NOTHING;
     private boolean hasLostGuard;
     private Optional<String> startFailure = Optional.empty();
     private Optional<String> guardFailure = Optional.empty();
@@ -88,7 +88,12 @@ final class GuardedProcess {
      * @throws IOException if this host can't start a process now
      */
     GuardedProcess(
-            Guard guard, ProcessSpec spec, StopDeadlines deadlines, Listeners listeners, UptimeClock clock, Time time)
+            ProgramGuard guard,
+            ProcessSpec spec,
+            StopDeadlines deadlines,
+            Listeners listeners,
+            UptimeClock clock,
+            Time time)
             throws IOException {
         this.spec = spec;
         this.deadlines = deadlines;
@@ -105,7 +110,7 @@ final class GuardedProcess {
      * continues until its time limit.
      */
     static GuardedProcess startOutsideLease(
-            Guard guard, ProcessSpec command, Duration limit, Runnable onChange, Time time) throws IOException {
+            ProgramGuard guard, ProcessSpec command, Duration limit, Runnable onChange, Time time) throws IOException {
         UptimeClock clock = new UptimeClock(time);
         long end = clock.hundredths() + StopTimeBudget.hundredths(limit.plusMinutes(1));
         ProcessSpec spec = command.withDaemons(Daemons.KEEP).withStopSignal("CONT");
@@ -129,7 +134,7 @@ final class GuardedProcess {
 
     /** Lets the guard start the program, as soon as it is ready. */
     void begin(GuardRequest request) {
-        Thread thread = new Thread(() -> follow(request), Guard.NAME);
+        Thread thread = new Thread(() -> follow(request), ProgramGuard.NAME);
         thread.setDaemon(true);
         thread.start();
     }
@@ -198,7 +203,7 @@ final class GuardedProcess {
                         .toList();
             case "exited" -> {
                 noteOutcome(value);
-                phase = Phase.BACKGROUND;
+                phase = ProgramPhase.BACKGROUND;
             }
             case "lost" -> {
                 hasLostGuard = true;
@@ -212,13 +217,13 @@ final class GuardedProcess {
     private void noteStart(long first) {
         long started = ProcessStat.of(first).map(ProcessStat::started).orElse(0L);
         firstSession = Optional.of(new ProcessSession(first, started));
-        phase = Phase.RUNNING;
+        phase = ProgramPhase.RUNNING;
     }
 
     /** Once the first process has exited, its status stands, and only leftovers can be stopped. */
     private void noteOutcome(String value) {
         List<String> words = Splitter.on(' ').splitToList(value);
-        if (phase != Phase.BACKGROUND) {
+        if (phase != ProgramPhase.BACKGROUND) {
             status = Integer.parseInt(words.get(0));
         }
         if (!words.get(1).equals("nothing")) {
@@ -227,8 +232,8 @@ final class GuardedProcess {
     }
 
     private void noteStop(boolean ofProgram) {
-        if (stopped == Stopped.NOTHING) {
-            stopped = ofProgram && phase != Phase.BACKGROUND ? Stopped.PROGRAM : Stopped.LEFTOVERS;
+        if (stopped == StoppedPart.NOTHING) {
+            stopped = ofProgram && phase != ProgramPhase.BACKGROUND ? StoppedPart.PROGRAM : StoppedPart.LEFTOVERS;
         }
     }
 
@@ -238,7 +243,7 @@ final class GuardedProcess {
 
     private synchronized void markEnded() {
         pipes = Optional.empty();
-        phase = Phase.ENDED;
+        phase = ProgramPhase.ENDED;
         end.countDown();
     }
 
@@ -328,10 +333,10 @@ final class GuardedProcess {
 
     /** To be called periodically when the program should be dead by now. A guard that can't act is killed, and so is its program. */
     synchronized void enforceStop() {
-        if (phase == Phase.STARTING && supervisingProcess == guard.pid()) {
+        if (phase == ProgramPhase.STARTING && supervisingProcess == guard.pid()) {
             guard.destroyForcibly();
         }
-        if (phase != Phase.ENDED) {
+        if (phase != ProgramPhase.ENDED) {
             killGuardIfItStaysStopped();
         }
     }
@@ -351,12 +356,12 @@ final class GuardedProcess {
 
     /** Whether the first process lives, or is yet to start. */
     synchronized boolean isAlive() {
-        return phase == Phase.STARTING || phase == Phase.RUNNING;
+        return phase == ProgramPhase.STARTING || phase == ProgramPhase.RUNNING;
     }
 
     /** Whether any work of the program lives. */
     synchronized boolean hasLiveProcess() {
-        return phase != Phase.ENDED;
+        return phase != ProgramPhase.ENDED;
     }
 
     /** Waits until no work lives. Returns false if the time ends first. */
@@ -401,7 +406,7 @@ final class GuardedProcess {
 
     /** Whether the guard was killed, or has not started the program within the lease that it was given. */
     synchronized boolean isUnguarded() {
-        return hasLostGuard || (phase == Phase.STARTING && uptimeClock.hundredths() >= lastStartAt);
+        return hasLostGuard || (phase == ProgramPhase.STARTING && uptimeClock.hundredths() >= lastStartAt);
     }
 
     /** Whether the guard may have begun to stop it. */
@@ -416,12 +421,12 @@ final class GuardedProcess {
 
     /** Whether the first process still ran when the stop began. */
     synchronized boolean wasCutOff() {
-        return stopped == Stopped.PROGRAM;
+        return stopped == StoppedPart.PROGRAM;
     }
 
     /** Whether any of its processes still ran when the stop began. */
     synchronized boolean wasBackgroundCutOff() {
-        return stopped != Stopped.NOTHING;
+        return stopped != StoppedPart.NOTHING;
     }
 
     /** Call it when the first process has exited. */

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 /** Health checker that runs a command periodically, and reports whether this instance may be primary. */
 final class HealthChecker {
 
-    private final Supplier<Guard> guard;
+    private final Supplier<ProgramGuard> guard;
     private final ProcessSpec command;
     private final Duration interval;
     private final Duration timeout;
@@ -27,7 +27,7 @@ final class HealthChecker {
      * @param timeout after which the command and its processes are killed, which counts as a failure
      */
     HealthChecker(
-            Supplier<Guard> guard,
+            Supplier<ProgramGuard> guard,
             ProcessSpec command,
             Duration interval,
             Duration timeout,

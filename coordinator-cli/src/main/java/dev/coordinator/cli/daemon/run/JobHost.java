@@ -30,7 +30,7 @@ public final class JobHost implements AutoCloseable {
     private final StateDirectory directory;
     private final Coordinator coordinator;
     private final Membership membership;
-    private final Guard guard;
+    private final ProgramGuard guard;
     private final JobThreads threads;
     private final StartChecker startChecker;
 
@@ -38,7 +38,7 @@ public final class JobHost implements AutoCloseable {
         this.context = context;
         this.root = root;
         this.directory = directory;
-        this.guard = Guard.choose(directory.root(), StateRoots.of(context), context.time());
+        this.guard = ProgramGuard.choose(directory.root(), StateRoots.of(context), context.time());
         this.startChecker = new StartChecker(context.time());
         this.threads = new JobThreads(context.time());
         Incarnation incarnation = directory.recordNewIncarnation();
@@ -95,7 +95,7 @@ public final class JobHost implements AutoCloseable {
         return threads;
     }
 
-    Guard guard() {
+    ProgramGuard guard() {
         return guard;
     }
 

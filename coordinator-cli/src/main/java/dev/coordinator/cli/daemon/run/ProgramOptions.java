@@ -175,7 +175,7 @@ final class ProgramOptions {
     }
 
     Optional<HealthChecker> health(
-            Supplier<Guard> guard, Map<String, String> environment, Consumer<String> reporter, Time time) {
+            Supplier<ProgramGuard> guard, Map<String, String> environment, Consumer<String> reporter, Time time) {
         CommonOptions.requireRange("--health-failures", healthFailures, 1, Integer.MAX_VALUE);
         requireTime("--health-interval", healthInterval);
         requireTime("--health-timeout", healthTimeout);

@@ -161,7 +161,8 @@ public final class RunCommand extends CliCommand {
                 : Optional.of(new TokenFileConfig(resource, StateDirectory.tokenFile(root, pool, instance)));
         Map<String, String> environment =
                 ProcessSpec.instanceEnvironment(pool, instance, token.map(TokenFileConfig::file));
-        Supplier<Guard> guard = Suppliers.memoize(() -> Guard.choose(root, StateRoots.of(context), context.time()));
+        Supplier<ProgramGuard> guard =
+                Suppliers.memoize(() -> ProgramGuard.choose(root, StateRoots.of(context), context.time()));
         Optional<HealthChecker> healthChecker = options.health(guard, environment, this::report, context.time());
         Path checkpoints = StateDirectory.checkpointDirectory(root, pool, instance);
         Map<String, String> ofPrimary = new TreeMap<>(environment);
@@ -187,7 +188,7 @@ public final class RunCommand extends CliCommand {
             Map<String, String> environment,
             Optional<JobDefinition> job,
             Supplier<StopTimeBudget> budget,
-            Supplier<Guard> guard) {
+            Supplier<ProgramGuard> guard) {
         ProcessSpec program = new ProcessSpec(command, environment, options.stopSignal(), options.input())
                 .withDaemons(options.daemons());
         return new RunConfig(

@@ -69,7 +69,7 @@ final class RunExecution {
     int execute(RunConfig runConfig, Consumer<String> alerts) throws InterruptedException {
         Supervisor supervisor = new Supervisor(runConfig, reporter, alerts, time);
         Signals.handle(runConfig.program().stopSignal(), supervisor::onSignal);
-        Guard guard = runConfig.guard().get();
+        ProgramGuard guard = runConfig.guard().get();
         if (!mayBegin(supervisor, runConfig)) {
             return supervisor.signalExitStatus();
         }
@@ -313,7 +313,7 @@ final class RunExecution {
             Optional<ScheduledProgram> job,
             StartReadiness readiness,
             StopTimeBudget budget,
-            Supplier<Guard> guard,
+            Supplier<ProgramGuard> guard,
             Path programLock,
             boolean stopsOnHangup) {
 

@@ -91,7 +91,7 @@ final class ScheduledProgram {
     record JobVersion(JobDefinition definition, ProcessSpec program, RunSettings settings) {}
 
     /** The time in which nothing is due, unless the record or a request changes. */
-    private record Rest(Instant from, Instant until) {}
+    private record RestPeriod(Instant from, Instant until) {}
 
     private final Consumer<String> alerts;
     private final Consumer<String> reporter;
@@ -108,7 +108,7 @@ final class ScheduledProgram {
     private boolean hasAnnouncedNextRun;
 
     /** Empty unless {@link #serve} has returned because nothing is to be done. */
-    private Optional<Rest> rest = Optional.empty();
+    private Optional<RestPeriod> rest = Optional.empty();
 
     /** The runs that work in the background, by due time. */
     private final NavigableMap<Instant, ActiveRun> background = new TreeMap<>();
@@ -227,7 +227,7 @@ final class ScheduledProgram {
                 hasAnnouncedNextRun = true;
                 reporter.accept("The next run is due at " + dueTimeAfter(time.instant()) + ".");
             } else if (background.isEmpty()) {
-                rest = Optional.of(new Rest(checkedAt, dueTimeAfter(checkedAt)));
+                rest = Optional.of(new RestPeriod(checkedAt, dueTimeAfter(checkedAt)));
                 break;
             } else {
                 term.rest(untilNextSecond());

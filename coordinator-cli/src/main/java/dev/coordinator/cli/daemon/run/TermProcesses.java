@@ -72,7 +72,7 @@ final class TermProcesses {
     private record BackgroundRun(GuardedProcess process, BooleanSupplier mustStop, Consumer<Boolean> onEnd) {}
 
     private final LeaseTerm term;
-    private final Guard guard;
+    private final ProgramGuard guard;
     private final ProgramRecords records;
     private final DaemonReport daemons;
     private final ProgramFiles files;
@@ -86,7 +86,7 @@ final class TermProcesses {
 
     TermProcesses(
             LeaseTerm term,
-            Guard guard,
+            ProgramGuard guard,
             Path lock,
             ProgramFiles files,
             SurvivorReport survivors,

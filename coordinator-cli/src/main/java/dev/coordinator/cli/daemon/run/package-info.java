@@ -2,7 +2,7 @@
  * {@code coordctl run}: runs a program, which needs no integration, only while this instance is primary.
  *
  * <p>Invariants: All work of the program is gone before the local lease ends. {@link
- * dev.coordinator.cli.daemon.run.Supervisor} ensures this, and a {@link dev.coordinator.cli.daemon.run.Guard} in case coordctl is stopped or killed. An
+ * dev.coordinator.cli.daemon.run.Supervisor} ensures this, and a {@link dev.coordinator.cli.daemon.run.ProgramGuard} in case coordctl is stopped or killed. An
  * earlier incarnation is reported as dead only when no process that it started is alive: {@link
  * dev.coordinator.cli.daemon.run.StateDirectory}.
  *

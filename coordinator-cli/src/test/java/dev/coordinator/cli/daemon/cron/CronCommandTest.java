@@ -7,7 +7,7 @@ import dev.coordinator.cli.CliRunner;
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
 import dev.coordinator.cli.daemon.run.Daemons;
 import dev.coordinator.client.Member;
-import dev.coordinator.time.Time;
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -130,7 +130,7 @@ final class CronCommandTest {
                 user -> Account.parse(user, "", "0"),
                 (name, line) -> {},
                 new JobSpecs.RunOptions(Optional.empty(), Daemons.UNDECLARED, 0, false),
-                Time.system());
+                new ManualTime());
         Dialect dialect = new Dialect(false, true, ZoneOffset.UTC);
 
         Crontab crontab = specs.of(CrontabParser.parseValidLines(text, dialect, name -> true), folder)

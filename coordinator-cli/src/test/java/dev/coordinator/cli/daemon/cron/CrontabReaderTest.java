@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
 import dev.coordinator.cli.daemon.run.Daemons;
 import dev.coordinator.client.Member;
-import dev.coordinator.time.Time;
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ final class CrontabReaderTest {
             user -> new Account(user, "1", "1", "/", false),
             (name, line) -> {},
             new JobSpecs.RunOptions(Optional.empty(), Daemons.UNDECLARED, 0, false),
-            Time.system());
+            new ManualTime());
 
     private static final String ANSIBLE = "#Ansible: invoices\n@daily send\n";
     private static final String DERIVED = name("send", "send");

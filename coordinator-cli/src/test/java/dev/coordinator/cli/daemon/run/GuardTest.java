@@ -57,7 +57,7 @@ final class GuardTest {
     final class NativeGuardTest extends NativeContract {
 
         @Override
-        Guard guard() {
+        ProgramGuard guard() {
             return TestGuards.nativeIn(directory);
         }
     }
@@ -99,8 +99,8 @@ final class GuardTest {
         }
 
         @Override
-        Guard guard() {
-            return Guard.of(() -> build.resolve("primary-guard"));
+        ProgramGuard guard() {
+            return ProgramGuard.of(() -> build.resolve("primary-guard"));
         }
     }
 
@@ -366,7 +366,7 @@ final class GuardTest {
     final class StandInTest extends Contract {
 
         @Override
-        Guard guard() {
+        ProgramGuard guard() {
             return TestGuards.standIn();
         }
 
@@ -398,7 +398,7 @@ final class GuardTest {
         private final List<ProcessHandle> seen = new ArrayList<>();
         private ProgramRecords records;
 
-        abstract Guard guard();
+        abstract ProgramGuard guard();
 
         @BeforeEach
         void makeLock() throws IOException {

@@ -273,7 +273,7 @@ class SupervisorTest {
                 Optional.empty(),
                 new StartReadiness(checker, List.of(), false, term::add, source),
                 budget,
-                () -> Guard.choose(directory, new StateRoots(List.of()), Time.system()),
+                () -> TestGuards.bestIn(directory),
                 lock(),
                 false);
         return new Supervisor(runConfig, term::add, term::add, source);

@@ -23,11 +23,11 @@ public final class TestGuards {
     private TestGuards() {}
 
     /** The guard of the jar, or the one that {@code -Dcoordctl.guard} names. */
-    static Guard nativeIn(Path folder) {
+    static ProgramGuard nativeIn(Path folder) {
         InstalledTools.require("cc");
         String chosen = System.getProperty("coordctl.guard", "");
         try {
-            return Guard.of(
+            return ProgramGuard.of(
                     chosen.isEmpty()
                             ? GuardFile.install(folder, new StateRoots(List.of()), Time.system())
                             : () -> Path.of(chosen));
@@ -36,12 +36,17 @@ public final class TestGuards {
         }
     }
 
-    static Guard standIn() {
-        return Guard.standIn("a test asks for it");
+    /** The stand-in if the build had no C compiler. */
+    static ProgramGuard bestIn(Path folder) {
+        return ProgramGuard.choose(folder, new StateRoots(List.of()), Time.system());
+    }
+
+    static ProgramGuard standIn() {
+        return ProgramGuard.standIn("a test asks for it");
     }
 
     /** Starts a process whose deadlines are far away. */
-    static GuardedProcess start(Guard guard, ProcessSpec spec) throws IOException {
+    static GuardedProcess start(ProgramGuard guard, ProcessSpec spec) throws IOException {
         UptimeClock clock = new UptimeClock(Time.system());
         long end = clock.hundredths() + 60_000;
         GuardedProcess process = new GuardedProcess(

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * <p>The command line of neither contains "coordctl": if {@code pkill -f coordctl} kills coordctl, the guard survives and
  * stops the program.
  */
-final class Guard {
+final class ProgramGuard {
 
     static final String NAME = "primary-guard";
 
@@ -36,17 +36,17 @@ final class Guard {
     private final Optional<NativeGuard> nativeGuard;
     private final String reasonForStandIn;
 
-    private Guard(Optional<NativeGuard> nativeGuard, String reasonForStandIn) {
+    private ProgramGuard(Optional<NativeGuard> nativeGuard, String reasonForStandIn) {
         this.nativeGuard = nativeGuard;
         this.reasonForStandIn = reasonForStandIn;
     }
 
-    static Guard of(NativeGuard nativeGuard) {
-        return new Guard(Optional.of(nativeGuard), "");
+    static ProgramGuard of(NativeGuard nativeGuard) {
+        return new ProgramGuard(Optional.of(nativeGuard), "");
     }
 
-    static Guard standIn(String reason) {
-        return new Guard(Optional.empty(), reason);
+    static ProgramGuard standIn(String reason) {
+        return new ProgramGuard(Optional.empty(), reason);
     }
 
     /**
@@ -54,7 +54,7 @@ final class Guard {
      *
      * @throws RunRejectedException if neither can run
      */
-    static Guard choose(Path stateRoot, StateRoots roots, Time time) {
+    static ProgramGuard choose(Path stateRoot, StateRoots roots, Time time) {
         String choice = System.getProperty(CHOICE, "");
         if (choice.startsWith("/")) {
             return of(() -> Path.of(choice));
