@@ -18,32 +18,31 @@ import java.util.function.Consumer;
  * @param output receives each line of its standard output and standard error
  * @param inheritsVariables false for a process of another user, because coordctl's variables may contain secrets
  * @param errors also receives each line of standard error. The two streams are then separate, so lines may change places
+ * @param isSilent whether its output goes to /dev/null instead
  */
 public record Detachment(
-        String input, Consumer<String> output, boolean inheritsVariables, Optional<Consumer<String>> errors) {
+        String input,
+        Consumer<String> output,
+        boolean inheritsVariables,
+        Optional<Consumer<String>> errors,
+        boolean isSilent) {
 
     /** A longer line is split, so that no job can fill the memory of coordctl. */
     static final int MAX_LINE_BYTES = 16_384;
 
-    private static final Consumer<String> DISCARD = line -> {};
-
     private static final Set<String> HARMLESS_VARIABLES = Set.of("PATH", "LANG", "LC_ALL", "TZ");
 
     public Detachment(String input, Consumer<String> output, boolean inheritsVariables) {
-        this(input, output, inheritsVariables, Optional.empty());
+        this(input, output, inheritsVariables, Optional.empty(), false);
     }
 
     /** For a process whose output is of no interest. */
     static Detachment silent() {
-        return new Detachment("", DISCARD, true);
-    }
-
-    private boolean isSilent() {
-        return output.equals(DISCARD);
+        return new Detachment("", line -> {}, true, Optional.empty(), true);
     }
 
     Detachment copyingErrorsTo(Consumer<String> receiver) {
-        return new Detachment(input, output, inheritsVariables, Optional.of(receiver));
+        return new Detachment(input, output, inheritsVariables, Optional.of(receiver), false);
     }
 
     void prepare(ProcessBuilder builder) {
