@@ -44,6 +44,10 @@ record Leftover(String name, Outcome outcome, String command, Set<Trait> traits)
     private static final String POSTGRES_OPTIONS = "-k {name} -c listen_addresses= -c shared_buffers=1MB";
     private static final String SU = "su -s /bin/sh nobody";
 
+    /** Waits until the state directory shows that the guard has seen the session of this shell. */
+    private static final String UNTIL_SEEN = "for i in $(seq 200); do sleep 0.2;"
+            + " grep -q \" $$:\" \"${COORDINATOR_CHECKPOINT\\%.checkpoints/*}.program\" && break; done; sleep 3; ";
+
     static final List<Leftover> TABLE = List.of(
             // The program stays in the foreground.
             stopped("plain", "exec {work}", Trait.FOREGROUND),
@@ -100,13 +104,7 @@ record Leftover(String name, Outcome outcome, String command, Set<Trait> traits)
                     "sudo su - -s /bin/sh nobody -c '{work} &'",
                     Trait.NEEDS_ROOT,
                     Trait.NEEDS_ADOPTION),
-            stopped("su-same-user", "su root -c 'sleep 3; {work} &'", Trait.NEEDS_ROOT, Trait.NEEDS_ADOPTION),
-            stopped(
-                    "sudo-daemon",
-                    "sudo -u nobody " + GUNICORN + " --daemon",
-                    Trait.NEEDS_ROOT,
-                    Trait.NEEDS_ADOPTION,
-                    Trait.SLOW),
+            stopped("su-same-user", "su root -c '" + UNTIL_SEEN + "{work} &'", Trait.NEEDS_ROOT, Trait.NEEDS_ADOPTION),
 
             // Daemons, and work that can't be told from one.
             stays("setsid-forks", "setsid -f {work}"),

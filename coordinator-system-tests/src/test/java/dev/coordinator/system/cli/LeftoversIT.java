@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -179,8 +178,10 @@ final class LeftoversIT {
             await("the end of the guards").until(() -> cluster.guards().isEmpty());
         }
 
-        Map<String, Outcome> expected = rows.stream().collect(Collectors.toMap(Leftover::name, Leftover::outcome));
-        assertThat(inTime).as("%s", situation).containsExactlyInAnyOrderEntriesOf(expected);
+        assertThat(rows)
+                .filteredOn(row -> inTime.get(row.name()) != row.outcome())
+                .as("rows with the other outcome in %s", situation)
+                .isEmpty();
         assertThat(outcomes(rows)).isEqualTo(inTime);
     }
 
