@@ -37,6 +37,11 @@ bool channel_open(void) {
     return is_connected;
 }
 
+bool channel_open_file(const char *path) {
+    int file = open(path, O_RDONLY | O_CLOEXEC);
+    return file >= 0 && move_descriptor(file, COMMAND_PIPE);
+}
+
 static bool take_command(struct command *command) {
     char *start = input + unread;
     const char *end = memchr(start, '\0', filled - unread);

@@ -19,6 +19,9 @@ enum reading { READ_COMMAND, READ_NOTHING_YET, READ_END };
 /* Creates the pipes, and waits up to a minute for the first command. */
 bool channel_open(void);
 
+/* Takes the commands from a file. There are no reports then. */
+bool channel_open_file(const char *path);
+
 /* Never blocks. A command that is too long counts as the end. */
 enum reading channel_read(struct command *command);
 

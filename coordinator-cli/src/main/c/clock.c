@@ -18,6 +18,10 @@ ticks clock_now(void) {
     return (ticks)now.tv_sec * TICKS_PER_SECOND + now.tv_nsec / NANOS_PER_TICK;
 }
 
+ticks earlier(ticks one, ticks other) {
+    return one < other ? one : other;
+}
+
 bool clock_offset_of_uptime(ticks *offset) {
     ticks before = clock_now();
     char text[64];

@@ -11,7 +11,11 @@ typedef int64_t ticks;
 
 enum { TICKS_PER_SECOND = 100 };
 
+static const ticks NEVER = INT64_MAX;
+
 ticks clock_now(void);
+
+ticks earlier(ticks one, ticks other);
 
 /* Sets `offset` to what must be added to a time of /proc/uptime. That file shows another clock in some containers. The
  * result errs towards earlier deadlines. */

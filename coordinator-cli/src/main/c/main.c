@@ -1,4 +1,4 @@
-/* The guard: parent of one program of coordctl. README.md describes it. */
+/* The guard: parent of one program of coordctl, or keeper of one service. README.md describes it. */
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -10,6 +10,7 @@
 #include "channel.h"
 #include "program.h"
 #include "request.h"
+#include "service.h"
 #include "supervision.h"
 
 enum { STATUS_DONE = 0, STATUS_FAILED = 1, STATUS_INVALID_REQUEST = 2 };
@@ -66,7 +67,17 @@ static int run_outer_process(pid_t inner, int lock) {
     return await_inner_process(inner) ? STATUS_DONE : finish(kill_inherited_program(), lock);
 }
 
-/* With any argument, it only checks that it can work on this host. */
+static int run_backstop(const char *request_file) {
+    if (!channel_open_file(request_file)) {
+        return fail("read the request of the backstop");
+    }
+    if (!request_read(&request) || request.service.gate == NULL) {
+        return STATUS_INVALID_REQUEST;
+    }
+    return stop_unguarded_service(&request) ? STATUS_DONE : STATUS_FAILED;
+}
+
+/* With other arguments than `--backstop FILE`, it only checks that it can work on this host. */
 int main(int count, char **arguments) {
     if (count > 0) {
         remove_folder_from_command_line(arguments[0]);
@@ -76,7 +87,7 @@ int main(int count, char **arguments) {
         return fail("adopt processes or set a timer");
     }
     if (count > 1) {
-        return STATUS_DONE;
+        return count == 3 && strcmp(arguments[1], "--backstop") == 0 ? run_backstop(arguments[2]) : STATUS_DONE;
     }
     if (!channel_open() || !request_read(&request)) {
         return STATUS_INVALID_REQUEST;
@@ -84,6 +95,9 @@ int main(int count, char **arguments) {
     int lock = request.lock != NULL ? take_lock(request.lock) : -1;
     if (request.lock != NULL && lock < 0) {
         return fail("lock its file in the state directory");
+    }
+    if (request.service.gate != NULL) {
+        return finish(guard_service(&request), lock);
     }
     pid_t inner = fork();
     if (inner < 0) {

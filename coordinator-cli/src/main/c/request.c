@@ -4,11 +4,15 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cgroup.h"
+
 enum {
     MAX_REQUEST_BYTES = 8 * 1024 * 1024,
     /* A user, a group, and as many supplementary groups as Linux allows. */
     MAX_IDS = 2 + 65536,
     MAX_MARK_OFFSET = 4095,
+    /* Leaves room for the name of a file within PATH_MAX. */
+    MAX_FOLDER_BYTES = 4000,
 };
 
 /* Thousands of years, and far from an overflow. */
@@ -116,6 +120,39 @@ static bool apply_to_program(struct request *request, const struct command *comm
     return command_is(command, "open-files") && parse_number(value, INT32_MAX, &request->open_files);
 }
 
+static bool set_folder(char **field, const char *path) {
+    return path[0] == '/' && strlen(path) <= MAX_FOLDER_BYTES && set_once(field, path);
+}
+
+/* The commands that describe a service. */
+static bool apply_to_service(struct service_request *service, const struct command *command) {
+    const char *value = command->value;
+    if (command_is(command, "gate")) {
+        return set_folder(&service->gate, value);
+    }
+    if (command_is(command, "cgroup")) {
+        return cgroup_is_of_one_service(value) && set_folder(&service->cgroup, value);
+    }
+    if (command_is(command, "engine-stop")) {
+        return append(&service->engine_stop, value);
+    }
+    if (command_is(command, "unit-stop")) {
+        return append(&service->unit_stop, value);
+    }
+    if (command_is(command, "notify-socket")) {
+        return set_once(&service->notify_socket, value);
+    }
+    return command_is(command, "main-process") && parse_number(value, INT32_MAX, &service->main_process);
+}
+
+static bool is_complete(const struct request *request) {
+    const struct service_request *service = &request->service;
+    if (service->gate == NULL) {
+        return request->arguments.count > 0;
+    }
+    return request->arguments.count == 0 && service->cgroup != NULL && service->unit_stop.count > 0;
+}
+
 static bool apply(struct request *request, const struct command *command) {
     const char *value = command->value;
     if (command_is(command, "daemons")) {
@@ -133,7 +170,7 @@ static bool apply(struct request *request, const struct command *command) {
     if (command_is(command, "mark")) {
         return parse_number(value, MAX_MARK_OFFSET, &request->mark_offset);
     }
-    return apply_to_program(request, command);
+    return apply_to_program(request, command) || apply_to_service(&request->service, command);
 }
 
 static bool await_command(struct command *command) {
@@ -153,7 +190,7 @@ bool request_read(struct request *request) {
     size_t bytes = 0;
     while (await_command(&command)) {
         if (command_is(&command, "start")) {
-            return request->arguments.count > 0 && parse_deadlines(command.value, &request->deadlines);
+            return is_complete(request) && parse_deadlines(command.value, &request->deadlines);
         }
         bytes += strlen(command.word) + strlen(command.value) + 2;
         if (bytes > MAX_REQUEST_BYTES || !apply(request, &command)) {

@@ -25,6 +25,16 @@ struct deadlines {
     ticks kill_at;
 };
 
+/* A systemd service or a container, in place of a program. */
+struct service_request {
+    char *gate;
+    char *cgroup;
+    struct texts engine_stop;
+    struct texts unit_stop;
+    char *notify_socket;
+    int64_t main_process;
+};
+
 /* A text or number that coordctl has not sent is NULL or 0. */
 struct request {
     struct texts arguments;
@@ -42,6 +52,7 @@ struct request {
     ticks stop_time;
     char *lock;
     int64_t mark_offset;
+    struct service_request service;
     struct deadlines deadlines;
 };
 

@@ -1,14 +1,13 @@
 #include "supervision.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/prctl.h>
-#include <sys/signalfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "orders.h"
 #include "program.h"
 
 enum phase {
@@ -34,41 +33,24 @@ static const struct {
 
 enum {
     LONGEST_SETTLING = TICKS_PER_SECOND,
-    /* The guard wakes this often, in case it was stopped and a command waits. */
-    LONGEST_SLEEP = TICKS_PER_SECOND,
-    MAX_COMMANDS_AT_ONCE = 10000,
     MAX_REPORTED_DAEMONS = 16,
     MAX_REPORTED_SESSIONS = 100,
     SESSIONS_BYTES = MAX_REPORTED_SESSIONS * 32,
     STATUS_NOT_STARTED = 126,
 };
 
-static const ticks NEVER = INT64_MAX;
-
 /* A guard has one program, so this is the state of the process. */
 static enum phase phase;
 static ticks phase_began;
 static ticks next_look;
-static struct deadlines deadlines;
-/* The signal for the stop at `deadlines.stop_at`. */
-static int stop_signal;
-static bool is_connected;
+static struct orders orders;
 /* The program's own process group; 0 once it is known to be empty, because its id may then be used again. */
 static pid_t first_group;
 static bool has_reported_exit;
 static struct outcome outcome = {.stopped = "nothing"};
 static struct family family;
 static struct process_table table;
-static int signal_events;
 static int reported_daemons;
-
-static ticks earlier(ticks one, ticks other) {
-    return one < other ? one : other;
-}
-
-static bool is_stopping(void) {
-    return phase == STOPPING || phase == KILLING;
-}
 
 static void schedule_look(void) {
     ticks now = clock_now();
@@ -78,6 +60,7 @@ static void schedule_look(void) {
 
 static void enter(enum phase next) {
     phase = next;
+    orders.is_stopping = phase == STOPPING || phase == KILLING;
     phase_began = clock_now();
     schedule_look();
 }
@@ -114,45 +97,6 @@ static void report_sessions(void) {
     if (strcmp(text, reported) != 0 && reports_were_read()) {
         memcpy(reported, text, length + 1);
         report("sessions%s", text);
-    }
-}
-
-/* ---- Commands ---- */
-
-static bool obey(const struct command *command) {
-    int number = 0;
-    struct deadlines given;
-    if (command_is(command, "until") && parse_deadlines(command->value, &given)) {
-        if (!is_stopping() && deadlines.stop_at != 0) {
-            deadlines = given;
-        }
-        return true;
-    }
-    if (command_is(command, "stop") && parse_stop(command->value, &number, &given.kill_at)) {
-        stop_signal = is_stopping() ? stop_signal : number;
-        deadlines = (struct deadlines){.stop_at = 0, .kill_at = given.kill_at};
-        return true;
-    }
-    if (command_is(command, "signal") && parse_signal(command->value, &number)) {
-        if (family.first_process != 0) {
-            kill(-family.first_process, number);
-        }
-        return true;
-    }
-    return false;
-}
-
-static void obey_commands(ticks stop_time) {
-    for (int count = 0; is_connected && count < MAX_COMMANDS_AT_ONCE; count++) {
-        struct command command;
-        enum reading result = channel_read(&command);
-        if (result == READ_NOTHING_YET) {
-            return;
-        }
-        if (result == READ_END || !obey(&command)) {
-            is_connected = false;
-            deadlines = (struct deadlines){.stop_at = 0, .kill_at = earlier(deadlines.kill_at, clock_now() + stop_time)};
-        }
     }
 }
 
@@ -258,12 +202,18 @@ static void signal_work(int number) {
     }
 }
 
+static void signal_first_process(int number) {
+    if (family.first_process != 0) {
+        kill(-family.first_process, number);
+    }
+}
+
 static void begin_stop(ticks now) {
     outcome.stopped = family.first_process != 0 ? "program" : "leftovers";
     family.has_failed = true;
     enter(STOPPING);
-    if (now < deadlines.kill_at) {
-        signal_work(stop_signal);
+    if (now < orders.deadlines.kill_at) {
+        signal_work(orders.stop_signal);
         signal_work(SIGCONT); /* A stopped process could not handle it. */
     }
     family.parents_killed_at = clock_now();
@@ -275,7 +225,7 @@ static void report_exit_once(void) {
     }
     has_reported_exit = true;
     report("exited %d %s", outcome.status, outcome.stopped);
-    if (phase == STOPPING && stop_signal != SIGTERM) {
+    if (phase == STOPPING && orders.stop_signal != SIGTERM) {
         signal_work(SIGTERM); /* The other processes may not know the stop signal of the first one. */
     }
 }
@@ -286,10 +236,10 @@ static void advance(void) {
     if (phase == SETTLING && (!has_starting_work(now) || now - phase_began >= LONGEST_SETTLING)) {
         enter(BACKGROUND);
     }
-    if (!is_stopping() && now >= deadlines.stop_at) {
+    if (!orders.is_stopping && now >= orders.deadlines.stop_at) {
         begin_stop(now);
     }
-    if (phase == STOPPING && now >= deadlines.kill_at) {
+    if (phase == STOPPING && now >= orders.deadlines.kill_at) {
         family.parents_killed_at = NEVER;
         enter(KILLING);
     }
@@ -302,33 +252,21 @@ static void advance(void) {
 }
 
 static ticks next_step(void) {
-    ticks deadline = is_stopping() ? deadlines.kill_at : deadlines.stop_at;
+    ticks deadline = orders.is_stopping ? orders.deadlines.kill_at : orders.deadlines.stop_at;
     return earlier(next_look, phase == KILLING ? NEVER : deadline);
-}
-
-static void await_event(ticks latest) {
-    alarm_ring_at(earlier(latest, clock_now() + LONGEST_SLEEP));
-    struct pollfd events[] = {
-        {.fd = signal_events, .events = POLLIN},
-        {.fd = is_connected ? COMMAND_PIPE : -1, .events = POLLIN},
-    };
-    poll(events, 2, 1000 * LONGEST_SLEEP / TICKS_PER_SECOND);
-    struct signalfd_siginfo received[4];
-    ssize_t only_the_waking_counts = read(signal_events, received, sizeof received);
-    (void)only_the_waking_counts;
 }
 
 /* A look needs its time on a crowded host. STOP ends the work at once, and unlike KILL leaves each parent in its place. */
 static void freeze_overdue_work(void) {
-    if (phase != KILLING && clock_now() >= deadlines.kill_at && first_group_is_all_work()) {
+    if (phase != KILLING && clock_now() >= orders.deadlines.kill_at && first_group_is_all_work()) {
         kill(-first_group, SIGSTOP);
     }
 }
 
-static struct outcome follow_program(ticks stop_time) {
+static struct outcome follow_program(void) {
     for (;;) {
-        await_event(next_step());
-        obey_commands(stop_time);
+        orders_await(&orders, next_step());
+        orders_update(&orders);
         enum children children = reap_children();
         if (children == NO_CHILDREN) {
             return outcome;
@@ -348,24 +286,18 @@ static struct outcome follow_program(ticks stop_time) {
 }
 
 bool supervision_prepare(void) {
-    sigset_t waking;
-    sigemptyset(&waking);
-    sigaddset(&waking, SIGCHLD);
-    sigaddset(&waking, SIGCONT);
-    signal_events = signalfd(-1, &waking, SFD_CLOEXEC | SFD_NONBLOCK);
     family.guard = getpid();
     family.parents_killed_at = -1;
     family.on_daemon = report_daemon;
-    return signal_events >= 0 && alarm_create() && prctl(PR_SET_CHILD_SUBREAPER, 1L, 0L, 0L, 0L) == 0;
+    return orders_prepare() && prctl(PR_SET_CHILD_SUBREAPER, 1L, 0L, 0L, 0L) == 0;
 }
 
 struct outcome supervise(const struct request *request) {
-    deadlines = request->deadlines;
-    stop_signal = request->stop_signal;
-    is_connected = true;
+    orders = orders_of(request);
+    orders.on_signal = signal_first_process;
     report("guard %d", (int)family.guard);
-    obey_commands(request->stop_time); /* If the guard has started slowly, later deadlines are waiting. */
-    pid_t first = clock_now() < deadlines.stop_at ? fork() : -1;
+    orders_update(&orders); /* If the guard has started slowly, later deadlines are waiting. */
+    pid_t first = clock_now() < orders.deadlines.stop_at ? fork() : -1;
     if (first == 0) {
         become_program(request);
     }
@@ -380,13 +312,13 @@ struct outcome supervise(const struct request *request) {
     family.can_use_su = geteuid() == 0 && request->id_count == 0;
     family_begin(&family, first);
     enter(RUNNING);
-    return follow_program(request->stop_time);
+    return follow_program();
 }
 
 bool await_inner_process(pid_t inner) {
     int status = 0;
     while (waitpid(inner, &status, WNOHANG) == 0) {
-        await_event(NEVER); /* Its alarm also wakes this process after SIGSTOP. */
+        orders_await(&orders, NEVER); /* Its alarm also wakes this process after SIGSTOP. */
     }
     return WIFEXITED(status) && WEXITSTATUS(status) == 0;
 }
@@ -398,5 +330,5 @@ struct outcome kill_inherited_program(void) {
     has_reported_exit = true;
     enter(KILLING);
     next_look = 0;
-    return follow_program(0);
+    return follow_program();
 }

@@ -1,0 +1,197 @@
+#include "service.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "cgroup.h"
+#include "gate.h"
+#include "orders.h"
+#include "watchdog.h"
+
+enum {
+    /* systemd may start further stop commands at any time, so the guard keeps looking at the cgroup. */
+    LOOK_PAUSE = 1,
+    RETRY_PAUSE = TICKS_PER_SECOND,
+    /* How long an engine may clean up after its container has ended. */
+    ENGINE_PATIENCE = 2 * TICKS_PER_SECOND,
+    /* These two must fit into TimeoutStopSec of the unit, after which systemd kills the backstop. */
+    LONGEST_BACKSTOP_GRACE = 60 * TICKS_PER_SECOND,
+    PROOF_PATIENCE = 30 * TICKS_PER_SECOND,
+    STATUS_UNIT_NOT_LOADED = 5,
+    STATUS_NOT_STARTED = 126,
+    STATUS_NOT_FOUND = 127,
+};
+
+/* The progress of one stop. A process id is 0 while that command doesn't run. */
+struct stop {
+    const struct service_request *service;
+    pid_t engine_command;
+    pid_t unit_command;
+    ticks next_attempt;
+    ticks last_populated;
+    /* systemd has completed a stop that began behind the shut gate. So it starts nothing of the unit any more. */
+    bool unit_has_stopped;
+    bool has_killed;
+};
+
+/* Returns the process, or 0. The guard never waits for it, because the daemon behind it may hang. */
+static pid_t start_command(const struct texts *words) {
+    pid_t child = words->count > 0 ? fork() : -1;
+    if (child != 0) {
+        return child > 0 ? child : 0;
+    }
+    sigset_t none;
+    sigemptyset(&none);
+    sigprocmask(SIG_SETMASK, &none, NULL);
+    unsetenv("NOTIFY_SOCKET");
+    int nothing = open("/dev/null", O_WRONLY | O_CLOEXEC);
+    if (nothing >= 0) {
+        dup2(nothing, STDOUT_FILENO);
+    }
+    execv(words->items[0], words->items);
+    _exit(STATUS_NOT_FOUND);
+}
+
+static void reap_commands(struct stop *stop) {
+    int status = 0;
+    for (pid_t child = 0; (child = waitpid(-1, &status, WNOHANG)) > 0;) {
+        if (child == stop->engine_command) {
+            stop->engine_command = 0;
+        }
+        if (child == stop->unit_command) {
+            stop->unit_command = 0;
+            stop->unit_has_stopped =
+                WIFEXITED(status) && (WEXITSTATUS(status) == 0 || WEXITSTATUS(status) == STATUS_UNIT_NOT_LOADED);
+        }
+    }
+}
+
+static struct stop begin_stop(const struct service_request *service) {
+    (void)gate_shut(service->gate); /* `continue_stop` repeats it. */
+    return (struct stop){
+        .service = service,
+        .engine_command = start_command(&service->engine_stop),
+        .last_populated = clock_now(),
+    };
+}
+
+/* Takes the steps that are due. Returns whether the end is proven: the gate is shut, then systemd has stopped the unit,
+ * and then the cgroup is empty. */
+static bool continue_stop(struct stop *stop, ticks kill_at) {
+    const struct service_request *service = stop->service;
+    reap_commands(stop);
+    ticks now = clock_now();
+    bool is_empty = cgroup_is_empty(service->cgroup);
+    if (!is_empty) {
+        stop->last_populated = now;
+    }
+    /* What a unit leaves behind, as with KillMode=process, receives no further request to stop. */
+    if (!is_empty && (now >= kill_at || stop->unit_has_stopped)) {
+        cgroup_kill(service->cgroup);
+        stop->has_killed = true;
+    }
+    /* The engine goes first, because only it knows the container's stop signal. */
+    bool awaits_engine = stop->engine_command != 0 && now < earlier(kill_at, stop->last_populated + ENGINE_PATIENCE);
+    bool may_ask_systemd = !stop->unit_has_stopped && stop->unit_command == 0 && now >= stop->next_attempt;
+    if (may_ask_systemd && !awaits_engine && gate_shut(service->gate)) {
+        stop->unit_command = start_command(&service->unit_stop);
+        stop->next_attempt = now + RETRY_PAUSE;
+    }
+    return stop->unit_has_stopped && is_empty;
+}
+
+/* A command that ended late would stop the service of the next lease. */
+static void end_commands(const struct stop *stop) {
+    if (stop->engine_command != 0) {
+        kill(stop->engine_command, SIGKILL);
+    }
+    if (stop->unit_command != 0) {
+        kill(stop->unit_command, SIGKILL);
+    }
+}
+
+/* If this guard misses the time to stop, the backstop still has half of the time until the kill. */
+static bool publish_deadlines(const struct service_request *service, struct deadlines deadlines) {
+    watchdog_arm(service, deadlines.stop_at + (deadlines.kill_at - deadlines.stop_at) / 2);
+    return gate_record_kill_time(service->gate, deadlines.kill_at);
+}
+
+static void await_time_to_stop(const struct service_request *service, struct orders *orders) {
+    ticks published = orders->deadlines.kill_at;
+    while (clock_now() < orders->deadlines.stop_at) {
+        if (orders->deadlines.kill_at != published) {
+            published = orders->deadlines.kill_at;
+            (void)publish_deadlines(service, orders->deadlines);
+        }
+        orders_await(orders, orders->deadlines.stop_at);
+        orders_update(orders);
+    }
+}
+
+/* Returns whether it had to kill. */
+static bool stop_until_proven(const struct service_request *service, struct orders *orders) {
+    orders->is_stopping = true;
+    (void)gate_record_kill_time(service->gate, orders->deadlines.kill_at);
+    watchdog_extend_stop(service, orders->deadlines.kill_at + PROOF_PATIENCE);
+    struct stop stop = begin_stop(service);
+    ticks next_sign_of_life = 0;
+    while (!continue_stop(&stop, orders->deadlines.kill_at)) {
+        ticks now = clock_now();
+        if (now >= next_sign_of_life) {
+            ticks busy_until = now > orders->deadlines.kill_at ? now : orders->deadlines.kill_at;
+            watchdog_arm(service, busy_until + 2 * (ticks)RETRY_PAUSE);
+            next_sign_of_life = busy_until + RETRY_PAUSE;
+        }
+        orders_await(orders, now + LOOK_PAUSE);
+        orders_update(orders);
+    }
+    end_commands(&stop);
+    return stop.has_killed;
+}
+
+struct outcome guard_service(const struct request *request) {
+    const struct service_request *service = &request->service;
+    struct orders orders = orders_of(request);
+    report("guard %d", (int)getpid());
+    orders_update(&orders); /* If the guard has started slowly, later deadlines are waiting. */
+    struct outcome outcome = {.status = STATUS_NOT_STARTED, .stopped = "nothing"};
+    if (clock_now() >= orders.deadlines.stop_at) {
+        return outcome;
+    }
+    bool is_open = publish_deadlines(service, orders.deadlines) && gate_open(service->gate, &request->variables);
+    int error = errno;
+    report("started %d", (int)getpid());
+    if (is_open) {
+        await_time_to_stop(service, &orders);
+        outcome = (struct outcome){.status = stop_until_proven(service, &orders) ? 128 + SIGKILL : 0, .stopped = "program"};
+    } else {
+        report("failed can't open the gate in %.300s: %s", service->gate, strerror(error));
+    }
+    gate_forget_kill_time(service->gate);
+    watchdog_clear(service);
+    return outcome;
+}
+
+bool stop_unguarded_service(const struct request *request) {
+    const struct service_request *service = &request->service;
+    ticks grace = earlier(request->stop_time, LONGEST_BACKSTOP_GRACE);
+    ticks kill_at = earlier(gate_kill_time(service->gate), clock_now() + grace);
+    ticks last_look = (kill_at > clock_now() ? kill_at : clock_now()) + PROOF_PATIENCE;
+    struct orders none = {.is_connected = false};
+    struct stop stop = begin_stop(service);
+    watchdog_arm(service, last_look + PROOF_PATIENCE); /* Replaces the time that a killed guard has set. */
+    bool is_proven = false;
+    while (!(is_proven = continue_stop(&stop, kill_at)) && clock_now() < last_look) {
+        orders_await(&none, clock_now() + LOOK_PAUSE);
+    }
+    end_commands(&stop);
+    if (is_proven) {
+        gate_forget_kill_time(service->gate);
+    }
+    watchdog_clear(service);
+    return is_proven;
+}
