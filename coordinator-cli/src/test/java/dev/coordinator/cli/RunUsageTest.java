@@ -80,6 +80,27 @@ class RunUsageTest {
     }
 
     @Test
+    void aWrongLivenessCheckIsRejected() {
+        for (String option : List.of(
+                "--liveness-command=",
+                "--liveness-http=localhost:8080/health",
+                "--liveness-http=http://localhost:65536/",
+                "--liveness-http=http://me:secret@localhost/",
+                "--liveness-tcp=1883",
+                "--liveness-tcp=:1883",
+                "--liveness-failures=2")) {
+            golden.check(2, runs(option, "true"));
+        }
+        for (String option : List.of(
+                "--liveness-tcp=localhost:1883",
+                "--liveness-failures=0",
+                "--liveness-timeout=0",
+                "--schedule=@daily")) {
+            golden.check(2, runs("--liveness-command=true", option, "true"));
+        }
+    }
+
+    @Test
     void aWrongScheduleIsRejected() {
         for (String schedule : List.of("0 3 * *", "0 25 * * *", "0 0 30 2 *", "daily at three o'clock sharp")) {
             golden.check(2, runs("--schedule=" + schedule, "true"));

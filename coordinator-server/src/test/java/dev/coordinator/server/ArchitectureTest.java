@@ -102,6 +102,7 @@ final class ArchitectureTest {
             "daemon.run",
             "daemon.agent",
             "daemon.cycle",
+            "daemon.linux",
             "join",
             "bench",
             "setup",

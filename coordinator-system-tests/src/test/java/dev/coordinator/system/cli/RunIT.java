@@ -266,6 +266,37 @@ class RunIT {
         stop(coordctl, 3);
     }
 
+    @Test
+    void aProgramThatHangsRestartsHereOrMovesToAStandby() throws Exception {
+        Path probed = cluster.file("probed");
+        Path hung = cluster.file("hung-");
+        List<String> options = List.of(
+                SHORT_STOP,
+                "--liveness-command=echo $COORDINATOR_INSTANCE >>'" + probed + "'; test ! -e '" + hung
+                        + "'$COORDINATOR_EPOCH",
+                "--liveness-start-period=0",
+                "--liveness-interval=200ms",
+                "--liveness-failures=2");
+        Process coordctl = cluster.startRun(pool, "a", options);
+        SupervisedProgram first = cluster.awaitProgram(pool, 0);
+
+        Files.createFile(cluster.file("hung-" + first.epoch()));
+        SupervisedProgram second = cluster.awaitProgram(pool, 1);
+        assertThat(second.instance()).isEqualTo("a");
+        assertThat(causeOfEnd(first)).isEqualTo("CHANGE_CAUSE_UNELECTABLE");
+        assertThat(cluster.output()).contains("liveness check has failed 2 times in a row: the command exited with 1");
+
+        Process rival = cluster.startRun(pool, "b", options);
+        awaitSuccessor();
+        assertThat(Files.readAllLines(probed)).containsOnly("a");
+        ClusterFixture.signal("STOP", second.process());
+        Files.createFile(cluster.file("hung-" + second.epoch()));
+        assertThat(cluster.awaitProgram(pool, 2).instance()).isEqualTo("b");
+        assertThat(second.isAlive()).isFalse();
+        stop(coordctl, 143);
+        stop(rival, 3);
+    }
+
     /** Arguments, environment, limits, signals, working directory and input, byte for byte. */
     @Test
     void aProgramHasTheEnvironmentOfItsCaller() throws Exception {

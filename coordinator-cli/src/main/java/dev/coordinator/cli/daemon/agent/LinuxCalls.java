@@ -1,16 +1,12 @@
 package dev.coordinator.cli.daemon.agent;
 
 import com.sun.jna.LastErrorException;
-import com.sun.jna.Native;
-import com.sun.jna.NativeLibrary;
 import com.sun.jna.Platform;
-import dev.coordinator.common.io.DurableFiles;
+import dev.coordinator.cli.daemon.linux.NativeLibc;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -31,48 +27,19 @@ final class LinuxCalls {
     private static final int EPOLLIN = 1;
     private static final int EPOLLONESHOT = 1 << 30;
 
-    private final NativeLibrary libc;
+    private final NativeLibc libc;
 
     /** Offset of {@code data} in {@code struct epoll_event}, which is packed on x86-64 only. */
     private final int tokenOffset;
 
-    private LinuxCalls() {
-        libc = NativeLibrary.getProcess();
+    private LinuxCalls(NativeLibc libc) {
+        this.libc = libc;
         tokenOffset = Platform.isIntel() ? Integer.BYTES : Long.BYTES;
     }
 
-    /**
-     * Loads JNA's native library. JNA must unpack it first, and containers often have a read-only or noexec /tmp.
-     *
-     * @param folders the first that allows writing and executing is used; nothing remains in it
-     */
-    static synchronized LinuxCalls load(List<Path> folders) throws IOException {
-        // Without this property, JNA runs ldconfig to find libraries.
-        System.setProperty("jna.platform.library.path", "");
-        for (Path folder : folders) {
-            Path own;
-            try {
-                own = Files.createTempDirectory(folder, ".jna");
-            } catch (IOException readOnly) {
-                continue;
-            }
-            try {
-                if (allowsExecution(own)) {
-                    System.setProperty("jna.tmpdir", own.toString());
-                    return new LinuxCalls();
-                }
-            } finally {
-                System.clearProperty("jna.tmpdir");
-                DurableFiles.deleteRecursively(own);
-            }
-        }
-        throw new IOException("it needs a directory that is writable and not mounted noexec, one of " + folders);
-    }
-
-    private static boolean allowsExecution(Path folder) throws IOException {
-        return Files.isExecutable(Files.createFile(
-                folder.resolve("probe"),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))));
+    /** @param folders see {@link NativeLibc#load} */
+    static LinuxCalls load(List<Path> folders) throws IOException {
+        return new LinuxCalls(NativeLibc.load(folders));
     }
 
     /** Returns the id of the process that has connected; 0 if it is outside the PID namespace of this process. */
@@ -131,10 +98,6 @@ final class LinuxCalls {
     }
 
     private int call(String name, Object... arguments) {
-        int result = libc.getFunction(name).invokeInt(arguments);
-        if (result < 0) {
-            throw new LastErrorException(Native.getLastError());
-        }
-        return result;
+        return libc.call(name, arguments);
     }
 }

@@ -1,10 +1,9 @@
 package dev.coordinator.cli.daemon.run;
 
 import dev.coordinator.client.Membership;
-import dev.coordinator.common.text.DurationText;
 import dev.coordinator.time.Time;
-import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -12,8 +11,7 @@ import java.util.function.Supplier;
 /** Health checker that runs a command periodically, and reports whether this instance may be primary. */
 final class HealthChecker {
 
-    private final Supplier<ProgramGuard> guard;
-    private final ProcessSpec command;
+    private final Probe command;
     private final Duration interval;
     private final Duration timeout;
     private final HealthState health;
@@ -34,8 +32,7 @@ final class HealthChecker {
             int failuresNeeded,
             Consumer<String> reporter,
             Time time) {
-        this.guard = guard;
-        this.command = command.detachedBy(Detachment.silent());
+        this.command = new CommandProbe(guard, command, time);
         this.interval = interval;
         this.timeout = timeout;
         this.health = new HealthState(failuresNeeded);
@@ -95,26 +92,9 @@ final class HealthChecker {
     }
 
     private boolean runCommand() throws InterruptedException {
-        try {
-            return awaitExit(GuardedProcess.startOutsideLease(guard.get(), command, timeout, () -> {}, time));
-        } catch (IOException e) {
-            latestResult = "can't be run: " + e.getMessage();
-            return false;
-        }
-    }
-
-    private boolean awaitExit(GuardedProcess process) throws InterruptedException, IOException {
-        try {
-            if (!process.awaitEnd(timeout)) {
-                latestResult = "took longer than " + DurationText.exact(timeout.toMillis());
-                return false;
-            }
-            process.requireWorkingGuard();
-            latestResult = "exited with " + process.exitStatus();
-            return process.exitStatus() == 0;
-        } finally {
-            process.killWithOrphans();
-        }
+        Optional<String> failure = command.failure(timeout);
+        latestResult = failure.orElse("");
+        return failure.isEmpty();
     }
 
     /**

@@ -30,7 +30,7 @@ final class InheritedProcessState {
 
     private InheritedProcessState() {}
 
-    /** Restores the variables that the launch script has changed for Java. */
+    /** Restores the variables that the launch script has changed for Java, and removes one that only fits coordctl. */
     static void restoreEnvironment(Map<String, String> environment) {
         for (String name : JAVA_VARIABLES) {
             String original = environment.remove(ORIGINAL_PREFIX + name);
@@ -39,6 +39,8 @@ final class InheritedProcessState {
             }
         }
         restoreLocale(environment);
+        // With the id of coordctl, a program would not use the watchdog of its unit: see ProgramNotifications.
+        environment.remove("WATCHDOG_PID", Long.toString(ProcessHandle.current().pid()));
     }
 
     private static void restoreLocale(Map<String, String> environment) {

@@ -123,7 +123,7 @@ final class ProgramOptions {
 
     @Option(
             names = "--on-primary",
-            order = 30,
+            order = 31,
             paramLabel = "LINE",
             description = "Shell command to run before the program is started.")
     @Nullable
@@ -131,7 +131,7 @@ final class ProgramOptions {
 
     @Option(
             names = "--on-standby",
-            order = 31,
+            order = 32,
             paramLabel = "LINE",
             description = "Shell command to run after the program has ended, and before the lease is handed over if "
                     + "there is time. It does not run if coordctl is killed, so don't rely on it to release "
@@ -141,7 +141,7 @@ final class ProgramOptions {
 
     @Option(
             names = "--hook-timeout",
-            order = 32,
+            order = 33,
             paramLabel = "DURATION",
             defaultValue = "10s",
             description = "Time limit of each of these two commands. Default: ${DEFAULT-VALUE}.")

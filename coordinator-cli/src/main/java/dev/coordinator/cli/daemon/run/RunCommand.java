@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -68,6 +69,7 @@ import picocli.CommandLine.Parameters;
             "  coordctl run --pool reports --id $(hostname) --restart on-failure -- \\",
             "      sh -c 'while ./report; do sleep 3600; done'",
             "  coordctl run --pool db --id db-1 --health-command 'pg_isready -q' -- ./writer",
+            "  coordctl run --pool web --id web-1 --liveness-http http://127.0.0.1/ -- ./web",
             "  coordctl run --pool backup --id $(hostname) --schedule '0 3 * * *' -- ./backup",
         })
 public final class RunCommand extends CliCommand {
@@ -90,6 +92,9 @@ public final class RunCommand extends CliCommand {
     private final ProgramOptions options = new ProgramOptions();
 
     @Mixin
+    private final LivenessOptions livenessOptions = new LivenessOptions();
+
+    @Mixin
     private final ScheduleOptions scheduleOptions = new ScheduleOptions();
 
     @Mixin
@@ -110,6 +115,8 @@ public final class RunCommand extends CliCommand {
 
     private final Supplier<StartChecker> startChecker = Suppliers.memoize(() -> new StartChecker(context.time()));
 
+    private Optional<UnitNotifier> unit = Optional.empty();
+
     private Optional<Time> scheduleTime = Optional.empty();
 
     /** Replaces the time of the schedule only, so that a test can give it a wrong wall clock. */
@@ -127,6 +134,8 @@ public final class RunCommand extends CliCommand {
         } catch (RunRejectedException rejected) {
             context.printError(String.valueOf(rejected.getMessage()));
             return rejected.status();
+        } finally {
+            unit.ifPresent(UnitNotifier::close);
         }
     }
 
@@ -139,6 +148,7 @@ public final class RunCommand extends CliCommand {
                 .orElse(member);
         Supplier<StopTimeBudget> budget = Suppliers.memoize(this::budget);
         Path wanted = stateOptions.root(context);
+        unit = UnitNotifier.open(context::environmentVariable, wanted, log.get()::alert, context.time());
         Setup setup = setup(wanted, job, budget); // It rejects wrong options before any file is created.
         DelegatedWork.warningFor(String.join(" ", command))
                 .ifPresent(warning -> log.get().alert("Warning: " + warning + "."));
@@ -148,7 +158,7 @@ public final class RunCommand extends CliCommand {
         }
         try (StateDirectory directory = StateDirectory.open(root, pool, instance, this::report)) {
             return new RunExecution(context, announced, directory, setup.health(), setup.token(), this::report)
-                    .execute(setup.config().withProgramLock(directory.programLock()), log.get()::alert);
+                    .execute(setup.config().withProgramLock(directory.programLock()), unit, log.get()::alert);
         }
     }
 
@@ -161,6 +171,7 @@ public final class RunCommand extends CliCommand {
                 : Optional.of(new TokenFileConfig(resource, StateDirectory.tokenFile(root, pool, instance)));
         Map<String, String> environment =
                 ProcessSpec.instanceEnvironment(pool, instance, token.map(TokenFileConfig::file));
+        unit.map(UnitNotifier::programEnvironment).ifPresent(environment::putAll);
         Supplier<ProgramGuard> guard =
                 Suppliers.memoize(() -> ProgramGuard.choose(root, StateRoots.of(context), context.time()));
         Optional<HealthChecker> healthChecker = options.health(guard, environment, this::report, context.time());
@@ -176,6 +187,9 @@ public final class RunCommand extends CliCommand {
         Optional<JobDefinition> job = scheduleOptions.job(context::zone);
         if (job.isPresent() && options.restartsProgram()) {
             throw new UsageException("--restart can't be used with --schedule: a failed run is not repeated.");
+        }
+        if (job.isPresent() && livenessOptions.isGiven()) {
+            throw new UsageException("A liveness check can't be used with --schedule. Limit a run with --time-limit.");
         }
         scheduleOptions
                 .zoneWarning(new TzVariable(context.environmentVariable("TZ")), context::zone)
@@ -197,6 +211,10 @@ public final class RunCommand extends CliCommand {
                 options.onStandby(environment),
                 options.hookTimeout(),
                 options.restarts(RandomGenerator.getDefault()),
+                Stream.concat(
+                                livenessOptions.check(guard, environment, this::report, context.time()).stream(),
+                                unit.map(UnitNotifier::programWatchdog).stream())
+                        .toList(),
                 job.map(definition -> new ScheduledProgram(
                         new ScheduledProgram.JobVersion(
                                 definition, program, RunSettings.withTimeLimit(scheduleOptions.timeLimit())),

@@ -16,6 +16,7 @@ import dev.coordinator.time.Time;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -65,11 +66,19 @@ final class RunExecution {
         this.reporter = reporter;
     }
 
-    /** Executes the command and returns the exit status. */
-    int execute(RunConfig runConfig, Consumer<String> alerts) throws InterruptedException {
+    /**
+     * Executes the command and returns the exit status.
+     *
+     * @param unit present if systemd expects notifications
+     */
+    int execute(RunConfig runConfig, Optional<UnitNotifier> unit, Consumer<String> alerts) throws InterruptedException {
         Supervisor supervisor = new Supervisor(runConfig, reporter, alerts, time);
-        Signals.handle(runConfig.program().stopSignal(), supervisor::onSignal);
+        Signals.handle(runConfig.program().stopSignal(), signal -> {
+            supervisor.onSignal(signal);
+            unit.ifPresent(supervisor.isEnding() ? UnitNotifier::stopping : UnitNotifier::reloaded);
+        });
         ProgramGuard guard = runConfig.guard().get();
+        unit.ifPresent(notifier -> notifier.start(() -> supervisor.isEnding() ? "Stopping" : role()));
         if (!mayBegin(supervisor, runConfig)) {
             return supervisor.signalExitStatus();
         }
@@ -78,7 +87,9 @@ final class RunExecution {
                 context.membershipClientBuilder().closeTimeout(LEAVE_TIMEOUT).connect()) {
             Membership membership = join(coordinator, incarnation, supervisor);
             guard.reportStandIn(membership, alerts);
-            return supervise(supervisor, membership, new StandbyMonitor(membership, incarnation, true));
+            int status = supervise(supervisor, membership, new StandbyMonitor(membership, incarnation, true));
+            unit.ifPresent(UnitNotifier::stopping);
+            return status;
         }
     }
 
@@ -142,6 +153,10 @@ final class RunExecution {
     synchronized void update(Member changed) {
         member = changed;
         joined.ifPresent(membership -> membership.update(changed));
+    }
+
+    private synchronized String role() {
+        return joined.map(UnitStatusText::of).orElse(UnitStatusText.BEFORE_JOIN);
     }
 
     synchronized boolean hasJoined() {
@@ -300,6 +315,7 @@ final class RunExecution {
      * @param onPrimary hook to run before the program is started, once per epoch
      * @param onStandby hook to run after the program has ended
      * @param hookTimeout for each of the two
+     * @param hangDetectors watch a program that runs all the time
      * @param job starts the program at its due times; empty: the program runs all the time
      * @param guard chosen at its first use, because wrong options must be rejected before any file is created
      * @param stopsOnHangup whether HUP ends the incarnation, as on a terminal; otherwise it is passed to the program
@@ -310,6 +326,7 @@ final class RunExecution {
             Optional<ProcessSpec> onStandby,
             Duration hookTimeout,
             RestartPolicy restartPolicy,
+            List<HangDetector> hangDetectors,
             Optional<ScheduledProgram> job,
             StartReadiness readiness,
             StopTimeBudget budget,
@@ -324,6 +341,7 @@ final class RunExecution {
                     onStandby,
                     hookTimeout,
                     restartPolicy,
+                    hangDetectors,
                     job,
                     readiness,
                     budget,

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.daemon.run;
 
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.daemon.run.HangWatch.ProgramHang;
 import dev.coordinator.cli.daemon.run.RunExecution.RunConfig;
 import dev.coordinator.cli.daemon.run.StopTimeBudget.StopDeadlines;
 import dev.coordinator.cli.join.MemberOptions;
@@ -54,6 +55,9 @@ final class Supervisor implements PrimaryListener {
      * Reason for the end of the program if the host could not start it while the lease lasted, or its guard was killed.
      */
     static final String UNGUARDED = "UNGUARDED";
+
+    /** Reason for the end of a program that hangs. */
+    private static final String LIVENESS_FAILED = "LIVENESS_FAILED";
 
     private static final Set<String> ENDING_SIGNALS = Set.of("TERM", "INT", "QUIT");
 
@@ -134,6 +138,11 @@ final class Supervisor implements PrimaryListener {
             signals.add(name);
         }
         wake();
+    }
+
+    /** Whether a signal is ending the incarnation. */
+    synchronized boolean isEnding() {
+        return endingSignal.isPresent();
     }
 
     /** Ends the incarnation as TERM does, but only when its job has no run in progress or in the background. */
@@ -372,6 +381,12 @@ final class Supervisor implements PrimaryListener {
         private final ProgramFiles files;
         private boolean hasBegun;
 
+        /** Present while the program runs. */
+        private Optional<HangWatch> hangWatch = Optional.empty();
+
+        /** Present if the program is stopped because it hangs. */
+        private Optional<ProgramHang> hang = Optional.empty();
+
         /** Reason for the end of the program; empty while it may run. */
         private String stopReason = "";
 
@@ -408,6 +423,10 @@ final class Supervisor implements PrimaryListener {
             runConfig
                     .onStandby()
                     .ifPresent(hook -> runOnStandbyHook(hook.forLease(epoch.toString(), stopReason), files));
+            hang.ifPresent(failure -> {
+                released = Optional.of(epoch);
+                membership.releaseAfterFailure(epoch, failure);
+            });
             if (runConfig.readiness().endTerm() || stopReason.equals(UNGUARDED)) {
                 reporter.accept(
                         "This host could not start the program, or its guard was killed; handing the lease over.");
@@ -434,8 +453,7 @@ final class Supervisor implements PrimaryListener {
             while (true) {
                 long started = uptimeClock.hundredths();
                 ProcessSpec program = runConfig.program().forLease(epoch.toString(), cause);
-                Optional<GuardedProcess> ended =
-                        keepTrying(() -> processes.runToEnd(inspect(program), NO_TIMEOUT), NO_TIMEOUT);
+                Optional<GuardedProcess> ended = keepTrying(() -> runWatched(inspect(program)), NO_TIMEOUT);
                 ended.ifPresent(this::noteStart);
                 // If this process was frozen, it notices the end of the lease and an earlier exit at the same time.
                 boolean hasExitedByItself =
@@ -462,6 +480,15 @@ final class Supervisor implements PrimaryListener {
                     return OptionalInt.empty();
                 }
                 cause = "RESTARTED";
+            }
+        }
+
+        private GuardedProcess runWatched(ProcessSpec program) throws IOException {
+            try (HangWatch watch = new HangWatch(runConfig.hangDetectors(), epoch, this::wake)) {
+                hangWatch = Optional.of(watch);
+                return processes.runToEnd(program, NO_TIMEOUT);
+            } finally {
+                hangWatch = Optional.empty();
             }
         }
 
@@ -650,7 +677,20 @@ final class Supervisor implements PrimaryListener {
             if (stopReason.isEmpty()) {
                 stopReason = reasonToStop(deadlines);
             }
+            hangWatch.ifPresent(this::stopIfHung);
             return !stopReason.isEmpty();
+        }
+
+        /** A program that is being stopped needn't respond, so any reason to stop ends the watch. */
+        private void stopIfHung(HangWatch watch) {
+            if (stopReason.isEmpty() && watch.hang().isPresent()) {
+                hang = watch.hang();
+                stopReason = LIVENESS_FAILED;
+                alerts.accept("Stopping the program, because " + hang.orElseThrow() + ".");
+            }
+            if (!stopReason.isEmpty()) {
+                watch.close();
+            }
         }
 
         private String reasonToStop(StopDeadlines deadlines) {

@@ -270,6 +270,7 @@ class SupervisorTest {
                 Optional.empty(),
                 Duration.ZERO,
                 never,
+                List.of(),
                 Optional.empty(),
                 new StartReadiness(checker, List.of(), false, term::add, source),
                 budget,
