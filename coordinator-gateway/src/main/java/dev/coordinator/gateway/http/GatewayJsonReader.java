@@ -26,8 +26,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Strict reader of protobuf messages from JSON. It rejects everything ambiguous: unknown or duplicate fields, {@code
- * null}, a number for an enum, a string for a boolean.
+ * Strict reader of protobuf messages from JSON. It rejects everything ambiguous: unknown or duplicate fields, a
+ * number for an enum, a string for a boolean. As in protobuf's mapping, a field that is {@code null} counts as omitted.
  *
  * <p>The parser of the protobuf library keeps the last of two equal keys, and doesn't report the position of an error.
  */
@@ -95,7 +95,9 @@ final class GatewayJsonReader {
             FieldDescriptor field =
                     field(message.getDescriptorForType(), in.nextName()).orElseThrow(() -> invalid("unknown field"));
             requireNew(seen.add(field));
-            if (field.isMapField()) {
+            if (in.peek() == JsonToken.NULL) {
+                in.nextNull();
+            } else if (field.isMapField()) {
                 map(field, message);
             } else if (field.isRepeated()) {
                 array(field, message);
@@ -222,7 +224,7 @@ final class GatewayJsonReader {
 
     private RequestRejectedException wrongType(JsonToken found, String rule) {
         String what = switch (found) {
-            case NULL -> "null; omit the field instead";
+            case NULL -> "null";
             case BEGIN_OBJECT -> "an object";
             case BEGIN_ARRAY -> "an array";
             case STRING -> "a string";

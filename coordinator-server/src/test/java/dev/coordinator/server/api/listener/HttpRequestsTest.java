@@ -9,6 +9,7 @@ import com.google.gson.JsonObject;
 import dev.coordinator.server.api.HttpNode;
 import dev.coordinator.server.api.TestNode;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
+import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.GetHistoryRequest;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.ListInstancesRequest;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -105,7 +107,10 @@ final class HttpRequestsTest {
                 "{\"labels\": {\"a\": \"b\", \"a\": \"c\"}}|labels.a: must be set only once",
                 "{\"info\": {\"x\": {\"y\": 1, \"y\": 2}}}|info.x.y: must be set only once",
                 "{\"electable\": \"true\"}|electable: must be true or false, not a string",
-                "{\"electable\": null}|electable: must be true or false, not null; omit the field instead",
+                "{\"holdingEpoc\": null}|holdingEpoc: unknown field",
+                "{\"seq\": null, \"seq\": 2}|seq: must be set only once",
+                "{\"labels\": {\"a\": null}}|labels.a: must be a string, not null",
+                "{\"supersedes\": [null]}|supersedes[0]: must be a whole number",
                 "{\"seq\": -1}|seq: must be a whole number from 0 to 18446744073709551615, not \"-1\"",
                 "{\"seq\": 1.5}|seq: must be a whole number from 0 to 18446744073709551615, not \"1.5\"",
                 "{\"seq\": 18446744073709551616}|seq: must be a whole number from 0 to 18446744073709551615, not"
@@ -138,6 +143,19 @@ final class HttpRequestsTest {
         assertThat(message(response)).startsWith(message);
         assertThat(json(response).get("code").getAsInt()).isEqualTo(3);
         assertThat(node.log.status().appliedIndex()).isZero();
+    }
+
+    /** Taken as false, {@code electable} would keep the instance from becoming primary. */
+    @Test
+    void aFieldThatIsNullCountsAsOmitted() throws Exception {
+        String body = CheckInRequest.getDescriptor().getFields().stream()
+                .map(field -> "\"" + field.getJsonName() + "\": null")
+                .collect(Collectors.joining(", ", "{", "}"));
+
+        HttpResponse<String> response = http.post(CHECK_IN, body);
+
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(json(response).get("role").getAsString()).isEqualTo("ROLE_PRIMARY");
     }
 
     @Test
