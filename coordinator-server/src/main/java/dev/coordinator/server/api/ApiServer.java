@@ -53,10 +53,7 @@ import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.auth.RequiredPermission;
 import dev.coordinator.server.cluster.Pace;
 import dev.coordinator.time.Time;
-import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.protobuf.services.ProtoReflectionService;
-import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -219,9 +216,8 @@ public final class ApiServer {
                         own.stream(),
                         Stream.of(
                                 authInterceptor.guard(nodeHealth.service(), PublicResource.HEALTH),
-                                authInterceptor.guard(
-                                        ProtoReflectionServiceV1.newInstance(), PublicResource.REFLECTION),
-                                authInterceptor.guard(reflectionV1Alpha(), PublicResource.REFLECTION)))
+                                authInterceptor.guard(GrpcReflection.v1(), PublicResource.REFLECTION),
+                                authInterceptor.guard(GrpcReflection.v1Alpha(), PublicResource.REFLECTION)))
                 .map(service -> MessageParsing.wrap(service, settings.limits().maxMessageBytes(), meter))
                 .toList();
         grpc = GrpcServer.start(settings, loops, handshakes, executors, listenerLimits, all, time);
@@ -277,12 +273,6 @@ public final class ApiServer {
                                                 PublicResource.METRICS)
                                         : page))
                 .toList();
-    }
-
-    /** Older version of the protocol, which most tools still use. */
-    @SuppressWarnings("deprecation")
-    private static BindableService reflectionV1Alpha() {
-        return ProtoReflectionService.newInstance();
     }
 
     /** Port for gRPC. */

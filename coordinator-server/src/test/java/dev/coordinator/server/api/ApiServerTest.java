@@ -117,6 +117,37 @@ final class ApiServerTest {
 
     @Test
     void reflectionListsEveryService() {
+        CompletableFuture<ServerReflectionResponse> answer =
+                reflect(ServerReflectionRequest.newBuilder().setListServices(""));
+
+        assertThat(answer)
+                .succeedsWithin(PATIENCE)
+                .satisfies(response -> assertThat(
+                                response.getListServicesResponse().getServiceList())
+                        .extracting(ServiceResponse::getName)
+                        .contains(
+                                "coordinator.v1.LeaseService",
+                                "coordinator.v1.PoolService",
+                                "coordinator.v1.ClusterService",
+                                "grpc.health.v1.Health",
+                                "grpc.reflection.v1alpha.ServerReflection"));
+    }
+
+    @Test
+    void reflectionKnowsTheDetailsOfErrors() {
+        for (String type : List.of(
+                "google.rpc.ErrorInfo",
+                "google.rpc.RetryInfo",
+                "google.rpc.BadRequest",
+                "grpc.reflection.v1.ServerReflection")) {
+            assertThat(reflect(ServerReflectionRequest.newBuilder().setFileContainingSymbol(type)))
+                    .as(type)
+                    .succeedsWithin(PATIENCE)
+                    .matches(ServerReflectionResponse::hasFileDescriptorResponse);
+        }
+    }
+
+    private CompletableFuture<ServerReflectionResponse> reflect(ServerReflectionRequest.Builder request) {
         CompletableFuture<ServerReflectionResponse> answer = new CompletableFuture<>();
         StreamObserver<ServerReflectionRequest> up = ServerReflectionGrpc.newStub(node.channel())
                 .serverReflectionInfo(new StreamObserver<>() {
@@ -134,20 +165,9 @@ final class ApiServerTest {
                     public void onCompleted() {}
                 });
 
-        up.onNext(ServerReflectionRequest.newBuilder().setListServices("").build());
-
-        assertThat(answer)
-                .succeedsWithin(PATIENCE)
-                .satisfies(response -> assertThat(
-                                response.getListServicesResponse().getServiceList())
-                        .extracting(ServiceResponse::getName)
-                        .contains(
-                                "coordinator.v1.LeaseService",
-                                "coordinator.v1.PoolService",
-                                "coordinator.v1.ClusterService",
-                                "grpc.health.v1.Health",
-                                "grpc.reflection.v1alpha.ServerReflection"));
+        up.onNext(request.build());
         up.onCompleted();
+        return answer;
     }
 
     @Test
