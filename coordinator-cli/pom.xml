@@ -117,6 +117,18 @@
         <directory>${maven.multiModuleProjectDirectory}/deploy/licences</directory>
         <targetPath>META-INF/licences</targetPath>
       </resource>
+      <!-- For `coordctl install` on a host without the package. -->
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}/deploy/systemd</directory>
+        <targetPath>dev/coordinator/cli/daemon/install</targetPath>
+        <includes>
+          <include>coordctl-*</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}/deploy/needrestart</directory>
+        <targetPath>dev/coordinator/cli/daemon/install</targetPath>
+      </resource>
     </resources>
     <plugins>
       <plugin>

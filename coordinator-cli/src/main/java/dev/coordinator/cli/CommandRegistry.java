@@ -37,6 +37,8 @@ import dev.coordinator.cli.completion.CompleteCommand;
 import dev.coordinator.cli.completion.CompletionCommand;
 import dev.coordinator.cli.daemon.agent.AgentCommand;
 import dev.coordinator.cli.daemon.cron.CronCommand;
+import dev.coordinator.cli.daemon.install.HostInstallCommand;
+import dev.coordinator.cli.daemon.install.HostUninstallCommand;
 import dev.coordinator.cli.daemon.run.RunCommand;
 import dev.coordinator.cli.doctor.DoctorCommand;
 import dev.coordinator.cli.fleet.ApplyCommand;
@@ -161,6 +163,8 @@ final class CommandRegistry {
         factories.put("check-in", CheckInCommand::new);
         factories.put("leave", LeaveCommand::new);
         factories.put("join", JoinPoolCommand::new);
+        factories.put("install", HostInstallCommand::new);
+        factories.put("uninstall", HostUninstallCommand::new);
         factories.put("run", () -> new CommandLine(new RunCommand()).setStopAtPositional(true));
         factories.put("cron", CronCommand::new);
         factories.put("agent", AgentCommand::new);

@@ -98,8 +98,10 @@ final class ArchitectureTest {
 
     /** Packages of coordctl: the daemons, and then the operator's tool. Each may import only those after it. */
     private static final List<String> CLI_ORDER = List.of(
+            "daemon.install",
             "daemon.cron",
             "daemon.run",
+            "daemon.service",
             "daemon.agent",
             "daemon.cycle",
             "daemon.linux",

@@ -314,7 +314,7 @@ public final class CommandContext {
     }
 
     /** Runs {@code print}, whose results go to standard error. */
-    void printToStandardError(Runnable print) {
+    public void printToStandardError(Runnable print) {
         printsToStandardError = true;
         try {
             print.run();

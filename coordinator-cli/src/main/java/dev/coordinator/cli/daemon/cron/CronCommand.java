@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.cron;
 
+import com.google.common.base.Preconditions;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.TzVariable;
@@ -208,6 +209,16 @@ public final class CronCommand extends CliCommand {
         } catch (RunRejectedException rejected) {
             context.printError(String.valueOf(rejected.getMessage()));
             return rejected.status();
+        }
+    }
+
+    /** Checks the crontab, and prints its jobs. It needs the option {@code --check}. */
+    public void validate() {
+        try {
+            Preconditions.checkState(check && call() == 0, "the check has no result");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("a check doesn't wait", e);
         }
     }
 

@@ -26,6 +26,15 @@ public final class DelegatedWork {
                 .results()
                 .findFirst()
                 .map(match -> match.group(1) + " lets another process do the work. That work is not stopped with the"
-                        + " lease, so it can run on two hosts at once");
+                        + " lease, so it can run on two hosts at once" + remedyFor(match.group(1)));
+    }
+
+    private static String remedyFor(String program) {
+        return switch (program) {
+            case "systemctl", "service" -> ". For a service, use: coordctl install FILE --unit UNIT";
+            case "docker", "docker-compose", "podman" ->
+                ". For a container, use: coordctl install FILE --container NAME";
+            default -> "";
+        };
     }
 }

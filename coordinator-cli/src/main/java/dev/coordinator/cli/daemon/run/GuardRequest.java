@@ -1,9 +1,11 @@
 package dev.coordinator.cli.daemon.run;
 
+import dev.coordinator.cli.daemon.service.ServicePlan;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -33,6 +35,35 @@ final class GuardRequest {
         }
         add("stop-signal", Integer.toString(Signals.number(spec.stopSignal().orElse("TERM"))));
         add("stop-time", Long.toString(StopTimeBudget.hundredths(stopTime)));
+    }
+
+    /**
+     * Describes a service.
+     *
+     * @param unitStop the command that lets systemd stop it
+     * @param variables for its gate
+     */
+    GuardRequest(
+            ServicePlan service,
+            List<String> unitStop,
+            String notifySocket,
+            List<String> variables,
+            Duration stopTime) {
+        otherUser = Optional.empty();
+        add("gate", service.gate().folder());
+        add("cgroup", service.cgroup().toString());
+        service.engineStop().forEach(word -> add("engine-stop", word));
+        unitStop.forEach(word -> add("unit-stop", word));
+        add("notify-socket", notifySocket);
+        add("main-process", Long.toString(ProcessHandle.current().pid()));
+        variables.forEach(variable -> add("variable", variable));
+        add("stop-time", Long.toString(StopTimeBudget.hundredths(stopTime)));
+    }
+
+    /** Returns the whole request, with deadlines that have passed. */
+    byte[] forBackstop() throws IOException {
+        add("start", "0 0");
+        return complete();
     }
 
     private void addLogin(Login login) {

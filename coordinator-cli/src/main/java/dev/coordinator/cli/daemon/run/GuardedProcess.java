@@ -159,7 +159,7 @@ final class GuardedProcess {
             noteGuardFailure(String.valueOf(e.getMessage()));
         } finally {
             if (!hasSeenEnd) {
-                killWithoutGuard();
+                spec.service().ifPresentOrElse(this::stopWithoutGuard, this::killWithoutGuard);
             }
             guard.destroyForcibly(); // If it was stopped, it would keep its lock.
             markEnded();
@@ -262,6 +262,23 @@ final class GuardedProcess {
             live.forEach(GuardedProcess::destroy);
             time.awaitUninterruptibly(KILL_INTERVAL, end::await);
         }
+    }
+
+    /** For a service whose guard has died. That may have opened the gate without a report. */
+    private void stopWithoutGuard(GuardedService service) {
+        guard.destroyForcibly().onExit().join();
+        synchronized (this) {
+            pipes = Optional.empty();
+            hasLostGuard = firstSession.isPresent();
+            noteStop(true);
+        }
+        listeners.onChange().run();
+        boolean unused = service.stopWithoutGuard(delay -> time.awaitUninterruptibly(delay, end::await));
+    }
+
+    /** The service that it stands for. */
+    Optional<GuardedService> service() {
+        return spec.service();
     }
 
     /** Passes later deadlines to the guard. To be called periodically until {@link #stop}. */

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  * @param input whether it inherits standard input; otherwise its input is empty
  * @param detachment empty: the process shares the streams and variables of coordctl
  * @param login empty: the process has the user and the directory of coordctl
+ * @param service present: there is no command, and systemd or a container engine starts the processes
  */
 record ProcessSpec(
         List<String> command,
@@ -27,7 +28,8 @@ record ProcessSpec(
         boolean input,
         Optional<Detachment> detachment,
         Optional<Login> login,
-        Daemons daemons) {
+        Daemons daemons,
+        Optional<GuardedService> service) {
 
     ProcessSpec {
         command = List.copyOf(command);
@@ -35,7 +37,15 @@ record ProcessSpec(
     }
 
     ProcessSpec(List<String> command, Map<String, String> environment, Optional<String> stopSignal, boolean input) {
-        this(command, environment, stopSignal, input, Optional.empty(), Optional.empty(), Daemons.UNDECLARED);
+        this(
+                command,
+                environment,
+                stopSignal,
+                input,
+                Optional.empty(),
+                Optional.empty(),
+                Daemons.UNDECLARED,
+                Optional.empty());
     }
 
     ProcessSpec(List<String> command, Map<String, String> environment) {
@@ -54,6 +64,33 @@ record ProcessSpec(
         return variables;
     }
 
+    /** A job of a crontab. */
+    static ProcessSpec job(
+            List<String> command, Map<String, String> environment, Detachment streams, Login login, Daemons daemons) {
+        return new ProcessSpec(
+                command,
+                environment,
+                Optional.empty(),
+                false,
+                Optional.of(streams),
+                Optional.of(login),
+                daemons,
+                Optional.empty());
+    }
+
+    /** @param environment the variables for its gate */
+    static ProcessSpec of(GuardedService service, Map<String, String> environment) {
+        return new ProcessSpec(
+                List.of(),
+                environment,
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Daemons.STOP,
+                Optional.of(service));
+    }
+
     /** A command line for the shell. */
     static ProcessSpec shellCommand(String line, Map<String, String> environment) {
         return new ProcessSpec(List.of(SystemTool.SH.path(), "-c", line), environment);
@@ -67,19 +104,19 @@ record ProcessSpec(
     ProcessSpec with(String variable, String value) {
         Map<String, String> more = new TreeMap<>(environment);
         more.put(variable, value);
-        return new ProcessSpec(command, more, stopSignal, input, detachment, login, daemons);
+        return new ProcessSpec(command, more, stopSignal, input, detachment, login, daemons, service);
     }
 
     ProcessSpec withDaemons(Daemons declaration) {
-        return new ProcessSpec(command, environment, stopSignal, input, detachment, login, declaration);
+        return new ProcessSpec(command, environment, stopSignal, input, detachment, login, declaration, service);
     }
 
     ProcessSpec withStopSignal(String signal) {
-        return new ProcessSpec(command, environment, Optional.of(signal), input, detachment, login, daemons);
+        return new ProcessSpec(command, environment, Optional.of(signal), input, detachment, login, daemons, service);
     }
 
     ProcessSpec detachedBy(Detachment streams) {
-        return new ProcessSpec(command, environment, stopSignal, input, Optional.of(streams), login, daemons);
+        return new ProcessSpec(command, environment, stopSignal, input, Optional.of(streams), login, daemons, service);
     }
 
     /** The command as the user has written it. The line of a crontab is the last argument of its shell. */

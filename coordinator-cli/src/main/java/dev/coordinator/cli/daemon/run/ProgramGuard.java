@@ -80,6 +80,13 @@ final class ProgramGuard {
         }
     }
 
+    /** @throws IOException if this host uses the stand-in */
+    Path nativeFile() throws IOException {
+        return nativeGuard
+                .orElseThrow(() -> new IOException("a service needs the native guard, but " + reasonForStandIn))
+                .file();
+    }
+
     /** Starts a guard with the streams and the environment that its program is to have. */
     Process start(ProcessBuilder program) throws IOException {
         if (nativeGuard.isPresent()) {

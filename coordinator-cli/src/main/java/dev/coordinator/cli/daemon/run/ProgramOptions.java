@@ -163,6 +163,11 @@ final class ProgramOptions {
         return Optional.ofNullable(stopTimeout);
     }
 
+    /** Whether an option is given that only fits a process that coordctl starts itself. */
+    boolean describesProcess() {
+        return input || stopSignal != null || restartsProgram() || daemons != Daemons.UNDECLARED;
+    }
+
     boolean restartsProgram() {
         return restart != RestartPolicy.Mode.NEVER;
     }

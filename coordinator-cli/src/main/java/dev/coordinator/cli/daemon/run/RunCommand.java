@@ -4,28 +4,24 @@ import com.google.common.base.Suppliers;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.TzVariable;
 import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.daemon.run.RunExecution.RunConfig;
+import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.ManagedService;
+import dev.coordinator.cli.daemon.service.ServiceOptions;
+import dev.coordinator.cli.daemon.service.SystemCommands;
 import dev.coordinator.cli.join.MemberOptions;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.internal.job.JobAnnouncement;
 import dev.coordinator.client.internal.job.JobDefinition;
 import dev.coordinator.time.Time;
-import dev.coordinator.v1.Consistency;
-import dev.coordinator.v1.GetPoolRequest;
-import dev.coordinator.v1.PoolServiceGrpc;
-import dev.coordinator.v1.PoolSettings;
-import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -62,7 +58,8 @@ import picocli.CommandLine.Parameters;
             "",
             "Effects outside of its processes outlive the program, for example an IP address added "
                     + "to the host, or jobs started by cron. Use only resources that end with the program's "
-                    + "processes.",
+                    + "processes. For a systemd service or a container, use 'coordctl install': the unit that it "
+                    + "creates gives --unit or --container in place of a command.",
             "",
             "Examples:",
             "  coordctl run --pool billing --id billing-1 --daemons=stop -- ./serve",
@@ -84,6 +81,9 @@ public final class RunCommand extends CliCommand {
             paramLabel = "INSTANCE",
             description = "The instance. Each instance has its own id, which stays the same across restarts.")
     private String instance = "";
+
+    @Mixin
+    private final ServiceOptions serviceOptions = new ServiceOptions();
 
     @Mixin
     private final MemberOptions memberOptions = new MemberOptions();
@@ -108,7 +108,7 @@ public final class RunCommand extends CliCommand {
                     + "file that COORDINATOR_TOKEN_FILE names.")
     private String resource = "";
 
-    @Parameters(paramLabel = "COMMAND", arity = "1..*", description = "The program and its arguments, after --.")
+    @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "The program and its arguments, after --.")
     private List<String> command = List.of();
 
     private final Supplier<RunLog> log = Suppliers.memoize(() -> new RunLog(context));
@@ -116,6 +116,8 @@ public final class RunCommand extends CliCommand {
     private final Supplier<StartChecker> startChecker = Suppliers.memoize(() -> new StartChecker(context.time()));
 
     private Optional<UnitNotifier> unit = Optional.empty();
+
+    private Optional<GuardedService> service = Optional.empty();
 
     private Optional<Time> scheduleTime = Optional.empty();
 
@@ -139,10 +141,42 @@ public final class RunCommand extends CliCommand {
         }
     }
 
+    /** Rejects the options that a run would reject. It starts nothing, and creates no file. */
+    public void validate() {
+        RunLog opened = log.get();
+        try (opened) {
+            Member unusedMember = memberOptions.member(pool, instance);
+            Optional<ManagedService> unusedService = namedService(new SystemCommands(context.time()));
+            Setup unusedSetup = setup(context.root(), job(), this::budget);
+        }
+    }
+
+    private Optional<ManagedService> namedService(HostCommands commands) {
+        Optional<ManagedService> named = serviceOptions.service(context.root(), commands);
+        if (named.isPresent() != command.isEmpty()) {
+            throw new UsageException(
+                    named.isEmpty()
+                            ? "Missing required parameter: 'COMMAND'. Give the program after --."
+                            : "A service or container needs no command, but '" + command.get(0) + "' was given.");
+        }
+        if (named.isPresent()
+                && (options.describesProcess()
+                        || scheduleOptions.job(context::zone).isPresent()
+                        || !resource.isEmpty())) {
+            throw new UsageException("--schedule, --sign-for, --restart, --stop-signal, --daemons and --stdin are for a"
+                    + " program. They can't be used with a service or container.");
+        }
+        return named;
+    }
+
     private int run() throws InterruptedException {
         Member member = memberOptions.member(pool, instance);
+        HostCommands commands = new SystemCommands(context.time());
+        service = namedService(commands).map(named -> GuardedService.of(named, commands, context));
         HostInfo.requireTools();
-        HostInfo.requireProgram(command.get(0), context.environmentVariable("PATH"));
+        if (service.isEmpty()) {
+            HostInfo.requireProgram(command.get(0), context.environmentVariable("PATH"));
+        }
         Optional<JobDefinition> job = job();
         Member announced = job.map(definition -> JobAnnouncement.addTo(member, List.of(definition)))
                 .orElse(member);
@@ -203,18 +237,17 @@ public final class RunCommand extends CliCommand {
             Optional<JobDefinition> job,
             Supplier<StopTimeBudget> budget,
             Supplier<ProgramGuard> guard) {
-        ProcessSpec program = new ProcessSpec(command, environment, options.stopSignal(), options.input())
-                .withDaemons(options.daemons());
+        ProcessSpec program = service.map(
+                        each -> ProcessSpec.of(each, ProcessSpec.instanceEnvironment(pool, instance, Optional.empty())))
+                .orElseGet(() -> new ProcessSpec(command, environment, options.stopSignal(), options.input())
+                        .withDaemons(options.daemons()));
         return new RunConfig(
                 program,
                 options.onPrimary(environment),
                 options.onStandby(environment),
                 options.hookTimeout(),
                 options.restarts(RandomGenerator.getDefault()),
-                Stream.concat(
-                                livenessOptions.check(guard, environment, this::report, context.time()).stream(),
-                                unit.map(UnitNotifier::programWatchdog).stream())
-                        .toList(),
+                hangDetectors(environment, guard),
                 job.map(definition -> new ScheduledProgram(
                         new ScheduledProgram.JobVersion(
                                 definition, program, RunSettings.withTimeLimit(scheduleOptions.timeLimit())),
@@ -223,7 +256,7 @@ public final class RunCommand extends CliCommand {
                         scheduleTime.orElseGet(context::time))),
                 new StartReadiness(
                         startChecker.get(),
-                        List.of(new ProgramNeed(command.get(0), context.environmentVariable("PATH"), FileAccess.OWN)),
+                        startNeeds(),
                         options.onPrimary(environment).isPresent(),
                         log.get()::alert,
                         context.time()),
@@ -233,31 +266,31 @@ public final class RunCommand extends CliCommand {
                 context.layout().columns().isPresent());
     }
 
-    private StopTimeBudget budget() {
-        try {
-            return StopTimeBudget.of(options.stopTimeout(), settings());
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(pool + ": " + e.getMessage() + ".");
-        }
+    private List<HangDetector> hangDetectors(Map<String, String> environment, Supplier<ProgramGuard> guard) {
+        List<HangDetector> detectors = new ArrayList<>();
+        service.ifPresent(each -> detectors.add(new ServiceWatch(each, this::report, context.time())));
+        livenessOptions.check(guard, environment, this::report, context.time()).ifPresent(detectors::add);
+        unit.ifPresent(notifier -> detectors.add(notifier.programWatchdog()));
+        return detectors;
     }
 
-    /** Settings of the pool; empty if no node responds, or the pool does not exist yet. */
-    private Optional<StopTimeBudget.LeaseSettings> settings() {
-        try (ClusterClient cluster = context.clusterClient()) {
-            PoolSettings settings = cluster.read(
-                            PoolServiceGrpc.getGetPoolMethod(),
-                            GetPoolRequest.newBuilder()
-                                    .setPool(pool)
-                                    .setConsistency(Consistency.CONSISTENCY_STALE)
-                                    .build())
-                    .getPool()
-                    .getSettings();
-            return Optional.of(new StopTimeBudget.LeaseSettings(
-                    Duration.ofMillis(settings.getLeaseTtlMs()),
-                    Duration.ofMillis(settings.getSafetyMarginMs()),
-                    Duration.ofMillis(settings.getCheckInIntervalMs())));
-        } catch (StatusRuntimeException | ClusterUnavailableException unknown) {
-            return Optional.empty();
+    private List<StartNeed> startNeeds() {
+        List<StartNeed> needs = new ArrayList<>(service.stream().toList());
+        command.stream()
+                .findFirst()
+                .ifPresent(program ->
+                        needs.add(new ProgramNeed(program, context.environmentVariable("PATH"), FileAccess.OWN)));
+        return needs;
+    }
+
+    private StopTimeBudget budget() {
+        try {
+            return StopTimeBudget.of(
+                    options.stopTimeout(),
+                    service.map(each -> ServiceStopTime.wanted(each.plan())).orElse(StopTimeBudget.DEFAULT),
+                    StopTimeBudget.LeaseSettings.of(context, pool));
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(pool + ": " + e.getMessage() + ".");
         }
     }
 

@@ -181,6 +181,15 @@ final class RunExecution {
     private boolean mayBegin(Supervisor supervisor, RunConfig runConfig) throws InterruptedException {
         return directory.awaitEndOfEarlierPrograms(
                         runConfig.budget().stop().plus(GUARD_TIMEOUT), supervisor::awaitEndingSignal, time)
+                && runConfig
+                        .program()
+                        .service()
+                        .map(service -> service.stopBeforeJoining(
+                                runConfig.guard().get(),
+                                runConfig.budget().stop(),
+                                supervisor::awaitEndingSignal,
+                                reporter))
+                        .orElse(true)
                 && (healthChecker.isEmpty() || healthChecker.get().awaitFirstSuccess(supervisor::awaitEndingSignal));
     }
 

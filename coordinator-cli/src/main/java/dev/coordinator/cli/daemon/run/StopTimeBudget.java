@@ -3,7 +3,15 @@ package dev.coordinator.cli.daemon.run;
 import static com.google.common.collect.Comparators.max;
 import static com.google.common.collect.Comparators.min;
 
+import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.common.text.DurationText;
+import dev.coordinator.v1.Consistency;
+import dev.coordinator.v1.GetPoolRequest;
+import dev.coordinator.v1.PoolServiceGrpc;
+import dev.coordinator.v1.PoolSettings;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -40,12 +48,37 @@ record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean provisiona
     /** Settings of a pool on which the duration and renewal of a lease depend. */
     record LeaseSettings(Duration ttl, Duration margin, Duration interval) {
 
+        /** Settings of the pool; empty if no node responds, or the pool does not exist yet. */
+        static Optional<LeaseSettings> of(CommandContext context, String pool) {
+            try (ClusterClient cluster = context.clusterClient()) {
+                PoolSettings settings = cluster.read(
+                                PoolServiceGrpc.getGetPoolMethod(),
+                                GetPoolRequest.newBuilder()
+                                        .setPool(pool)
+                                        .setConsistency(Consistency.CONSISTENCY_STALE)
+                                        .build())
+                        .getPool()
+                        .getSettings();
+                return Optional.of(new LeaseSettings(
+                        Duration.ofMillis(settings.getLeaseTtlMs()),
+                        Duration.ofMillis(settings.getSafetyMarginMs()),
+                        Duration.ofMillis(settings.getCheckInIntervalMs())));
+            } catch (StatusRuntimeException | ClusterUnavailableException unknown) {
+                return Optional.empty();
+            }
+        }
+
         /**
          * Maximum time to stop: half of what remains of the lease when the next check-in is due. The other half is for
          * late check-ins, each of which would otherwise stop the program.
          */
         Duration maxStopTime() {
             return ttl.minus(margin).minus(interval).dividedBy(2).minus(RESERVE);
+        }
+
+        /** The shortest TTL with which {@link #maxStopTime} is this time. */
+        Duration ttlFor(Duration stopTime) {
+            return stopTime.plus(RESERVE).multipliedBy(2).plus(margin).plus(interval);
         }
 
         String describe() {
@@ -64,9 +97,13 @@ record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean provisiona
      *     for people
      */
     static StopTimeBudget of(Optional<Duration> asked, Optional<LeaseSettings> leaseSettings) {
+        return of(asked, DEFAULT, leaseSettings);
+    }
+
+    /** As above, with another default: the time that a service has of its own. */
+    static StopTimeBudget of(Optional<Duration> asked, Duration usual, Optional<LeaseSettings> leaseSettings) {
         if (leaseSettings.isEmpty()) {
-            Duration stop = asked.orElse(DEFAULT);
-            return new StopTimeBudget(stop, stop, true);
+            return new StopTimeBudget(asked.orElse(usual), asked.orElse(min(usual, DEFAULT)), true);
         }
         Duration max = leaseSettings.get().maxStopTime();
         if (max.isNegative() || max.isZero()) {
@@ -83,7 +120,7 @@ record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean provisiona
         if (asked.isPresent()) {
             return new StopTimeBudget(asked.get());
         }
-        Duration stop = min(DEFAULT, max);
+        Duration stop = min(usual, max);
         Duration margin = leaseSettings.get().margin();
         return new StopTimeBudget(stop, min(stop, max(margin, MIN_BEFORE_LEASE_END)));
     }

@@ -103,14 +103,7 @@ public final class SupervisedJob {
                 "COORDINATOR_CHECKPOINT",
                 CheckpointExchange.command(StateDirectory.checkpointDirectory(root, pool, instance))
                         .toString());
-        return new ProcessSpec(
-                spec.command(),
-                environment,
-                Optional.empty(),
-                false,
-                Optional.of(spec.detachment()),
-                Optional.of(spec.login()),
-                spec.daemons());
+        return ProcessSpec.job(spec.command(), environment, spec.detachment(), spec.login(), spec.daemons());
     }
 
     public void start() {

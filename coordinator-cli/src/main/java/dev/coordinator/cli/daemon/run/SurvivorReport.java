@@ -3,6 +3,7 @@ package dev.coordinator.cli.daemon.run;
 import dev.coordinator.cli.daemon.run.ProcessTable.ProcessStat;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.Membership;
+import dev.coordinator.client.internal.ElectionVeto;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.v1.HostProblem;
 import dev.coordinator.v1.HostProblemKind;
@@ -13,6 +14,7 @@ import java.nio.file.attribute.UserPrincipal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Report of processes that KILL doesn't end, for the log and as a finding in the cluster. */
@@ -36,19 +38,35 @@ final class SurvivorReport {
         if (reported.containsKey(program)) {
             return;
         }
-        program.survivors().stream().findFirst().ifPresent(survivor -> {
-            String text = "process " + survivor.id() + " (" + SanitizedText.of(survivor.name()) + ") can't be stopped: "
-                    + reason(survivor);
-            reported.put(program, text);
-            publish();
-            alerts.accept("The " + text + ". The lease is not released until it has ended.");
-        });
+        program.service()
+                .ifPresentOrElse(
+                        service -> addService(program, service.whyNotEnded()),
+                        () -> program.survivors().stream()
+                                .findFirst()
+                                .ifPresent(survivor -> addProcess(program, survivor)));
+    }
+
+    private void addProcess(GuardedProcess program, ProcessStat survivor) {
+        String text = "process " + survivor.id() + " (" + SanitizedText.of(survivor.name()) + ") can't be stopped: "
+                + reason(survivor);
+        reported.put(program, text);
+        publish();
+        alerts.accept("The " + text + ". The lease is not released until it has ended.");
+    }
+
+    /** While systemd hangs, the proof never comes. This instance would renew its lease for ever, with no service. */
+    private void addService(GuardedProcess program, String text) {
+        reported.put(program, text);
+        publish();
+        ElectionVeto.of(membership).setVeto(Optional.of(text));
+        alerts.accept("The lease is left to expire, because " + text + ".");
     }
 
     /** Withdraws the report about a program whose processes have ended. */
     void remove(GuardedProcess program) {
         if (reported.remove(program) != null) {
             publish();
+            program.service().ifPresent(service -> ElectionVeto.of(membership).setVeto(Optional.empty()));
             alerts.accept("The processes that could not be stopped have ended.");
         }
     }

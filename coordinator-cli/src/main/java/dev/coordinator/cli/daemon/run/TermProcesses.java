@@ -169,7 +169,9 @@ final class TermProcesses {
     }
 
     private GuardedProcess start(ProcessSpec spec) throws IOException {
-        GuardRequest request = new GuardRequest(spec, term.stopTime());
+        GuardRequest request = spec.service().isPresent()
+                ? spec.service().get().prepare(guard, spec.environment(), term.stopTime())
+                : new GuardRequest(spec, term.stopTime());
         GuardedProcess.Listeners listeners =
                 new GuardedProcess.Listeners(term::wake, daemon -> daemons.add(daemon, spec.daemons()));
         GuardedProcess process = new GuardedProcess(guard, spec, term.currentDeadlines(), listeners, uptimeClock, time);

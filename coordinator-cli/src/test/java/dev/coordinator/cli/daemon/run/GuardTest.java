@@ -657,15 +657,9 @@ final class GuardTest {
         }
 
         private static ProcessSpec job(String line, List<String> output, Login login) {
-            return new ProcessSpec(
-                    List.of("/bin/sh", "-c", line),
-                    Map.of(),
-                    Optional.empty(),
-                    false,
-                    Optional.of(
-                            new Detachment("", output::add, login.otherUser().isEmpty())),
-                    Optional.of(login),
-                    Daemons.UNDECLARED);
+            Detachment streams =
+                    new Detachment("", output::add, login.otherUser().isEmpty());
+            return ProcessSpec.job(List.of("/bin/sh", "-c", line), Map.of(), streams, login, Daemons.UNDECLARED);
         }
 
         ProcessSpec script(String script) {

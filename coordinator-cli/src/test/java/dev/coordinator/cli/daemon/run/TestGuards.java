@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** Guards for tests. */
 public final class TestGuards {
@@ -69,14 +68,7 @@ public final class TestGuards {
     /** Runs a job of a crontab once, with these variables of coordctl, and returns its exit status. */
     public static int runJob(SupervisedJob.JobSpec job, Map<String, String> inherited, boolean usesStandIn, Path folder)
             throws IOException, InterruptedException {
-        ProcessSpec spec = new ProcessSpec(
-                job.command(),
-                inherited,
-                Optional.empty(),
-                false,
-                Optional.of(job.detachment()),
-                Optional.of(job.login()),
-                job.daemons());
+        ProcessSpec spec = ProcessSpec.job(job.command(), inherited, job.detachment(), job.login(), job.daemons());
         return awaitStatus(start(usesStandIn ? standIn() : nativeIn(folder), spec));
     }
 }

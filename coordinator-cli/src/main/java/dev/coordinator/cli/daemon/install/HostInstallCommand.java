@@ -1,0 +1,159 @@
+package dev.coordinator.cli.daemon.install;
+
+import dev.coordinator.cli.command.CliCommand;
+import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.daemon.install.HostPlan.HostStep;
+import dev.coordinator.cli.daemon.install.InstallationReader.InstallRequest;
+import dev.coordinator.cli.daemon.install.JoinWait.JoinOutcome;
+import dev.coordinator.cli.daemon.run.ServiceStopTime;
+import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.ManagedService;
+import dev.coordinator.cli.daemon.service.ServiceOptions;
+import dev.coordinator.cli.daemon.service.SystemCommands;
+import dev.coordinator.cli.text.JsonObjectBuilder;
+import dev.coordinator.client.internal.TextFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Unmatched;
+
+@Command(
+        name = "install",
+        sortOptions = false,
+        customSynopsis = {
+            "coordctl install FILE (--unit=UNIT | --container=NAME) [OPTION]...",
+            "  or:  coordctl install FILE (--crontab=FILE | --agent) [OPTION]...",
+            "  or:  coordctl install FILE [OPTION]... -- COMMAND...",
+        },
+        description = {
+            "Set up a service, container, program or crontab to run on one host at a time.",
+            "Run it as root on each host. It creates a unit of systemd, which starts now and at each boot, and waits "
+                    + "until this host has joined its pool. It is safe to repeat, and 'coordctl uninstall' undoes it.",
+        },
+        footer = {
+            "",
+            "All other options are those of 'coordctl run', or of 'coordctl cron' or 'coordctl agent'.",
+            "",
+            "A service or container that runs is stopped first. From then on it starts only on the primary, also if "
+                    + "it is started by hand. A container must have been created with the option "
+                    + "--cgroup-parent coordinator-NAME.slice, in which _ replaces each - of its name.",
+            "",
+            "Examples:",
+            "  sudo coordctl install orders.connection --unit mosquitto.service",
+            "  sudo coordctl install orders.connection --container web --lease-ttl 20s",
+            "  sudo coordctl install orders.connection --crontab ./nightly --dry-run",
+            "  sudo coordctl install orders.connection --user orders -- /opt/orders/serve",
+        })
+public final class HostInstallCommand extends CliCommand {
+
+    private static final Pattern CALLER = Pattern.compile("# Connection file of (\\S+)\\. ");
+
+    @Parameters(
+            index = "0",
+            paramLabel = "FILE",
+            description = "The application's connection file, from 'coordctl setup'.")
+    private Path file = Path.of("");
+
+    @Mixin
+    private final ServiceOptions serviceOptions = new ServiceOptions();
+
+    @Mixin
+    private final WorkOptions work = new WorkOptions();
+
+    @Option(
+            names = "--pool",
+            order = 5,
+            paramLabel = "POOL",
+            description = "The pool, which is the same on all hosts. Default: the application of the connection file; "
+                    + "for a service or container, APPLICATION/NAME.")
+    @Nullable
+    private String pool;
+
+    @Option(
+            names = "--user",
+            order = 6,
+            paramLabel = "USER",
+            description =
+                    "The user of a program or crontab. Default: coordinator-run for a program, root for a crontab.")
+    @Nullable
+    private String user;
+
+    @Unmatched
+    private final List<String> others = new ArrayList<>();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        PlanExecution execution = new PlanExecution(context, work.isDryRun());
+        return execution.attempt(() -> install(execution));
+    }
+
+    private int install(PlanExecution execution) throws IOException, InterruptedException {
+        HostCommands commands = new SystemCommands(context.time());
+        Optional<ManagedService> service = serviceOptions.service(context.root(), commands);
+        String connection = readConnection();
+        CommandContext cluster = context.withConnectionOptions(
+                name -> Optional.of(Files.isRegularFile(file) ? file.toString() : connection)
+                        .filter(any -> name.equals("--connection")));
+        InstallationReader reader = new InstallationReader(
+                cluster,
+                commands,
+                new InstallRequest(
+                        connection,
+                        application(connection),
+                        service,
+                        work,
+                        Optional.ofNullable(pool),
+                        Optional.ofNullable(user),
+                        others));
+        execution.requireRootAndSystemd();
+        Installation wanted = reader.read();
+        List<HostStep> steps = new InstallPlanner(context.root(), commands)
+                .install(wanted, ShippedUnits.ofThisProcess())
+                .steps();
+        execution.carryOut(steps);
+        JoinOutcome outcome =
+                work.isDryRun() ? new JoinOutcome("", true, "") : new JoinWait(cluster, commands, wanted).await();
+        wanted.service()
+                .flatMap(each -> ServiceStopTime.warning(
+                        cluster,
+                        wanted.member().orElseThrow().pool(),
+                        each.service().subject(),
+                        each.plan()))
+                .ifPresent(context::printDiagnostic);
+        JsonObjectBuilder details = new JsonObjectBuilder().with("role", outcome.role());
+        wanted.member().ifPresent(member -> details.with("pool", member.pool()).with("instanceId", member.id()));
+        execution.printResult(wanted.unit(), steps, details, outcome.isWorking() ? outcome.text() : "");
+        if (!outcome.isWorking()) {
+            context.printError(outcome.text());
+        }
+        return (outcome.isWorking() ? ExitStatus.OK : ExitStatus.FAILED).code();
+    }
+
+    private String readConnection() {
+        try {
+            return TextFiles.read(file);
+        } catch (IOException e) {
+            throw new UsageException("The connection file can't be read: " + e.getMessage() + ".");
+        }
+    }
+
+    /** The file may have been renamed, so its comment counts first. */
+    private String application(String connection) {
+        return CALLER.matcher(connection)
+                .results()
+                .findFirst()
+                .map(comment -> comment.group(1))
+                .orElse(String.valueOf(file.getFileName()).replaceFirst("\\.connection$", ""));
+    }
+}

@@ -1,0 +1,93 @@
+package dev.coordinator.cli.daemon.install;
+
+import dev.coordinator.cli.daemon.service.ManagedService;
+import java.nio.file.Path;
+import java.util.Objects;
+
+/**
+ * One unit of coordctl on a host, and the places of its files.
+ *
+ * @param name what follows the @; empty for the agent
+ */
+record HostUnit(UnitKind kind, String name) {
+
+    static final String CONFIGURATION = "/etc/coordinator";
+
+    static final HostUnit AGENT = new HostUnit(UnitKind.AGENT, "");
+
+    /** The units in {@code deploy/systemd}. */
+    enum UnitKind {
+        SERVICE("service", "root", "RUN_OPTIONS"),
+        PROGRAM("run", "coordinator-run", "RUN_OPTIONS"),
+        CRONTAB("cron", "root", "CRON_OPTIONS"),
+        AGENT("agent", "coordinator-agent", "AGENT_OPTIONS");
+
+        private final String word;
+        private final String user;
+        private final String optionsVariable;
+
+        UnitKind(String word, String user, String optionsVariable) {
+            this.word = word;
+            this.user = user;
+            this.optionsVariable = optionsVariable;
+        }
+
+        String user() {
+            return user;
+        }
+
+        String optionsVariable() {
+            return optionsVariable;
+        }
+
+        String folder() {
+            return CONFIGURATION + "/" + word;
+        }
+
+        /** The name of the unit's file. */
+        String template() {
+            return "coordctl-" + word + (this == AGENT ? "" : "@") + ".service";
+        }
+    }
+
+    static HostUnit of(ManagedService service) {
+        return new HostUnit(UnitKind.SERVICE, instanceName(service.key()));
+    }
+
+    static HostUnit ofProgram(String pool) {
+        return new HostUnit(UnitKind.PROGRAM, instanceName(pool));
+    }
+
+    static HostUnit ofCrontab(Path crontab) {
+        Path name =
+                Objects.requireNonNullElse(crontab.toAbsolutePath().normalize().getFileName(), Path.of("root"));
+        return new HostUnit(UnitKind.CRONTAB, instanceName(name.toString()));
+    }
+
+    /** Replaces what the name of a unit or a file can't contain. */
+    private static String instanceName(String text) {
+        return text.replace('/', '.').replaceAll("[^\\w.@-]", "_");
+    }
+
+    String unit() {
+        return kind.template().replace("@", "@" + name);
+    }
+
+    /** Where the unit expects its crontab. The other files have this name with a suffix. */
+    String base() {
+        return name.isEmpty() ? kind.folder() : kind.folder() + "/" + name;
+    }
+
+    String settingsFile() {
+        return base() + ".env";
+    }
+
+    String connectionFile() {
+        return base() + ".connection";
+    }
+
+    /** Has the user of a program, if that isn't the usual one. */
+    String userFile() {
+        return "/etc/systemd/system/" + unit() + ".d/user.conf";
+    }
+}

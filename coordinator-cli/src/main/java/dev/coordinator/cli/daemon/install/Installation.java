@@ -1,0 +1,28 @@
+package dev.coordinator.cli.daemon.install;
+
+import dev.coordinator.cli.daemon.service.ManagedService;
+import dev.coordinator.cli.daemon.service.ServicePlan;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * What is to be installed.
+ *
+ * @param connection content of the connection file
+ * @param user runs the unit
+ * @param member empty for the agent
+ * @param crontab a file or a folder
+ */
+record Installation(
+        HostUnit unit,
+        String connection,
+        UnitSettings settings,
+        String user,
+        Optional<PoolMember> member,
+        Optional<InspectedService> service,
+        Optional<Path> crontab) {
+
+    record PoolMember(String pool, String id) {}
+
+    record InspectedService(ManagedService service, ServicePlan plan) {}
+}

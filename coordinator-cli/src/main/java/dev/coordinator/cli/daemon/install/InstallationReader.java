@@ -1,0 +1,224 @@
+package dev.coordinator.cli.daemon.install;
+
+import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.connection.PoolQueries;
+import dev.coordinator.cli.daemon.agent.AgentCommand;
+import dev.coordinator.cli.daemon.cron.CronCommand;
+import dev.coordinator.cli.daemon.install.HostUnit.UnitKind;
+import dev.coordinator.cli.daemon.install.Installation.InspectedService;
+import dev.coordinator.cli.daemon.install.Installation.PoolMember;
+import dev.coordinator.cli.daemon.run.RunCommand;
+import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.ManagedService;
+import dev.coordinator.client.ConnectionFile;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+
+/**
+ * Reader of the command line of {@code install}. It rejects all that the unit would reject, and asks the cluster whether the
+ * token fits: a service behind its gate could not start otherwise. It changes nothing.
+ */
+final class InstallationReader {
+
+    /** A crontab in these places would run on every host, because cron reads it too. */
+    private static final List<String> PLACES_OF_CRON = List.of("/etc/crontab", "/etc/cron.d", "/var/spool/cron");
+
+    /**
+     * The command line.
+     *
+     * @param connection content of the connection file
+     * @param application the caller of that file
+     * @param others the arguments for the command that the unit runs
+     */
+    record InstallRequest(
+            String connection,
+            String application,
+            Optional<ManagedService> service,
+            WorkOptions work,
+            Optional<String> pool,
+            Optional<String> user,
+            List<String> others) {}
+
+    private final CommandContext cluster;
+    private final HostCommands commands;
+    private final InstallRequest request;
+
+    /** @throws UsageException unless the request names exactly one kind of work */
+    InstallationReader(CommandContext cluster, HostCommands commands, InstallRequest request) {
+        this.cluster = cluster;
+        this.commands = commands;
+        this.request = request;
+        long kinds = Stream.of(
+                        request.service().isPresent(),
+                        request.work().crontab().isPresent(),
+                        request.work().isAgent())
+                .filter(isGiven -> isGiven)
+                .count();
+        if (kinds > 1 || (kinds == 0 && request.others().isEmpty())) {
+            throw new UsageException("Give one of --unit, --container, --crontab and --agent, or a command after --.");
+        }
+        if (request.user().isPresent()
+                && (request.service().isPresent() || request.work().isAgent())) {
+            throw new UsageException("--user is only for a program or a crontab.");
+        }
+    }
+
+    Installation read() throws IOException {
+        if (request.service().isPresent()) {
+            return service(request.service().get());
+        }
+        if (request.work().crontab().isPresent()) {
+            return crontab(request.work().crontab().get());
+        }
+        return request.work().isAgent() ? agent() : program();
+    }
+
+    private Installation service(ManagedService service) throws IOException {
+        String application = request.application();
+        String pool = request.pool()
+                .orElse(
+                        service.name().equals(application)
+                                ? application
+                                : application + "/" + service.name().replaceAll("[^\\w.:-]", "_"));
+        InspectedService inspected = new InspectedService(service, service.inspect());
+        DaemonArguments arguments = runArguments(pool, service.options());
+        return installation(HostUnit.of(service), arguments, memberOf(pool, arguments), Optional.of(inspected));
+    }
+
+    private Installation program() throws IOException {
+        String pool = request.pool().orElse(request.application());
+        DaemonArguments arguments = runArguments(pool, List.of());
+        List<String> command = new ArrayList<>(arguments.positional());
+        command.set(0, programFile(command.get(0)));
+        Installation program =
+                installation(HostUnit.ofProgram(pool), arguments, memberOf(pool, arguments), Optional.empty());
+        program.settings().setWords("COMMAND", command);
+        return program;
+    }
+
+    /** The unit has another directory and another PATH than this shell. */
+    private String programFile(String program) {
+        Path file = Path.of(program).toAbsolutePath().normalize();
+        return (program.contains("/")
+                        ? Optional.of(file.toString()).filter(any -> Files.isExecutable(file))
+                        : commands.find(program))
+                .orElseThrow(() -> new UsageException("This host has no program " + program
+                        + " that systemd could start." + " Give the path of an executable file."));
+    }
+
+    private DaemonArguments runArguments(String pool, List<String> serviceOptions) {
+        List<String> words = new ArrayList<>(List.of("--pool=" + pool));
+        if (request.others().stream().noneMatch(word -> word.matches("--id(=.*)?"))) {
+            words.add("--id=" + hostName());
+        }
+        words.addAll(serviceOptions);
+        words.addAll(request.others());
+        RunCommand run = new RunCommand();
+        run.setContext(cluster);
+        DaemonArguments arguments = DaemonArguments.parse(new CommandLine(run).setStopAtPositional(true), words);
+        arguments.requireNone("--state-dir", "--stdin");
+        run.validate();
+        return arguments;
+    }
+
+    private Optional<PoolMember> memberOf(String pool, DaemonArguments arguments) {
+        if (!isPermitted(pool)) {
+            throw new UsageException("The token of " + request.application() + " may not use the pool " + pool
+                    + ". Choose another pool, or allow it with: coordctl setup FOLDER --app '" + request.application()
+                    + "=POOLS' --push");
+        }
+        return Optional.of(new PoolMember(pool, arguments.value("--id").orElseGet(this::hostName)));
+    }
+
+    private Installation crontab(Path crontab) throws IOException {
+        if (request.pool().isPresent()) {
+            throw new UsageException("Each job of a crontab has its own pool. Use --pool-prefix.");
+        }
+        Path real = Files.exists(crontab) ? crontab.toRealPath() : crontab;
+        if (PLACES_OF_CRON.stream().anyMatch(real::startsWith)) {
+            throw new UsageException("cron also runs " + real + ", on every host. Move it to another folder first.");
+        }
+        HostUnit unit = HostUnit.ofCrontab(crontab);
+        List<String> words = new ArrayList<>(request.others());
+        if (words.stream().noneMatch(word -> word.matches("--pool-prefix(=.*)?"))) {
+            String name = unit.name().replace('@', '_');
+            words.add("--pool-prefix=" + (isPermitted("cron/" + name) ? "cron" : request.application()) + "/" + name);
+        }
+        words.addAll(List.of("--check", "--", crontab.toString()));
+        CronCommand check = new CronCommand();
+        check.setContext(cluster);
+        DaemonArguments arguments = DaemonArguments.parse(new CommandLine(check), words);
+        arguments.requireNone("--state-dir", "--wait-for-jobs");
+        cluster.printToStandardError(check::validate);
+        Optional<PoolMember> member = memberOf(arguments.value("--pool-prefix").orElseThrow(), arguments);
+        return installation(unit, arguments, member, Optional.empty());
+    }
+
+    private Installation agent() {
+        List<String> words = new ArrayList<>(request.others());
+        request.pool().ifPresent(pool -> words.add("--pool=" + pool));
+        DaemonArguments arguments = DaemonArguments.parse(new CommandLine(new AgentCommand()), words);
+        arguments.requireNone("--sockets");
+        boolean unused = isPermitted(request.application()); // Any response shows that the cluster knows the token.
+        return installation(HostUnit.AGENT, arguments, Optional.empty(), Optional.empty());
+    }
+
+    private Installation installation(
+            HostUnit unit, DaemonArguments arguments, Optional<PoolMember> member, Optional<InspectedService> service) {
+        UnitSettings settings = new UnitSettings().set(ConnectionFile.VARIABLE, unit.connectionFile());
+        boolean isRun = unit.kind() == UnitKind.SERVICE || unit.kind() == UnitKind.PROGRAM;
+        if (isRun) {
+            settings.set(UnitSettings.POOL, member.orElseThrow().pool());
+            arguments
+                    .value("--id")
+                    .filter(id -> !id.equals(hostName()))
+                    .ifPresent(id -> settings.set("COORDINATOR_INSTANCE", id));
+        }
+        Stream.of("COORDINATOR_SITE", "JAVA_HOME")
+                .filter(name -> !cluster.environmentVariable(name).isEmpty())
+                .forEach(name -> settings.set(name, cluster.environmentVariable(name)));
+        settings.setWords(
+                unit.kind().optionsVariable(),
+                isRun ? arguments.optionsExcept("--pool", "--id") : arguments.optionsExcept("--check"));
+        return new Installation(
+                unit,
+                request.connection(),
+                settings,
+                request.user().orElse(unit.kind().user()),
+                member,
+                service,
+                request.work().crontab());
+    }
+
+    /** Fails if the cluster doesn't respond, or doesn't know the token. */
+    private boolean isPermitted(String pool) {
+        try {
+            cluster.withCluster(client -> PoolQueries.fetch(client, pool));
+            return true;
+        } catch (StatusRuntimeException e) {
+            Status.Code code = e.getStatus().getCode();
+            if (code == Status.Code.NOT_FOUND || code == Status.Code.PERMISSION_DENIED) {
+                return code == Status.Code.NOT_FOUND;
+            }
+            throw e;
+        }
+    }
+
+    private String hostName() {
+        try {
+            return Files.readString(cluster.root().resolve("proc/sys/kernel/hostname"))
+                    .strip();
+        } catch (IOException e) {
+            throw new UsageException("The name of this host can't be read. Give each host a different --id.");
+        }
+    }
+}

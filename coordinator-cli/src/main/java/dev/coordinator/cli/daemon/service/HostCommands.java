@@ -1,0 +1,38 @@
+package dev.coordinator.cli.daemon.service;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** The programs with which a host is managed, such as {@code systemctl} and {@code docker}. */
+public interface HostCommands {
+
+    /** Time limit of a command that only asks, or only queues a job. */
+    Duration QUICK = Duration.ofSeconds(15);
+
+    /** Returns the file of a program; empty if this host doesn't have it. */
+    Optional<String> find(String program);
+
+    /**
+     * Runs a program, and returns its standard output.
+     *
+     * @throws CommandFailedException if it exits with another status than 0
+     * @throws IOException if it is missing or exceeds the time limit
+     */
+    String run(Duration limit, List<String> command) throws IOException;
+
+    default String run(String... command) throws IOException {
+        return run(QUICK, List.of(command));
+    }
+
+    /** Failure that a program has reported itself. */
+    final class CommandFailedException extends IOException {
+
+        private static final long serialVersionUID = 1;
+
+        public CommandFailedException(String message) {
+            super(message);
+        }
+    }
+}
