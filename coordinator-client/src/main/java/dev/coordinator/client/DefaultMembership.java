@@ -67,6 +67,7 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
     private final Duration closeTimeout;
     private final Consumer<DefaultMembership> onEnded;
     private final List<PrimaryTaskRunner> taskRunners = new CopyOnWriteArrayList<>();
+    private final JobCalls jobCalls = new JobCalls(this::canStart);
     private final Executor callbacks;
     private final Executor ownThreads;
     private final Set<PendingWrite> pendingWrites = ConcurrentHashMap.newKeySet();
@@ -417,6 +418,16 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
     }
 
     @Override
+    public boolean runIfPrimary(PrimaryTask job) throws Exception {
+        Optional<Epoch> epoch = heldEpoch();
+        return epoch.isPresent() && jobCalls.run(epoch.get(), job);
+    }
+
+    private Optional<Epoch> heldEpoch() {
+        return snapshot.held().map(LocalLease.HeldLease::epoch);
+    }
+
+    @Override
     public Optional<StandbyReason> stopReason(Epoch epoch) {
         if (canStart(epoch)) {
             return Optional.empty();
@@ -459,7 +470,7 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
                 onWorkEnd,
                 taskRunners::remove);
         taskRunners.add(runner);
-        eventLoop.execute(() -> snapshot.held().map(LocalLease.HeldLease::epoch).ifPresent(runner::start));
+        eventLoop.execute(() -> heldEpoch().ifPresent(runner::start));
         return runner;
     }
 
@@ -533,8 +544,13 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
             }
             Future<?> unused = eventLoop.schedule(closeTimeout, () -> apply(now -> abandonLeave()));
             apply(stateMachine::leave);
-            taskRunners.forEach(PrimaryTaskRunner::endIfExiting);
+            endExitingWork();
         });
+    }
+
+    private void endExitingWork() {
+        taskRunners.forEach(PrimaryTaskRunner::endIfExiting);
+        jobCalls.endIfExiting();
     }
 
     private List<Effect> abandonLeave() {
@@ -551,6 +567,7 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
 
     boolean isCallbackThread() {
         return listenerNotifier.isRunningOnCurrentThread()
+                || jobCalls.isRunningOnCurrentThread()
                 || taskRunners.stream().anyMatch(PrimaryTaskRunner::isRunningOnCurrentThread);
     }
 
@@ -614,6 +631,7 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
             List<Effect> effects = input.apply(now);
             rememberStartAndStop(now, effects);
             snapshot = stateMachine.snapshot();
+            jobCalls.interruptUnlessIn(heldEpoch());
             changeNotifiers.forEach(
                     notifier -> notifier.update(snapshot.status().primary()));
             effects.forEach(this::perform);
@@ -649,6 +667,7 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
     private void fail(Throwable e) {
         LOG.log(Level.ERROR, instanceIncarnation + " internal error of the client, this membership has ended", e);
         snapshot = MembershipSnapshot.INITIAL;
+        jobCalls.interruptUnlessIn(Optional.empty());
         stateMachine.abandon(StandbyReason.CLIENT_FAILED).forEach(this::perform);
         snapshot = stateMachine.snapshot();
     }
@@ -718,7 +737,7 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
     private void stopApplication(Effect.StopApplication stopApplication) {
         latestStop = Optional.of(stopApplication);
         CompletableFuture<?>[] stops = Stream.concat(
-                        Stream.of(listenerNotifier.notifyStandby(stopApplication.reason())),
+                        Stream.of(listenerNotifier.notifyStandby(stopApplication.reason()), jobCalls.allEnded()),
                         taskRunners.stream().map(PrimaryTaskRunner::stop))
                 .toArray(CompletableFuture<?>[]::new);
         applicationStopped = CompletableFuture.allOf(stops);
@@ -742,7 +761,7 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
     private void onWake() {
         apply(stateMachine::tick);
         if (isLeaving) {
-            taskRunners.forEach(PrimaryTaskRunner::endIfExiting);
+            endExitingWork();
         }
     }
 }

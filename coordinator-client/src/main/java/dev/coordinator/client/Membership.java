@@ -11,11 +11,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Membership of one instance in one pool: checks in with the cluster, and tells whether the instance is primary.
  *
- * <p>There are three ways to use it: ask {@link #isPrimary()} before each step of the work, run a task with {@link
- * #whilePrimary}, or join with a {@link PrimaryListener}. For writes to a database or another shared resource, send the
+ * <p>There are four ways to use it: ask {@link #isPrimary()} before each step of the work, run a task with {@link
+ * #whilePrimary}, wrap the job of a scheduler with {@link #runIfPrimary}, or join with a {@link PrimaryListener}.
+ * For writes to a database or another shared resource, send the
  * {@link #fencingToken()} along and have the resource reject lower ones.
  *
- * <p>Thread-safe. Only {@link #writeCheckpoints} and {@link #close()} block.
+ * <p>Thread-safe. Only {@link #writeCheckpoints}, {@link #runIfPrimary} and {@link #close()} block.
  */
 public interface Membership extends AutoCloseable {
 
@@ -220,6 +221,48 @@ public interface Membership extends AutoCloseable {
                 release();
             }
         });
+    }
+
+    /**
+     * Runs the job of a scheduler on the calling thread if this instance is primary, and skips it otherwise. A handover or
+     * a {@link #close()} waits until the job has returned, and no further job starts meanwhile.
+     *
+     * <pre>{@code
+     * membership.runIfPrimary(epoch -> sendInvoices(epoch.number()));
+     * }</pre>
+     *
+     * <p><b>If the lease ends, the next primary doesn't wait for the job.</b> Only then is its thread interrupted. A long
+     * job can ask {@link #stopReason} to learn that a handover is waiting. Several jobs may run at the same time.
+     *
+     * <p>The default implementation, which the client overrides, doesn't delay a handover.
+     *
+     * @return whether the job has run
+     * @throws Exception what the job has thrown. That doesn't affect the lease
+     */
+    default boolean runIfPrimary(PrimaryTask job) throws Exception {
+        Optional<Epoch> epoch = lease().map(Lease::epoch);
+        if (epoch.isPresent()) {
+            job.run(epoch.get());
+        }
+        return epoch.isPresent();
+    }
+
+    /**
+     * Wraps a job for a scheduler that takes a {@link Runnable}. Each run calls {@link #runIfPrimary}. An exception of
+     * the job is logged and not thrown, because a {@code ScheduledExecutorService} would cancel all further runs.
+     *
+     * <pre>{@code
+     * executor.scheduleWithFixedDelay(membership.primaryOnly(epoch -> sendInvoices()), 0, 1, TimeUnit.MINUTES);
+     * }</pre>
+     */
+    default Runnable primaryOnly(PrimaryTask job) {
+        return () -> {
+            try {
+                runIfPrimary(job);
+            } catch (Exception e) {
+                JobCalls.logFailure(member(), e);
+            }
+        };
     }
 
     /**

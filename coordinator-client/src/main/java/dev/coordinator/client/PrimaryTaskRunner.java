@@ -107,15 +107,17 @@ final class PrimaryTaskRunner implements Registration {
     void endIfExiting() {
         CompletableFuture<Void> done;
         synchronized (this) {
-            boolean isExiting = running.stream()
-                    .flatMap(thread -> Stream.of(thread.getStackTrace()))
-                    .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
-            if (!isExiting) {
+            if (running.filter(PrimaryTaskRunner::isExiting).isEmpty()) {
                 return;
             }
             done = idle;
         }
         done.complete(null);
+    }
+
+    static boolean isExiting(Thread thread) {
+        return Stream.of(thread.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
     }
 
     synchronized boolean isRunningOnCurrentThread() {

@@ -8,6 +8,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -18,15 +19,9 @@ import java.util.stream.Stream;
 /** Maven project of an application that depends on one of the present libraries. */
 record Project(Library library, Versions versions) {
 
-    /**
-     * Lets Maven resolve the class paths, in one run. It gets a local repository of its own, so that the present
-     * libraries aren't installed on this machine, and looks into this build's repository before it downloads anything.
-     */
+    /** Lets Maven resolve the class paths, in one run. */
     static Map<Project, List<Path>> resolve(Collection<Project> projects, Path folder)
             throws IOException, InterruptedException {
-        Path maven = InstalledTools.require("mvn");
-        Path repository = folder.resolve("repository");
-        BuildFiles.installInto(repository);
         for (Project project : projects) {
             Files.writeString(
                     Files.createDirectories(folder.resolve(project.name())).resolve("pom.xml"), project.pom());
@@ -37,15 +32,35 @@ record Project(Library library, Versions versions) {
         Files.writeString(
                 folder.resolve("pom.xml"), pom("all", "<packaging>pom</packaging><modules>" + modules + "</modules>"));
 
+        runMaven(
+                folder,
+                "-Dmdep.outputFile=class-path",
+                "org.apache.maven.plugins:maven-dependency-plugin:"
+                        + BuildFiles.property("maven-dependency-plugin.version") + ":build-classpath");
+
+        Map<Project, List<Path>> classPaths = new HashMap<>();
+        for (Project project : projects) {
+            String text = Files.readString(folder.resolve(project.name()).resolve("class-path"));
+            classPaths.put(
+                    project,
+                    Stream.of(text.split(File.pathSeparator)).map(Path::of).toList());
+        }
+        return classPaths;
+    }
+
+    /**
+     * Runs Maven in a folder. It gets a local repository of its own, so that the present
+     * libraries aren't installed on this machine, and looks into this build's repository before it downloads anything.
+     */
+    static void runMaven(Path folder, String... arguments) throws IOException, InterruptedException {
+        Path maven = InstalledTools.require("mvn");
+        Path repository = folder.resolve("repository");
+        BuildFiles.installInto(repository);
         Path output = folder.resolve("maven.log");
-        ProcessBuilder command = new ProcessBuilder(
-                        maven.toString(),
-                        "--batch-mode",
-                        "--quiet",
-                        "-Dmaven.repo.local=" + repository,
-                        "-Dmdep.outputFile=class-path",
-                        "org.apache.maven.plugins:maven-dependency-plugin:"
-                                + BuildFiles.property("maven-dependency-plugin.version") + ":build-classpath")
+        List<String> words = new ArrayList<>(
+                List.of(maven.toString(), "--batch-mode", "--quiet", "-Dmaven.repo.local=" + repository));
+        words.addAll(List.of(arguments));
+        ProcessBuilder command = new ProcessBuilder(words)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
@@ -59,15 +74,6 @@ record Project(Library library, Versions versions) {
         } finally {
             process.destroyForcibly();
         }
-
-        Map<Project, List<Path>> classPaths = new HashMap<>();
-        for (Project project : projects) {
-            String text = Files.readString(folder.resolve(project.name()).resolve("class-path"));
-            classPaths.put(
-                    project,
-                    Stream.of(text.split(File.pathSeparator)).map(Path::of).toList());
-        }
-        return classPaths;
     }
 
     private String name() {
@@ -85,7 +91,7 @@ record Project(Library library, Versions versions) {
                         + "<dependencies>" + own + framework + versions.dependencies + "</dependencies>");
     }
 
-    private static String pom(String name, String content) {
+    static String pom(String name, String content) {
         String downloaded = "<id>build</id><url>"
                 + Path.of(System.getProperty("localRepository")).toUri() + "</url>"
                 + "<releases><checksumPolicy>ignore</checksumPolicy></releases>";
