@@ -10,6 +10,7 @@ import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
+// region quarkus
 @Startup
 @Singleton
 class InvoiceJob {
@@ -33,3 +34,4 @@ class InvoiceJob {
         coordinator.close(); // waits for the job, and then releases the lease
     }
 }
+// endregion

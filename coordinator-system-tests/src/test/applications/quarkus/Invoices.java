@@ -4,14 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.concurrent.TimeUnit;
 
-/** Slow work that records its begin and its end in a file, which all instances share. */
+/** Work that lasts until a byte arrives on standard input. It records its begin and end in a file of all instances. */
 final class Invoices {
 
-    static void send(long epoch) throws IOException, InterruptedException {
+    static void send(long epoch) throws IOException {
         record("begin " + epoch);
-        TimeUnit.SECONDS.sleep(4);
+        System.in.read();
         record("end " + epoch);
     }
 

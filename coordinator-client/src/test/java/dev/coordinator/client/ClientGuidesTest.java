@@ -41,15 +41,6 @@ final class ClientGuidesTest {
                 .orElseThrow());
     }
 
-    @Test
-    void exampleForQuarkusIsPartOfATestedFile() throws IOException {
-        assertPartOfItsFile(CODE.matcher(Files.readString(GUIDES.resolve("java.md")))
-                .results()
-                .filter(block -> block.group(2).contains("@Scheduled"))
-                .findFirst()
-                .orElseThrow());
-    }
-
     private static void assertPartOfItsFile(MatchResult block) throws IOException {
         assertThat(block.group(1)).as(block.group(2)).isNotNull();
         List<String> file = Files.readAllLines(ROOT.resolve(block.group(1)));

@@ -19,6 +19,10 @@ final class FencingPageTest {
     private static final Path MODULE = module();
     private static final String TESTS = "dev/coordinator/client";
 
+    /** It needs Quarkus, so a system test builds it. */
+    private static final Path QUARKUS_JOB =
+            MODULE.resolveSibling("coordinator-system-tests/src/test/applications/quarkus/InvoiceJob.java");
+
     private static final String SOURCE =
             "class A {\n    // region b\n    int c() {\n        return 1;\n    }\n    // endregion\n}\n";
     private static final String BLOCK = "<!-- A.java: b -->\n```java\nint c() {\n    return 1;\n}\n```\n";
@@ -48,6 +52,9 @@ final class FencingPageTest {
                     }
                 }
             }
+        }
+        if (name.equals("java.md")) {
+            regions.putAll(DocumentedPage.regions("InvoiceJob.java", Files.readString(QUARKUS_JOB)));
         }
         if (System.getProperty("docs", "").equals("write")) {
             Files.writeString(page, DocumentedPage.update(Files.readString(page), regions));

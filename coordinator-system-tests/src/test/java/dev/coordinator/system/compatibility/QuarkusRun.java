@@ -29,24 +29,31 @@ final class QuarkusRun {
         Files.createFile(folder.resolve("work"));
         try (ClusterFixture cluster = new ClusterFixture(Files.createDirectory(folder.resolve("cluster")), 1)) {
             cluster.pool("billing", "5m");
-            start(cluster, jar, "a");
+            Process first = start(cluster, jar, "a");
             await().until(() -> work().contains("begin 1"));
             Process second = start(cluster, jar, "b");
             await().until(() -> cluster.hasSuccessor("billing"));
 
-            awaitNextBegin();
-            assertThat(cluster.run("switchover", "billing")).isZero();
+            assertThat(cluster.run("switchover", "billing", "--no-wait")).isZero();
+            endJobWhileHandoverWaits(cluster, first, "a");
             await().until(() -> work().contains("begin 2"));
-            second.destroy();
-            await().until(() -> work().contains("end 3"));
+            second.toHandle().destroy(); // Process.destroy would close its standard input.
+            endJobWhileHandoverWaits(cluster, second, "b");
+            await().until(() -> work().contains("begin 3"));
         }
 
-        assertThat(String.join(",", work())).matches("(begin 1,end 1,)+(begin 2,end 2,)+begin 3,end 3.*");
+        assertThat(work()).containsExactly("begin 1", "end 1", "begin 2", "end 2", "begin 3");
     }
 
-    private void awaitNextBegin() throws IOException {
-        int known = work().size();
-        await().until(() -> work().stream().skip(known).anyMatch(line -> line.startsWith("begin")));
+    private void endJobWhileHandoverWaits(ClusterFixture cluster, Process application, String instance)
+            throws Exception {
+        await().until(() -> Files.readString(folder.resolve(instance + ".log")).contains("no longer primary"));
+        assertThat(cluster.runProcess("history", "billing")).isZero();
+        assertThat(cluster.output())
+                .contains(instance + " is primary")
+                .doesNotContain(instance + " is no longer primary");
+        application.getOutputStream().write('\n');
+        application.getOutputStream().flush();
     }
 
     private List<String> work() throws IOException {
