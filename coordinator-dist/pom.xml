@@ -268,6 +268,49 @@
               </dataSet>
             </configuration>
           </execution>
+          <execution>
+            <!-- target/coordctl_VERSION_all.deb -->
+            <id>deb-host</id>
+            <phase>package</phase>
+            <goals>
+              <goal>jdeb</goal>
+            </goals>
+            <configuration>
+              <skipPOMs>false</skipPOMs>
+              <attach>false</attach>
+              <verbose>false</verbose>
+              <deb>${project.build.directory}/coordctl_[[version]]_all.deb</deb>
+              <controlDir>${project.basedir}/../deploy/package/deb-host</controlDir>
+              <dataSet>
+                <data>
+                  <type>directory</type>
+                  <src>${project.build.directory}/package-host</src>
+                  <excludes>usr/share/coordinator/bin/*</excludes>
+                  <mapper>
+                    <type>perm</type>
+                    <filemode>644</filemode>
+                    <dirmode>755</dirmode>
+                  </mapper>
+                </data>
+                <data>
+                  <type>directory</type>
+                  <src>${project.build.directory}/package-host</src>
+                  <includes>usr/share/coordinator/bin/*</includes>
+                  <mapper>
+                    <type>perm</type>
+                    <filemode>755</filemode>
+                    <dirmode>755</dirmode>
+                  </mapper>
+                </data>
+                <data>
+                  <type>link</type>
+                  <linkName>/usr/bin/coordctl</linkName>
+                  <linkTarget>../share/coordinator/bin/coordctl</linkTarget>
+                  <symlink>true</symlink>
+                </data>
+              </dataSet>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -287,10 +330,42 @@
       <build>
         <plugins>
           <plugin>
-            <!-- target/coordinator-VERSION.noarch.rpm -->
+            <!-- target/coordinator-VERSION.noarch.rpm, and the same for coordctl -->
             <groupId>de.dentrassi.maven</groupId>
             <artifactId>rpm</artifactId>
             <version>${rpm-maven-plugin.version}</version>
+            <configuration>
+              <attach>false</attach>
+              <license>Apache-2.0</license>
+              <evalHostname>false</evalHostname>
+              <snapshotBuildId>SNAPSHOT</snapshotBuildId>
+              <skipSigning>true</skipSigning>
+              <rulesets>
+                <ruleset>
+                  <id>files</id>
+                  <rules>
+                    <rule>
+                      <user>root</user>
+                      <group>root</group>
+                      <mode>0644</mode>
+                    </rule>
+                    <rule>
+                      <when>
+                        <type>directory</type>
+                      </when>
+                      <mode>0755</mode>
+                    </rule>
+                    <rule>
+                      <when>
+                        <prefix>/usr/share/coordinator/bin/</prefix>
+                      </when>
+                      <mode>0755</mode>
+                    </rule>
+                  </rules>
+                </ruleset>
+              </rulesets>
+              <defaultRuleset>files</defaultRuleset>
+            </configuration>
             <executions>
               <execution>
                 <id>rpm</id>
@@ -298,14 +373,9 @@
                   <goal>rpm</goal>
                 </goals>
                 <configuration>
-                  <attach>false</attach>
                   <packageName>coordinator</packageName>
                   <summary>Keeps one primary among the instances of an application</summary>
                   <description>Server, operator command coordctl, and manual.</description>
-                  <license>Apache-2.0</license>
-                  <evalHostname>false</evalHostname>
-                  <snapshotBuildId>SNAPSHOT</snapshotBuildId>
-                  <skipSigning>true</skipSigning>
                   <requires>
                     <!-- Only the default Java of a system provides java-headless. In Red Hat 8, that is too old. -->
                     <require>
@@ -315,31 +385,11 @@
                     <require>shadow-utils</require>
                     <require>util-linux</require>
                   </requires>
-                  <rulesets>
-                    <ruleset>
-                      <id>files</id>
-                      <rules>
-                        <rule>
-                          <user>root</user>
-                          <group>root</group>
-                          <mode>0644</mode>
-                        </rule>
-                        <rule>
-                          <when>
-                            <type>directory</type>
-                          </when>
-                          <mode>0755</mode>
-                        </rule>
-                        <rule>
-                          <when>
-                            <prefix>/usr/share/coordinator/bin/</prefix>
-                          </when>
-                          <mode>0755</mode>
-                        </rule>
-                      </rules>
-                    </ruleset>
-                  </rulesets>
-                  <defaultRuleset>files</defaultRuleset>
+                  <provides>
+                    <provide>
+                      <name>coordctl</name>
+                    </provide>
+                  </provides>
                   <entries>
                     <entry>
                       <name>/usr</name>
@@ -407,6 +457,81 @@
                   </afterRemoval>
                   <afterTransaction>
                     <file>${project.basedir}/../deploy/package/rpm/posttrans</file>
+                  </afterTransaction>
+                </configuration>
+              </execution>
+              <execution>
+                <id>rpm-host</id>
+                <goals>
+                  <goal>rpm</goal>
+                </goals>
+                <configuration>
+                  <packageName>coordctl</packageName>
+                  <summary>Runs a service, container or crontab on one host at a time</summary>
+                  <description>The command coordctl, its units and the manual, without a node.</description>
+                  <requires>
+                    <!-- Only the default Java of a system provides java-headless. In Red Hat 8, that is too old. -->
+                    <require>
+                      <name>(java-headless >= 1:17 or java-17-headless or java-21-headless or java-25-headless)</name>
+                    </require>
+                    <require>shadow-utils</require>
+                    <require>util-linux</require>
+                  </requires>
+                  <conflicts>
+                    <conflict>
+                      <name>coordinator</name>
+                    </conflict>
+                  </conflicts>
+                  <entries>
+                    <entry>
+                      <name>/usr</name>
+                      <collect>
+                        <from>${project.build.directory}/package-host/usr</from>
+                        <directories>false</directories>
+                        <excludes>
+                          <exclude>share/coordinator/**</exclude>
+                          <exclude>share/zsh/**</exclude>
+                          <exclude>share/doc/**</exclude>
+                        </excludes>
+                      </collect>
+                    </entry>
+                    <entry>
+                      <!-- With its directories, so that they are removed, too. -->
+                      <name>/usr/share/coordinator</name>
+                      <collect>
+                        <from>${project.build.directory}/package-host/usr/share/coordinator</from>
+                      </collect>
+                    </entry>
+                    <entry>
+                      <name>/usr/share/coordinator</name>
+                      <directory>true</directory>
+                    </entry>
+                    <entry>
+                      <name>/usr/share/zsh/site-functions/_coordctl</name>
+                      <file>${project.build.directory}/package-host/usr/share/zsh/vendor-completions/_coordctl</file>
+                    </entry>
+                    <entry>
+                      <name>/usr/bin/coordctl</name>
+                      <linkTo>../share/coordinator/bin/coordctl</linkTo>
+                    </entry>
+                    <entry>
+                      <name>/etc/needrestart/conf.d/coordinator.conf</name>
+                      <file>${project.build.directory}/package-host/etc/needrestart/conf.d/coordinator.conf</file>
+                      <configuration>true</configuration>
+                      <noreplace>true</noreplace>
+                    </entry>
+                  </entries>
+                  <afterInstallation>
+                    <file>${project.basedir}/../deploy/package/rpm-host/post</file>
+                  </afterInstallation>
+                  <beforeRemoval>
+                    <file>${project.basedir}/../deploy/package/rpm-host/preun</file>
+                  </beforeRemoval>
+                  <afterRemoval>
+                    <file>${project.basedir}/../deploy/package/rpm/postun</file>
+                  </afterRemoval>
+                  <afterTransaction>
+                    <file>${project.basedir}/../deploy/package/rpm-host/posttrans</file>
                   </afterTransaction>
                 </configuration>
               </execution>

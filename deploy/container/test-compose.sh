@@ -6,10 +6,18 @@
 #   ARCHIVE  the release archive; default: that of the last build
 #   DEBIAN   root of an existing Debian with the programs below, which stays unchanged; default: a new one
 #
-# Needs root, debootstrap, iproute2 and a few minutes. Podman runs in the new Debian, with a network of its own. That Debian
+#   ENGINE   variable: podman (default) or docker
+#   IMAGE    variable that names the file of an image to load, in place of the Dockerfile's
+#
+# Needs root, debootstrap, iproute2 and a few minutes. The engine runs in the new Debian, with a network of its own. That Debian
 # is also the base of the image. Prometheus and Grafana aren't started, because their images come from a registry.
 set -euo pipefail
-release=bookworm
+engine=${ENGINE:-podman}
+case $engine in
+  podman) release=bookworm programs=aardvark-dns,crun,netavark,podman,podman-compose compose=(podman-compose) ;;
+  docker) release=trixie programs=docker-cli,docker-compose,docker.io compose=(docker compose) ;;
+  *) echo "ENGINE must be podman or docker, not $engine." >&2 && exit 2 ;;
+esac
 file=deploy/container/compose.yaml
 services=(n1 n2 n3 instance-a instance-b instance-c)
 
@@ -22,8 +30,8 @@ if [[ ${1:-} != --inside ]]; then
     # Ends the first process, and with it all others of the test.
     [[ -z $running ]] || pkill -KILL --parent "$running" || true
     wait
-    # Podman leaves its control groups. Those in use can't be removed.
-    find /sys/fs/cgroup -depth -type d -path '*/libpod_parent*' -exec rmdir {} \; 2>/dev/null || true
+    # The engines leave their control groups. Those in use can't be removed.
+    find /sys/fs/cgroup -depth -type d \( -path '*/libpod_parent*' -o -path "*/${work##*/}*" \) -exec rmdir {} \; 2>/dev/null || true
     rm -rf --one-file-system "$work"
   }
   trap clean EXIT
@@ -32,12 +40,12 @@ if [[ ${1:-} != --inside ]]; then
   debian=${2:-$work/debian}
   if [[ ! -d $debian ]]; then
     printf '== Create a Debian %s in %s\n' "$release" "$debian"
-    debootstrap --variant=minbase \
-      --include=aardvark-dns,crun,curl,default-jre-headless,iptables,netavark,podman,podman-compose \
+    debootstrap --variant=minbase --include="curl,default-jre-headless,iptables,$programs" \
       "$release" "$debian" >"$work/log" 2>&1 || { tail -n 30 "$work/log" && exit 1; }
   fi
   mkdir -p "$work"/{changes,work,root,containers,product}
   tar -xzf "$archive" -C "$work/product" --strip-components 1
+  [[ -z ${IMAGE:-} ]] || cp "$IMAGE" "$work/product/image.tar"
   export debian work
   unshare --mount --net --pid --ipc --uts --fork --kill-child --mount-proc "${BASH_SOURCE[0]}" --inside &
   running=$!
@@ -83,15 +91,15 @@ quietly() { # COMMAND...
 }
 
 compose() {
-  quietly podman-compose -f "$file" "$@"
+  quietly "${compose[@]}" -f "$file" "$@"
 }
 
 container() { # SERVICE
-  podman ps --quiet --filter "label=com.docker.compose.service=$1"
+  "$engine" ps --quiet --filter "label=com.docker.compose.service=$1"
 }
 
 coordctl() {
-  podman exec "$(container n1)" coordctl "$@"
+  "$engine" exec "$(container n1)" coordctl "$@"
 }
 
 # await WHAT COMMAND...: repeats the command until it succeeds, for four minutes at most.
@@ -101,7 +109,7 @@ await() {
   until "$@" >/dev/null 2>&1; do
     if ((SECONDS > end)); then
       printf 'FAILED: timed out. Expected: %s\n' "$what" >&2
-      podman ps --all >&2
+      "$engine" ps --all >&2
       exit 1
     fi
     sleep 0.5
@@ -112,14 +120,34 @@ primary() {
   coordctl pool demo | awk '$1 == "Primary" { print $2 }'
 }
 
-step "Build the image"
-tar -c -C /srv/debian --exclude=./proc --exclude=./var . | quietly podman import - docker.io/library/eclipse-temurin:17-jre-noble
-podman build -t coordinator -f deploy/container/Dockerfile .
+if [[ $engine == docker ]]; then
+  step "Start Docker"
+  dockerd --data-root /var/lib/containers --cgroup-parent "${work##*/}" >/tmp/dockerd.log 2>&1 &
+  await "Docker responds" docker info
+  docker --version
+  docker compose version
+fi
+
+if [[ -f image.tar ]]; then
+  step "Load the image"
+  "$engine" load -i image.tar
+else
+  step "Build the image"
+  tar -c -C /srv/debian --exclude=./proc --exclude=./var . | quietly "$engine" import - docker.io/library/eclipse-temurin:17-jre-noble
+  quietly "$engine" build -t coordinator -f deploy/container/Dockerfile .
+fi
 
 step "Start the demo"
 compose up -d "${services[@]}"
 await "the cluster works" coordctl status
 coordctl status
+is_healthy() {
+  [[ $(docker inspect --format '{{.State.Health.Status}}' "$(container n1)") == healthy ]]
+}
+if [[ $engine == docker ]]; then # Podman needs systemd for health checks.
+  await "the health check passes" is_healthy
+  await "the console is published" curl -fsS http://localhost:7402/
+fi
 has_primary() {
   [[ $(primary) == instance-? ]]
 }
@@ -127,7 +155,7 @@ await "the pool has a primary" has_primary
 
 old=$(primary)
 step "Kill $old, the primary"
-podman kill "$(container "$old")"
+"$engine" kill "$(container "$old")"
 killed=$SECONDS
 has_another() {
   has_primary && [[ $(primary) != "$old" ]]

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Contents of the .deb. {@code deploy/package/test} installs it. */
+/** Contents of the two .deb files. {@code deploy/package/test} installs them. */
 final class DebianPackageIT {
 
     private static final String CONFIGURATION = "etc/coordinator/coordinator.yaml";
@@ -24,7 +24,7 @@ final class DebianPackageIT {
     @Test
     void packageIsComplete() throws Exception {
         InstalledTools.require("dpkg-deb");
-        Path deb = built();
+        Path deb = built("coordinator");
         Unpacked product = new Unpacked(scratch);
         Path root = scratch.resolve("root");
         assertThat(product.run("dpkg-deb", "--raw-extract", deb.toString(), root.toString()))
@@ -63,10 +63,33 @@ final class DebianPackageIT {
                 .allSatisfy(path -> assertThat(root.resolve(path)).exists());
     }
 
-    private static Path built() throws Exception {
+    @Test
+    void packageOfAHostHasAllUnitsOfCoordctlAndNoNode() throws Exception {
+        InstalledTools.require("dpkg-deb");
+        Unpacked product = new Unpacked(scratch);
+        Path root = scratch.resolve("root");
+        assertThat(product.run("dpkg-deb", "--raw-extract", built("coordctl").toString(), root.toString()))
+                .isEqualTo(new Ended(0, ""));
+
+        assertThat(root.resolve("usr/lib/systemd/system").toFile().list())
+                .containsExactlyInAnyOrder(
+                        "coordctl-agent.service",
+                        "coordctl-cron@.service",
+                        "coordctl-run@.service",
+                        "coordctl-service@.service");
+        assertThat(root.resolve("DEBIAN/conffiles")).hasContent("/" + NEEDRESTART);
+        assertThat(root.resolve("usr/share/coordinator/host-units")).isNotEmptyFile();
+        assertThat(root.resolve("usr/share/coordinator/lib").toFile().list()).containsExactly("coordctl.jar");
+        assertThat(root.resolve("usr/bin").toFile().list()).containsExactly("coordctl");
+        assertThat(product.run(root.resolve("usr/bin/coordctl").toString(), "--version")
+                        .status())
+                .isZero();
+    }
+
+    private static Path built(String name) throws Exception {
         try (Stream<Path> files = Files.list(Path.of("target"))) {
             List<Path> packages =
-                    files.filter(file -> file.toString().endsWith(".deb")).toList();
+                    files.filter(file -> file.toString().matches(".*/" + name + "_.*\\.deb")).toList();
             assertThat(packages).hasSize(1);
             return packages.get(0).toAbsolutePath();
         }

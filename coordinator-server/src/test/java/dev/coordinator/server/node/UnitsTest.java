@@ -40,10 +40,12 @@ final class UnitsTest {
         assertThat(values(unit, "OOMPolicy")).containsExactly("continue");
     }
 
+    /** The folder of coordctl-service@ is private. Its containers mount that of their gate, which belongs to no unit. */
     @ParameterizedTest
     @MethodSource("units")
     void foldersThatContainersMountSurviveAStop(String unit) throws IOException {
-        if (!values(unit, "RuntimeDirectory").isEmpty()) {
+        if (!values(unit, "RuntimeDirectory").isEmpty()
+                && !values(unit, "RuntimeDirectoryMode").contains("0700")) {
             assertThat(values(unit, "RuntimeDirectoryPreserve")).containsExactly("yes");
         }
     }

@@ -70,6 +70,14 @@ class ToolCommandsIT {
         terminal.markTried("completion");
     }
 
+    /** They change the host, so {@code deploy/package/test} runs them on machines of its own. */
+    @Test
+    @RunsCommands({"install", "uninstall"})
+    void installAndUninstallRejectWhatTheyCannotDo() {
+        terminal.expect(2, "connection file can't be read", "install", "missing.connection", "--unit", "web");
+        terminal.expect(2, "Give one of --unit", "uninstall");
+    }
+
     @Test
     @RunsCommands("agent")
     void anAgentServesUntilCtrlC() throws Exception {

@@ -1,0 +1,165 @@
+package dev.coordinator.cli.daemon.install;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.coordinator.cli.daemon.install.HostPlan.HostStep;
+import dev.coordinator.cli.daemon.install.Installation.InspectedService;
+import dev.coordinator.cli.daemon.install.Installation.PoolMember;
+import dev.coordinator.cli.daemon.service.FakeHost;
+import dev.coordinator.cli.daemon.service.ManagedService;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The steps of {@code install} and {@code uninstall}. {@code deploy/package/test} runs the commands under systemd. */
+final class InstallPlannerTest {
+
+    private static final String UNIT = "coordctl-service@web.service";
+    private static final String GATE = "/etc/systemd/system/web.service.d/zz-coordctl-gate.conf";
+    private static final ShippedUnits SHIPPED = new ShippedUnits(() -> Path.of("/usr/local/bin/coordctl"));
+
+    private final Path root;
+    private final FakeHost host;
+
+    InstallPlannerTest(@TempDir Path root) throws IOException {
+        this.root = root;
+        this.host = new FakeHost(root).addService("web.service");
+    }
+
+    @Test
+    void aRunningServiceIsStoppedBehindItsGateBeforeTheUnitStarts() throws IOException {
+        host.populate("system.slice/web.service");
+
+        HostPlan plan = plan(service("web", "orders/web", "token"));
+
+        assertThat(root.resolve("etc")).as("after planning").doesNotExist();
+        assertThat(host.changes()).isEmpty();
+        assertThat(carryOut(plan))
+                .containsExactly(
+                        "Write /etc/systemd/system/coordctl-service@.service",
+                        "Write /etc/coordinator/service/web.connection",
+                        "Write /etc/coordinator/service/web.env",
+                        "Write " + GATE,
+                        "Reload systemd",
+                        "Stop web.service, which runs without a lease",
+                        "Enable " + UNIT,
+                        "Start " + UNIT);
+        assertThat(Files.getPosixFilePermissions(root.resolve("etc/coordinator/service/web.connection")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(root.resolve("etc/systemd/system/coordctl-service@.service"))
+                .content()
+                .contains("exec /usr/local/bin/coordctl run");
+    }
+
+    @Test
+    void aSecondInstallationChangesOnlyWhatDiffers() throws IOException {
+        installWeb();
+
+        assertThat(plan(service("web", "orders/web", "token")).steps()).isEmpty();
+        assertThat(carryOut(plan(service("web", "orders/web", "another token"))))
+                .containsExactly("Write /etc/coordinator/service/web.connection", "Restart " + UNIT);
+    }
+
+    @Test
+    void aGateThatSystemdHasNotLoadedIsLoaded() throws IOException {
+        installWeb();
+        host.set("web.service", "ExecCondition=");
+
+        assertThat(carryOut(plan(service("web", "orders/web", "token")))).containsExactly("Reload systemd");
+    }
+
+    @Test
+    void theGateIsRemovedAfterTheUnitHasStopped() throws IOException {
+        installWeb();
+        ManagedService web = host.service("--unit", "web");
+
+        assertThat(carryOut(new InstallPlanner(root, host).uninstall(HostUnit.of(web), Optional.of(web))))
+                .startsWith("Stop " + UNIT)
+                .endsWith("Remove " + GATE, "Reload systemd");
+        assertThat(root.resolve("etc/coordinator/service")).isEmptyDirectory();
+        assertThat(root.resolve("etc/systemd/system/web.service.d")).doesNotExist();
+    }
+
+    @Test
+    void twoUnitsOfOneHostCannotShareAPool() throws IOException {
+        installWeb();
+        host.addService("other.service");
+
+        assertThatThrownBy(() -> plan(service("other", "orders/web", "token")))
+                .hasMessageContaining("already in that pool, with /etc/coordinator/service/web.env");
+    }
+
+    @Test
+    void settingsThatWereWrittenByHandAreLeftAlone() throws IOException {
+        Files.writeString(
+                Files.createDirectories(root.resolve("etc/coordinator")).resolve("agent.env"), "COORDCTL_ENDPOINTS=a:1");
+
+        assertThatThrownBy(() -> plan(agent())).hasMessageContaining("was not written by 'coordctl install'");
+        assertThatThrownBy(() -> new InstallPlanner(root, host).uninstall(HostUnit.AGENT, Optional.empty()))
+                .hasMessageContaining("was not written by 'coordctl install'");
+    }
+
+    @Test
+    void aMissingUserOfTheProductIsCreatedAndGetsTheConnectionFile() throws IOException {
+        assertThat(carryOut(plan(agent()))).startsWith("Create the user coordinator-agent");
+        assertThat(host.changes()).contains("chown -- coordinator-agent " + root.resolve("etc/coordinator/agent.connection"));
+    }
+
+    /** systemd first reads the value in double quotes, and then splits it into words. */
+    @Test
+    void wordsAreQuotedForBothStepsOfSystemd() {
+        UnitSettings settings = new UnitSettings().setWords("COMMAND", List.of("/bin/echo", "it's \"$HOME\"", ""));
+
+        assertThat(settings.text()).endsWith("\nCOMMAND=\"/bin/echo 'it\\\\'s \\\"\\$HOME\\\"' ''\"\n");
+    }
+
+    private void installWeb() throws IOException {
+        assertThat(carryOut(plan(service("web", "orders/web", "token")))).endsWith("Start " + UNIT);
+        host.set(UNIT, "LoadState=loaded", "ActiveState=active", "UnitFileState=enabled")
+                .set("web.service", "ExecCondition=test -e /run/coordctl/web.service/lease")
+                .populate("system.slice/web.service");
+    }
+
+    private Installation service(String name, String pool, String connection) throws IOException {
+        ManagedService service = host.service("--unit", name);
+        return new Installation(
+                HostUnit.of(service),
+                connection,
+                new UnitSettings().set(UnitSettings.POOL, pool),
+                "root",
+                Optional.of(new PoolMember(pool, "h1")),
+                Optional.of(new InspectedService(service, service.inspect())),
+                Optional.empty());
+    }
+
+    private static Installation agent() {
+        return new Installation(
+                HostUnit.AGENT,
+                "token",
+                new UnitSettings(),
+                "coordinator-agent",
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    private HostPlan plan(Installation wanted) throws IOException {
+        return new InstallPlanner(root, host).install(wanted, SHIPPED);
+    }
+
+    private static List<String> carryOut(HostPlan plan) throws IOException {
+        List<String> descriptions = new ArrayList<>();
+        for (HostStep step : plan.steps()) {
+            step.action().run();
+            descriptions.add(step.description());
+        }
+        return descriptions;
+    }
+}

@@ -1,0 +1,165 @@
+package dev.coordinator.cli.daemon.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.coordinator.cli.command.UsageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which services and containers can be made safe. {@code deploy/package/test} asks the real systemd and engines. */
+final class ServiceInspectionTest {
+
+    private final Path root;
+    private final FakeHost host;
+
+    ServiceInspectionTest(@TempDir Path root) throws IOException {
+        this.root = root;
+        this.host = new FakeHost(root);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "web.service, system.slice, system.slice/web.service",
+        "postgresql@15-main.service, system-postgresql.slice, system.slice/system-postgresql.slice/postgresql@15-main.service",
+        "a@b.service, system-x\\x2dy.slice, system.slice/system-x\\x2dy.slice/a@b.service",
+        "memory.service, system.slice, system.slice/_memory.service",
+        "web.service, -.slice, web.service",
+    })
+    void aServiceThatDoesNotRunHasItsOwnCgroupAndNeverTheRoot(String unit, String slice, String cgroup) throws IOException {
+        host.addService(unit, "Slice=" + slice, "ControlGroup=");
+
+        assertThat(host.service("--unit", unit).inspect().cgroup()).isEqualTo(root.resolve("sys/fs/cgroup/" + cgroup));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "LoadState=not-found | has no unit web.service. Install",
+                "LoadState=masked | its state is masked",
+                "Id=nginx.service | is an alias. Use --unit nginx.service",
+                "RefuseManualStop=yes | refuses to be started or stopped",
+                "Type=oneshot | Name the service that does the work: web@main.service",
+                "PAMName=login | outside its cgroup",
+                "ControlGroup=/other.slice/web.service | is not that of its slice",
+                "ExecStart={ path=/usr/bin/docker ; argv[]=/usr/bin/docker compose up ; } | only starts a container",
+                "ExecStart={ path=/bin/sh ; argv[]=/bin/sh -c podman start -a web ; } | only starts a container",
+            })
+    void aServiceThatCouldEscapeIsRefused(String property, String message) {
+        host.addService("web.service", "ConsistsOf=web@main.service", property);
+
+        assertRefused(host.service("--unit", "web"), message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"web.timer, --crontab", "web.target, is no service", "web@, is a template", "coordctl-agent, part of Coordinator"})
+    void onlyAServiceOfTheUserIsAccepted(String unit, String message) {
+        assertRefused(host.service("--unit", unit), message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "-.slice", "../web", "a b", "web*", "web\n", "%i"})
+    void aNameThatSystemdOrAPathWouldInterpretIsRejected(String name) {
+        assertThatThrownBy(() -> host.service("--unit=" + name)).isInstanceOf(UsageException.class);
+        assertThatThrownBy(() -> host.service("--container=" + name)).isInstanceOf(UsageException.class);
+    }
+
+    @Test
+    void aHostWithoutCgroupKillIsRefused() throws IOException {
+        host.addService("web.service").addContainer("docker");
+        Files.delete(root.resolve("sys/fs/cgroup/init.scope/cgroup.kill"));
+
+        assertRefused(host.service("--unit", "web"), "Linux 5.14");
+        assertRefused(host.service("--container", "web"), "Linux 5.14");
+    }
+
+    @Test
+    void aContainerThatPodmanKeepsInItsUnitIsAService() throws IOException {
+        host.addService("web.service", "ExecStart={ argv[]=/usr/bin/podman run --cgroups=split web ; }");
+
+        assertThat(host.service("--unit", "web").inspect().units()).containsExactly("web.service");
+    }
+
+    @Test
+    void enabledSocketsStartBeforeTheirService() throws IOException {
+        host.addService("web.service", "TriggeredBy=web.timer web.socket old.socket")
+                .set("web.socket", "UnitFileState=enabled")
+                .set("old.socket", "UnitFileState=disabled");
+        ManagedService web = host.service("--unit", "web");
+
+        web.start(web.inspect());
+
+        assertThat(host.changes())
+                .filteredOn(command -> command.contains("start"))
+                .containsExactly("systemctl start --no-block -- web.socket", "systemctl start --no-block -- web.service");
+    }
+
+    @Test
+    void onlyAStopTimeoutOfItsOwnSaysWhatAServiceNeeds() throws IOException {
+        host.addService("usual.service").addService("slow.service", "TimeoutStopUSec=1h 500ms");
+        host.addService("endless.service", "TimeoutStopUSec=infinity");
+
+        assertThat(host.service("--unit", "usual").inspect().hasOwnStopTimeout()).isFalse();
+        assertThat(host.service("--unit", "slow").inspect().hasOwnStopTimeout()).isTrue();
+        assertThat(host.service("--unit", "slow").inspect().stopTimeout()).hasValue(Duration.ofMillis(3_600_500));
+        assertThat(host.service("--unit", "endless").inspect().stopTimeout()).isEmpty();
+    }
+
+    @Test
+    void aGateCountsOnlyIfSystemdHasLoadedIt() throws IOException {
+        host.addService("web.service", "ExecCondition={ argv[]=/bin/true ; }");
+        ManagedService web = host.service("--unit", "web");
+        assertThatThrownBy(web::requireGate).hasMessageContaining("has not loaded the gate of web.service");
+
+        host.set("web.service", "ExecCondition={ argv[]=/bin/sh -c test -e /run/coordctl/web.service/lease ; }");
+        web.requireGate();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "docker, .HostConfig.CgroupParent=, --cgroup-parent coordinator-web.slice",
+        "podman, .HostConfig.CgroupParent=machine.slice, --cgroup-parent coordinator-web.slice",
+        "docker, .CgroupDriver=cgroupfs, native.cgroupdriver=systemd",
+        "podman, .HostConfig.CgroupManager=cgroupfs, --cgroup-manager systemd",
+        "podman, .HostConfig.Cgroups=disabled, without --cgroups",
+        "docker, .HostConfig.AutoRemove=true, without --rm",
+        "docker, .Name=/other, Use --container other",
+    })
+    void aContainerThatCouldEscapeIsRefused(String engine, String field, String message) {
+        host.addContainer(engine, field);
+
+        assertRefused(host.service("--container", "web"), message);
+    }
+
+    @Test
+    void theEngineIsTheOneThatHasTheContainer() throws IOException {
+        assertRefused(host.service("--container", "web"), "has no container web");
+
+        host.addContainer("docker");
+        ManagedService web = host.service("--container", "web");
+        assertThat(web.inspect().cgroup()).isEqualTo(root.resolve("sys/fs/cgroup/coordinator.slice/coordinator-web.slice"));
+        assertThat(web.options()).containsExactly("--container=web", "--engine=docker");
+
+        host.addContainer("podman");
+        assertRefused(host.service("--container", "web"), "Choose one with --engine");
+    }
+
+    @Test
+    void noContainerLiesInTheSliceOfAnother() {
+        assertThat(host.service("--container", "web-1").gate().unit()).isEqualTo("coordinator-web_1.slice");
+    }
+
+    private static void assertRefused(ManagedService service, String message) {
+        assertThatThrownBy(service::inspect)
+                .isInstanceOf(UnsafeServiceException.class)
+                .hasMessageContaining(message);
+    }
+}
