@@ -179,6 +179,23 @@ class SetupTest {
     }
 
     @Test
+    void anIpv6AddressThatEndsLikeAPortGetsAWarning() {
+        assertThat(setup("--node a=fd00::1:7400,b=[fd00::2:7400],c=fd00::7400").err())
+                .containsOnlyOnce("was taken as a part")
+                .contains("write [fd00::1]:7400");
+        assertThat(setup("--move b=fd00::2:8400").err()).contains("write [fd00::2]:8400");
+    }
+
+    @Test
+    void sitesThatDifferOnlyInCaseAreLostTogether() throws IOException {
+        Result result = setup("--node a=10.0.0.1@FRA --node b=10.0.0.2@fra --node c=10.0.0.3@ams");
+
+        assertThat(result.status()).isZero();
+        assertThat(result.err()).contains("FRA and fra differ only in case", "would not survive the loss of FRA");
+        assertThat(node("b").layout().site()).contains("fra");
+    }
+
+    @Test
     void sitesReachTheNodesAndEachApplicationGetsAFileForEach() throws IOException {
         golden.check(0, setup("--node a=10.0.0.1@fra --node b=10.0.0.2@ams --node c=10.0.0.3@hel --witness c --app x"));
 

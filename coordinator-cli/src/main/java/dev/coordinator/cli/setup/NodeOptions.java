@@ -2,6 +2,7 @@ package dev.coordinator.cli.setup;
 
 import static dev.coordinator.cli.setup.InventoryOptions.split;
 
+import com.google.common.net.InetAddresses;
 import dev.coordinator.cli.certs.CertificateAuthority.CertificateSubject;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.setup.Inventory.InventoryNode;
@@ -15,8 +16,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Option;
 
@@ -26,6 +28,8 @@ final class NodeOptions {
     private static final int MAX_PORT = 65_533;
     private static final int MAX_ALIASES = 32;
     private static final int FIRST_UNPRIVILEGED_PORT = 1_024;
+
+    private static final Pattern ENDS_LIKE_A_PORT = Pattern.compile("(.+):([1-9][0-9]{2,3})");
 
     /** What TLS accepts as the name of a server. Resolvers accept more, such as underscores. */
     private static final Pattern TLS_NAME =
@@ -108,15 +112,9 @@ final class NodeOptions {
                 .filter(text -> text.matches("[^,=]+=[^,=]+,[^=]+"))
                 .forEach(text -> warnings.add("--node " + text + " has added one node for each address. For a second"
                         + " name of one node, use --alias."));
-        nodes.stream()
-                .filter(node -> !node.siteName().isEmpty())
-                .collect(Collectors.groupingBy(InventoryNode::siteName, Collectors.counting()))
-                .forEach((site, count) -> {
-                    if (nodes.size() > 1 && nodes.size() - count <= nodes.size() / 2) {
-                        warnings.add("The cluster would not survive the loss of " + site + ", which has " + count
-                                + " of " + nodes.size() + " nodes. Use three sites; the third needs only a witness.");
-                    }
-                });
+        warnings.addAll(portsWithoutBrackets("--node", added));
+        warnings.addAll(portsWithoutBrackets("--move", moved));
+        warnings.addAll(siteWarnings(nodes));
         long local = nodes.stream().filter(node -> isLoopback(node.host())).count();
         if (local > 0 && local < nodes.size()) {
             warnings.add("Only some nodes have a loopback address. Other machines can't reach those.");
@@ -125,6 +123,45 @@ final class NodeOptions {
                 .filter(node -> node.port() < FIRST_UNPRIVILEGED_PORT)
                 .forEach(node -> warnings.add("The systemd unit doesn't let " + node.name() + " listen on port "
                         + node.port() + ". Use one from " + FIRST_UNPRIVILEGED_PORT + " on."));
+        return warnings;
+    }
+
+    /** {@code fd00::1:7400} is a valid address, but its last group was probably meant as a port. */
+    private static List<String> portsWithoutBrackets(String option, List<String> arguments) {
+        List<String> warnings = new ArrayList<>();
+        for (String text : split(arguments)) {
+            String address = NodeArgument.parse(option, text).address();
+            Matcher parts = ENDS_LIKE_A_PORT.matcher(address);
+            if (CertificateSubject.isIpv6Address(address)
+                    && parts.matches()
+                    && InetAddresses.isInetAddress(parts.group(1))) {
+                warnings.add(option + " " + text + ": " + parts.group(2) + " was taken as a part of the IPv6 address."
+                        + " If it is the port, write [" + parts.group(1) + "]:" + parts.group(2) + ".");
+            }
+        }
+        return warnings;
+    }
+
+    private static List<String> siteWarnings(List<InventoryNode> nodes) {
+        Map<String, List<String>> namesByPlace = new TreeMap<>(SiteName.SAME_PLACE);
+        nodes.stream()
+                .map(InventoryNode::siteName)
+                .filter(site -> !site.isEmpty())
+                .forEach(site -> namesByPlace
+                        .computeIfAbsent(site, first -> new ArrayList<>())
+                        .add(site));
+        List<String> warnings = new ArrayList<>();
+        namesByPlace.forEach((site, names) -> {
+            List<String> spellings = names.stream().distinct().toList();
+            if (spellings.size() > 1) {
+                warnings.add("The sites " + String.join(" and ", spellings) + " differ only in case. If they are one"
+                        + " place, use one spelling: --node NAME@" + site + ".");
+            }
+            if (nodes.size() > 1 && nodes.size() - names.size() <= nodes.size() / 2) {
+                warnings.add("The cluster would not survive the loss of " + site + ", which has " + names.size()
+                        + " of " + nodes.size() + " nodes. Use three sites; the third needs only a witness.");
+            }
+        });
         return warnings;
     }
 

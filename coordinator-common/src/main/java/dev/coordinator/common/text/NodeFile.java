@@ -146,14 +146,14 @@ public record NodeFile(
         Optional<YamlNode> document = YamlParser.parse("line", text, new YamlParser.Mistakes() {
             @Override
             public void addAt(String location, String what) {
-                places.add(location.replaceFirst(":", " "));
+                places.add(location.contains(":") ? " at " + location.replaceFirst(":", " ") : "");
             }
 
             @Override
             public void suspect(String location, String what) {}
         });
         if (!places.isEmpty() && text.contains("node_file_format")) {
-            throw new IllegalArgumentException("is damaged at " + places.get(0) + ". Copy it again");
+            throw new IllegalArgumentException("is damaged" + places.get(0) + ". Copy it again");
         }
         Map<String, String> values = new HashMap<>();
         if (document.orElse(null) instanceof YamlNode.Mapping mapping) {

@@ -1,11 +1,15 @@
 package dev.coordinator.common.text;
 
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Name of a site: a data centre, or any other place that can fail as a whole. Upper and lower case differ. Every name is
- * also a valid value of the label {@value #LABEL}, by which an instance names its site.
+ * Name of a site: a data centre, or any other place that can fail as a whole. Every name is also a valid value of the
+ * label {@value #LABEL}, by which an instance names its site.
+ *
+ * <p>Names are stored and matched as they are written, so {@code fra} and {@code FRA} are not equal. But they almost
+ * certainly mean one place. A verdict about the loss of a site therefore compares them with {@link #SAME_PLACE}.
  *
  * @param value see {@link #RULE}
  */
@@ -16,6 +20,9 @@ public record SiteName(String value) implements Comparable<SiteName> {
 
     /** Continues "must be" in a message. */
     public static final String RULE = "1 to 63 characters of [A-Za-z0-9._-]";
+
+    /** Order of names in which those that differ only in case are equal. */
+    public static final Comparator<String> SAME_PLACE = String.CASE_INSENSITIVE_ORDER;
 
     private static final Pattern SHAPE = Pattern.compile("[A-Za-z0-9._-]{1,63}");
 

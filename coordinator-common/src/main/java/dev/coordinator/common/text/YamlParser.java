@@ -17,6 +17,7 @@ import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.ReaderException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -86,6 +87,11 @@ public final class YamlParser {
                     place(label, e.getProblemMark()),
                     "is not valid YAML: " + YamlHint.in(line).orElseGet(() -> oneLine(e.getProblem())));
             return Optional.empty();
+        } catch (ReaderException e) {
+            mistakes.addAt(
+                    placeOf(label, text, e.getCodePoint()),
+                    "is not valid YAML: remove the invisible character U+%04X".formatted(e.getCodePoint()));
+            return Optional.empty();
         } catch (YamlEngineException e) {
             mistakes.addAt(label, "is not valid YAML: " + oneLine(e.getMessage()));
             return Optional.empty();
@@ -121,6 +127,16 @@ public final class YamlParser {
             }
         }
         return false;
+    }
+
+    /** The place of a character's first occurrence. The library reports only its position in a buffer. */
+    private static String placeOf(String label, String text, int codePoint) {
+        List<String> linesUpToIt =
+                text.substring(0, text.indexOf(codePoint) + 1).lines().toList();
+        return linesUpToIt.isEmpty()
+                ? label
+                : label + ":" + linesUpToIt.size() + ":"
+                        + linesUpToIt.get(linesUpToIt.size() - 1).length();
     }
 
     private static String line(String text, int number) {

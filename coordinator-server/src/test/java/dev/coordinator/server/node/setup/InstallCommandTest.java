@@ -418,6 +418,8 @@ final class InstallCommandTest {
         assertRefused(text.substring(0, text.indexOf("  grants:")), 2, "is incomplete");
         assertRefused(text.replace("  -----BEGIN PRIVATE", "-----BEGIN PRIVATE"), 2, "is damaged at line");
         assertRefused(text.replace(newer.key().indent(2), revision(2).key().indent(2)), 2, "n1.key");
+        assertRefused(text.replace("node: \"n1\"", "node: \"n\0011\""), 2, "is damaged at line 4:9.");
+        assertRefused(text + "deep: " + "[".repeat(20), 2, "is damaged. Copy it again");
         assertRefused(text.replace("may: [read]", "may: [fly]"), 2, "fly");
         assertRefused(text.replace("node: \"n1\"", "node: \"../n1\""), 2, "must be a name");
         assertRefused(text.replace("node_file_format: 1", "node_file_format: 3"), 2, "newer release");
