@@ -133,8 +133,8 @@ static bool apply_to_service(struct service_request *service, const struct comma
     if (command_is(command, "cgroup")) {
         return cgroup_is_of_one_service(value) && set_folder(&service->cgroup, value);
     }
-    if (command_is(command, "engine-stop")) {
-        return append(&service->engine_stop, value);
+    if (command_is(command, "first-stop")) {
+        return append(&service->first_stop, value);
     }
     if (command_is(command, "unit-stop")) {
         return append(&service->unit_stop, value);

@@ -29,7 +29,7 @@ struct deadlines {
 struct service_request {
     char *gate;
     char *cgroup;
-    struct texts engine_stop;
+    struct texts first_stop;
     struct texts unit_stop;
     char *notify_socket;
     int64_t main_process;

@@ -29,7 +29,7 @@ enum {
 /* The progress of one stop. A process id is 0 while that command doesn't run. */
 struct stop {
     const struct service_request *service;
-    pid_t engine_command;
+    pid_t first_command;
     pid_t unit_command;
     ticks next_attempt;
     ticks last_populated;
@@ -59,8 +59,8 @@ static pid_t start_command(const struct texts *words) {
 static void reap_commands(struct stop *stop) {
     int status = 0;
     for (pid_t child = 0; (child = waitpid(-1, &status, WNOHANG)) > 0;) {
-        if (child == stop->engine_command) {
-            stop->engine_command = 0;
+        if (child == stop->first_command) {
+            stop->first_command = 0;
         }
         if (child == stop->unit_command) {
             stop->unit_command = 0;
@@ -74,7 +74,7 @@ static struct stop begin_stop(const struct service_request *service) {
     (void)gate_shut(service->gate); /* `continue_stop` repeats it. */
     return (struct stop){
         .service = service,
-        .engine_command = start_command(&service->engine_stop),
+        .first_command = start_command(&service->first_stop),
         .last_populated = clock_now(),
     };
 }
@@ -94,10 +94,10 @@ static bool continue_stop(struct stop *stop, ticks kill_at) {
         cgroup_kill(service->cgroup);
         stop->has_killed = true;
     }
-    /* The engine goes first, because only it knows the container's stop signal. */
-    bool awaits_engine = stop->engine_command != 0 && now < earlier(kill_at, stop->last_populated + ENGINE_PATIENCE);
+    /* For a container, the first command asks its engine, which alone knows its stop signal. */
+    bool awaits_first = stop->first_command != 0 && now < earlier(kill_at, stop->last_populated + ENGINE_PATIENCE);
     bool may_ask_systemd = !stop->unit_has_stopped && stop->unit_command == 0 && now >= stop->next_attempt;
-    if (may_ask_systemd && !awaits_engine && gate_shut(service->gate)) {
+    if (may_ask_systemd && !awaits_first && gate_shut(service->gate)) {
         stop->unit_command = start_command(&service->unit_stop);
         stop->next_attempt = now + RETRY_PAUSE;
     }
@@ -106,8 +106,8 @@ static bool continue_stop(struct stop *stop, ticks kill_at) {
 
 /* A command that ended late would stop the service of the next lease. */
 static void end_commands(const struct stop *stop) {
-    if (stop->engine_command != 0) {
-        kill(stop->engine_command, SIGKILL);
+    if (stop->first_command != 0) {
+        kill(stop->first_command, SIGKILL);
     }
     if (stop->unit_command != 0) {
         kill(stop->unit_command, SIGKILL);

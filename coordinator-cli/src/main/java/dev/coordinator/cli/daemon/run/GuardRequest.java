@@ -40,19 +40,19 @@ final class GuardRequest {
     /**
      * Describes a service.
      *
+     * @param firstStop the command that stops a container, or the sockets of a service; may be empty
      * @param unitStop the command that lets systemd stop it
      * @param variables for its gate
      */
     GuardRequest(
-            ServicePlan service,
-            List<String> unitStop,
+            ServicePlan service, List<String> firstStop, List<String> unitStop,
             String notifySocket,
             List<String> variables,
             Duration stopTime) {
         otherUser = Optional.empty();
         add("gate", service.gate().folder());
         add("cgroup", service.cgroup().toString());
-        service.engineStop().forEach(word -> add("engine-stop", word));
+        firstStop.forEach(word -> add("first-stop", word));
         unitStop.forEach(word -> add("unit-stop", word));
         add("notify-socket", notifySocket);
         add("main-process", Long.toString(ProcessHandle.current().pid()));

@@ -141,9 +141,17 @@ final class GuardedService implements StartNeed {
     }
 
     private GuardRequest request(List<String> variables, Duration stopTime) {
-        List<String> unitStop = Stream.concat(Stream.of(systemctl, "stop", "--"), guarded.units().stream())
-                .toList();
-        return new GuardRequest(guarded, unitStop, notifySocket, variables, stopTime);
+        List<String> unitStop = List.of(systemctl, "stop", "--", guarded.gate().unit());
+        return new GuardRequest(guarded, firstStop(), unitStop, notifySocket, variables, stopTime);
+    }
+
+    /** The proof must not wait for sockets: at a shutdown, systemd stops them only after the unit of coordctl. */
+    private List<String> firstStop() {
+        List<String> sockets = guarded.units().subList(1, guarded.units().size());
+        return sockets.isEmpty()
+                ? guarded.engineStop()
+                : Stream.concat(Stream.of(systemctl, "stop", "--no-block", "--"), sockets.stream())
+                        .toList();
     }
 
     /**
