@@ -15,6 +15,8 @@
 enum {
     /* systemd may start further stop commands at any time, so the guard keeps looking at the cgroup. */
     LOOK_PAUSE = 1,
+    /* Less than the time that coordctl leaves between the kill and the end of the lease. */
+    KILL_TOLERANCE = 15,
     RETRY_PAUSE = TICKS_PER_SECOND,
     /* How long an engine may clean up after its container has ended. */
     ENGINE_PATIENCE = 2 * TICKS_PER_SECOND,
@@ -139,12 +141,11 @@ static bool stop_until_proven(const struct service_request *service, struct orde
     watchdog_extend_stop(service, orders->deadlines.kill_at + PROOF_PATIENCE);
     struct stop stop = begin_stop(service);
     ticks next_sign_of_life = 0;
-    while (!continue_stop(&stop, orders->deadlines.kill_at)) {
-        ticks now = clock_now();
-        if (now >= next_sign_of_life) {
-            ticks busy_until = now > orders->deadlines.kill_at ? now : orders->deadlines.kill_at;
-            watchdog_arm(service, busy_until + 2 * (ticks)RETRY_PAUSE);
-            next_sign_of_life = busy_until + RETRY_PAUSE;
+    for (ticks now = clock_now(); !continue_stop(&stop, orders->deadlines.kill_at); now = clock_now()) {
+        if (now >= next_sign_of_life) { /* Only a guard that has begun to kill may put the watchdog off beyond that time. */
+            bool is_killing = now >= orders->deadlines.kill_at;
+            next_sign_of_life = is_killing ? now + RETRY_PAUSE : earlier(now + RETRY_PAUSE, orders->deadlines.kill_at);
+            watchdog_arm(service, is_killing ? next_sign_of_life + RETRY_PAUSE : orders->deadlines.kill_at + KILL_TOLERANCE);
         }
         orders_await(orders, now + LOOK_PAUSE);
         orders_update(orders);

@@ -88,8 +88,8 @@ final class DebianPackageIT {
 
     private static Path built(String name) throws Exception {
         try (Stream<Path> files = Files.list(Path.of("target"))) {
-            List<Path> packages =
-                    files.filter(file -> file.toString().matches(".*/" + name + "_.*\\.deb")).toList();
+            List<Path> packages = files.filter(file -> file.toString().matches(".*/" + name + "_.*\\.deb"))
+                    .toList();
             assertThat(packages).hasSize(1);
             return packages.get(0).toAbsolutePath();
         }

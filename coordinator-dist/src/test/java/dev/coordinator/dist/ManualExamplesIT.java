@@ -40,7 +40,8 @@ final class ManualExamplesIT {
             Pattern.DOTALL);
 
     /** Marks an example of this test, or names the tested source file with which another test compares the code. */
-    private static final String TESTED = "<!-- (example: .+|\\w+\\.java: \\w+|\\S+\\.(py|mjs|java|go)|deploy/package/test-\\w+) -->\\n\\z";
+    private static final String TESTED =
+            "<!-- (example: .+|\\w+\\.java: \\w+|\\S+\\.(py|mjs|java|go)|deploy/package/test-\\w+) -->\\n\\z";
 
     /** Pages whose first example needs a package manager, a container engine, Helm or Maven. These have their own tests. */
     private static final Set<String> TESTED_ELSEWHERE =

@@ -23,7 +23,7 @@ final class HostPlan {
     static final String OWNER_ONLY = "rw-------";
 
     /** A service may take long to stop, and a crontab waits for its jobs. systemd has its own limits for both. */
-    private static final Duration COMMAND_LIMIT = Duration.ofHours(2);
+    static final Duration COMMAND_LIMIT = Duration.ofHours(2);
 
     @FunctionalInterface
     interface HostAction {
@@ -48,6 +48,15 @@ final class HostPlan {
 
     void add(String description, HostAction action) {
         steps.add(new HostStep(description, action));
+    }
+
+    /** Adds an action to the beginning of the first step. */
+    void beginWith(HostAction action) {
+        HostStep first = steps.get(0);
+        steps.set(0, new HostStep(first.description(), () -> {
+            action.run();
+            first.action().run();
+        }));
     }
 
     void run(String description, String... command) {

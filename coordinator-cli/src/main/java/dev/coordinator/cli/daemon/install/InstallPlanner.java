@@ -62,10 +62,21 @@ final class InstallPlanner {
         if (!loaded.is("UnitFileState", "enabled")) {
             plan.run("Enable " + unit.unit(), "systemctl", "enable", "--", unit.unit());
         }
-        if (needsRestart || !isActive) {
-            plan.run((isActive ? "Restart " : "Start ") + unit.unit(), "systemctl", "restart", "--", unit.unit());
-        }
+        restartIfOutdated(unit, isActive, needsRestart);
         return plan;
+    }
+
+    /** A mark outlives a command that ends between its changes and the restart. The next one would find nothing to change. */
+    private void restartIfOutdated(HostUnit unit, boolean isActive, boolean hasChanges) {
+        Path mark = plan.path("/run/coordctl-install." + unit.unit());
+        if (isActive && !hasChanges && !Files.exists(mark)) {
+            return;
+        }
+        plan.add((isActive ? "Restart " : "Start ") + unit.unit(), () -> {
+            commands.run(HostPlan.COMMAND_LIMIT, List.of("systemctl", "restart", "--", unit.unit()));
+            Files.deleteIfExists(mark);
+        });
+        plan.beginWith(() -> Files.write(mark, new byte[0]));
     }
 
     /** The gate goes last: until coordctl has stopped the service, that must not be able to start again. */
@@ -81,7 +92,9 @@ final class InstallPlanner {
         plan.remove(unit.settingsFile());
         plan.remove(unit.connectionFile());
         boolean unitsChange = plan.remove(unit.userFile());
-        if (service.isPresent()) {
+        if (service.isPresent() && plan.read(service.get().gate().ruleFile()).isPresent()) {
+            requireOwnGate(service.get());
+            plan.add("Check that " + service.get().subject() + " has stopped", () -> requireStopped(service.get()));
             unitsChange |= plan.remove(service.get().gate().ruleFile());
         }
         if (unitsChange) {
@@ -208,16 +221,33 @@ final class InstallPlanner {
 
     /** Returns whether systemd has yet to load it. */
     private boolean writeGate(ManagedService service) throws IOException {
+        requireOwnGate(service);
+        return plan.write(service.gate().ruleFile(), service.gate().rule(service.subject())) || !hasGate(service);
+    }
+
+    /** The containers a-b and a_b would have the same slice. */
+    private void requireOwnGate(ManagedService service) throws IOException {
         ServiceGate gate = service.gate();
-        String rule = gate.rule(service.subject());
-        String firstLine = rule.lines().findFirst().orElseThrow();
+        String firstLine = gate.rule(service.subject()).lines().findFirst().orElseThrow();
         if (plan.read(gate.ruleFile())
                 .filter(text -> !text.startsWith(firstLine))
                 .isPresent()) {
-            throw new UsageException(gate.ruleFile() + " exists, and is not the gate of " + service.subject()
-                    + ". Remove that file, or choose another name.");
+            throw new UsageException(
+                    gate.ruleFile() + " exists, but is not the gate of " + service.subject() + ". Check the name.");
         }
-        return plan.write(gate.ruleFile(), rule) || !hasGate(service);
+    }
+
+    /** The stop of coordctl's unit succeeds even if its backstop has given up. */
+    private static void requireStopped(ManagedService service) throws IOException {
+        boolean hasProcess;
+        try {
+            hasProcess = service.inspect().hasProcess();
+        } catch (UnsafeServiceException removedOrChanged) {
+            return; // The gate has nothing left to hold back.
+        }
+        if (hasProcess) {
+            throw new IOException(service.subject() + " still has a process, so its gate stays");
+        }
     }
 
     private static boolean hasGate(ManagedService service) throws IOException {

@@ -45,7 +45,9 @@ final class GuardRequest {
      * @param variables for its gate
      */
     GuardRequest(
-            ServicePlan service, List<String> firstStop, List<String> unitStop,
+            ServicePlan service,
+            List<String> firstStop,
+            List<String> unitStop,
             String notifySocket,
             List<String> variables,
             Duration stopTime) {

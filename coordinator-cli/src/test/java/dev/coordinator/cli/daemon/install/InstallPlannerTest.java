@@ -79,12 +79,41 @@ final class InstallPlannerTest {
     void theGateIsRemovedAfterTheUnitHasStopped() throws IOException {
         installWeb();
         ManagedService web = host.service("--unit", "web");
+        assertThatThrownBy(() -> carryOut(new InstallPlanner(root, host).uninstall(HostUnit.of(web), Optional.of(web))))
+                .hasMessage("web.service still has a process, so its gate stays");
+        Files.delete(root.resolve("sys/fs/cgroup/system.slice/web.service/cgroup.events"));
 
         assertThat(carryOut(new InstallPlanner(root, host).uninstall(HostUnit.of(web), Optional.of(web))))
                 .startsWith("Stop " + UNIT)
                 .endsWith("Remove " + GATE, "Reload systemd");
         assertThat(root.resolve("etc/coordinator/service")).isEmptyDirectory();
         assertThat(root.resolve("etc/systemd/system/web.service.d")).doesNotExist();
+    }
+
+    @Test
+    void theGateOfAContainerWithASimilarNameStays() throws IOException {
+        ManagedService installed = host.service("--container", "my-app");
+        Path gate = installed.gate().ruleFileIn(root);
+        Files.createDirectories(root.resolve("etc/systemd/system"));
+        Files.writeString(gate, installed.gate().rule(installed.subject()));
+        ManagedService other = host.service("--container", "my_app");
+
+        assertThatThrownBy(() -> new InstallPlanner(root, host).uninstall(HostUnit.of(other), Optional.of(other)))
+                .hasMessageContaining("is not the gate of the container my_app");
+    }
+
+    @Test
+    void theSameCommandMakesUpARestartThatAnInterruptionHasPrevented() throws IOException {
+        installWeb();
+        plan(service("web", "orders/web", "another token"))
+                .steps()
+                .get(0)
+                .action()
+                .run();
+
+        assertThat(carryOut(plan(service("web", "orders/web", "another token"))))
+                .containsExactly("Restart " + UNIT);
+        assertThat(plan(service("web", "orders/web", "another token")).steps()).isEmpty();
     }
 
     @Test
@@ -99,7 +128,8 @@ final class InstallPlannerTest {
     @Test
     void settingsThatWereWrittenByHandAreLeftAlone() throws IOException {
         Files.writeString(
-                Files.createDirectories(root.resolve("etc/coordinator")).resolve("agent.env"), "COORDCTL_ENDPOINTS=a:1");
+                Files.createDirectories(root.resolve("etc/coordinator")).resolve("agent.env"),
+                "COORDCTL_ENDPOINTS=a:1");
 
         assertThatThrownBy(() -> plan(agent())).hasMessageContaining("was not written by 'coordctl install'");
         assertThatThrownBy(() -> new InstallPlanner(root, host).uninstall(HostUnit.AGENT, Optional.empty()))
@@ -109,7 +139,8 @@ final class InstallPlannerTest {
     @Test
     void aMissingUserOfTheProductIsCreatedAndGetsTheConnectionFile() throws IOException {
         assertThat(carryOut(plan(agent()))).startsWith("Create the user coordinator-agent");
-        assertThat(host.changes()).contains("chown -- coordinator-agent " + root.resolve("etc/coordinator/agent.connection"));
+        assertThat(host.changes())
+                .contains("chown -- coordinator-agent " + root.resolve("etc/coordinator/agent.connection"));
     }
 
     /** systemd first reads the value in double quotes, and then splits it into words. */

@@ -135,9 +135,20 @@ final class ServiceGuardTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "/", "web.service", "FOLDER", "FOLDER/.service", "FOLDER/system.slice", "FOLDER/coordinator.slice", "FOLDER/web.service/.."})
+    @ValueSource(
+            strings = {
+                "",
+                "/",
+                "web.service",
+                "FOLDER",
+                "FOLDER/.service",
+                "FOLDER/system.slice",
+                "FOLDER/coordinator.slice",
+                "FOLDER/web.service/.."
+            })
     void aPathThatCouldNameMoreThanOneServiceIsRejected(String path) throws Exception {
-        assertThat(startBackstop(path.replace("FOLDER", folder.toString())).waitFor()).isEqualTo(2);
+        assertThat(startBackstop(path.replace("FOLDER", folder.toString())).waitFor())
+                .isEqualTo(2);
         assertThat(folder.resolve("stops")).isEmptyFile();
     }
 
@@ -190,7 +201,8 @@ final class ServiceGuardTest {
     }
 
     private void awaitStops(int count) {
-        await("stop " + count).until(() -> Files.readAllLines(folder.resolve("stops")).size() >= count);
+        await("stop " + count)
+                .until(() -> Files.readAllLines(folder.resolve("stops")).size() >= count);
     }
 
     private void awaitKill() {

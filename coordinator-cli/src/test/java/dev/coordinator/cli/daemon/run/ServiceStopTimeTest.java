@@ -19,8 +19,9 @@ final class ServiceStopTimeTest {
         Optional<Duration> needed = Optional.of(ofSeconds(300));
 
         assertThat(warning(needed, true, 120))
-                .hasValue("Warning: db.service may take 5m to stop, but with this lease it is killed after 42s. A TTL of"
-                        + " 636s would fit: coordctl pool set db --lease-ttl 636s --check-in-interval 30s --safety-margin 5s");
+                .hasValue(
+                        "Warning: db.service may take 5m to stop, but with this lease it is killed after 42s. A TTL of"
+                                + " 636s would fit: coordctl pool set db --lease-ttl 636s --check-in-interval 30s --safety-margin 5s");
         assertThat(warning(needed, true, 635)).isPresent();
         assertThat(warning(needed, true, 636)).isEmpty();
     }
@@ -36,7 +37,8 @@ final class ServiceStopTimeTest {
     }
 
     private static Optional<String> warning(Optional<Duration> timeout, boolean isOwn, int ttlSeconds) {
-        ServicePlan plan = new ServicePlan(new ServiceGate("db.service"), Path.of("/"), List.of(), List.of(), timeout, isOwn);
+        ServicePlan plan =
+                new ServicePlan(new ServiceGate("db.service"), Path.of("/"), List.of(), List.of(), timeout, isOwn);
         return ServiceStopTime.warning(
                 "db", "db.service", plan, new LeaseSettings(ofSeconds(ttlSeconds), ofSeconds(5), ofSeconds(30)));
     }

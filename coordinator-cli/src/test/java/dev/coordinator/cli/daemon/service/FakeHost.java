@@ -39,7 +39,13 @@ public final class FakeHost implements HostCommands {
     }
 
     public FakeHost addService(String unit, String... properties) {
-        return set(unit, "Id=" + unit, "LoadState=loaded", "Type=simple", "Slice=system.slice", "TimeoutStopUSec=1min 30s")
+        return set(
+                        unit,
+                        "Id=" + unit,
+                        "LoadState=loaded",
+                        "Type=simple",
+                        "Slice=system.slice",
+                        "TimeoutStopUSec=1min 30s")
                 .set(unit, properties);
     }
 
@@ -87,7 +93,10 @@ public final class FakeHost implements HostCommands {
         if (command.contains("show")) {
             return last.startsWith("--property")
                     ? "DefaultTimeoutStopUSec=1min 30s\n"
-                    : units.getOrDefault(last, Map.of("LoadState", "not-found", "ActiveState", "inactive")).entrySet().stream()
+                    : units
+                            .getOrDefault(last, Map.of("LoadState", "not-found", "ActiveState", "inactive"))
+                            .entrySet()
+                            .stream()
                             .map(property -> property + "\n")
                             .collect(Collectors.joining());
         }

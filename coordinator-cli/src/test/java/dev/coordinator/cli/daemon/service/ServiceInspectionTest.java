@@ -33,7 +33,8 @@ final class ServiceInspectionTest {
         "memory.service, system.slice, system.slice/_memory.service",
         "web.service, -.slice, web.service",
     })
-    void aServiceThatDoesNotRunHasItsOwnCgroupAndNeverTheRoot(String unit, String slice, String cgroup) throws IOException {
+    void aServiceThatDoesNotRunHasItsOwnCgroupAndNeverTheRoot(String unit, String slice, String cgroup)
+            throws IOException {
         host.addService(unit, "Slice=" + slice, "ControlGroup=");
 
         assertThat(host.service("--unit", unit).inspect().cgroup()).isEqualTo(root.resolve("sys/fs/cgroup/" + cgroup));
@@ -60,7 +61,12 @@ final class ServiceInspectionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"web.timer, --crontab", "web.target, is no service", "web@, is a template", "coordctl-agent, part of Coordinator"})
+    @CsvSource({
+        "web.timer, --crontab",
+        "web.target, is no service",
+        "web@, is a template",
+        "coordctl-agent, part of Coordinator"
+    })
     void onlyAServiceOfTheUserIsAccepted(String unit, String message) {
         assertRefused(host.service("--unit", unit), message);
     }
@@ -99,7 +105,8 @@ final class ServiceInspectionTest {
 
         assertThat(host.changes())
                 .filteredOn(command -> command.contains("start"))
-                .containsExactly("systemctl start --no-block -- web.socket", "systemctl start --no-block -- web.service");
+                .containsExactly(
+                        "systemctl start --no-block -- web.socket", "systemctl start --no-block -- web.service");
     }
 
     @Test
@@ -107,7 +114,8 @@ final class ServiceInspectionTest {
         host.addService("usual.service").addService("slow.service", "TimeoutStopUSec=1h 500ms");
         host.addService("endless.service", "TimeoutStopUSec=infinity");
 
-        assertThat(host.service("--unit", "usual").inspect().hasOwnStopTimeout()).isFalse();
+        assertThat(host.service("--unit", "usual").inspect().hasOwnStopTimeout())
+                .isFalse();
         assertThat(host.service("--unit", "slow").inspect().hasOwnStopTimeout()).isTrue();
         assertThat(host.service("--unit", "slow").inspect().stopTimeout()).hasValue(Duration.ofMillis(3_600_500));
         assertThat(host.service("--unit", "endless").inspect().stopTimeout()).isEmpty();
@@ -145,7 +153,8 @@ final class ServiceInspectionTest {
 
         host.addContainer("docker");
         ManagedService web = host.service("--container", "web");
-        assertThat(web.inspect().cgroup()).isEqualTo(root.resolve("sys/fs/cgroup/coordinator.slice/coordinator-web.slice"));
+        assertThat(web.inspect().cgroup())
+                .isEqualTo(root.resolve("sys/fs/cgroup/coordinator.slice/coordinator-web.slice"));
         assertThat(web.options()).containsExactly("--container=web", "--engine=docker");
 
         host.addContainer("podman");
