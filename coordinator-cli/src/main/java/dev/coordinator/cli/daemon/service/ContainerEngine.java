@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.service;
 
+import com.google.common.collect.ImmutableList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -10,10 +11,10 @@ enum ContainerEngine {
     DOCKER(List.of("--context", "default")),
     PODMAN(List.of());
 
-    private final List<String> localOptions;
+    private final ImmutableList<String> localOptions;
 
     ContainerEngine(List<String> localOptions) {
-        this.localOptions = localOptions;
+        this.localOptions = ImmutableList.copyOf(localOptions);
     }
 
     String program() {

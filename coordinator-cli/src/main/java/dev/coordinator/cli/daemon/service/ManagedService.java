@@ -27,7 +27,11 @@ public interface ManagedService {
      */
     ServicePlan inspect() throws IOException;
 
-    /** @throws UnsafeServiceException unless systemd has loaded the gate */
+    /**
+     * Checks that systemd has loaded the gate.
+     *
+     * @throws UnsafeServiceException if not
+     */
     void requireGate() throws IOException;
 
     /** Starts it behind the open gate. It may still be starting afterwards. */

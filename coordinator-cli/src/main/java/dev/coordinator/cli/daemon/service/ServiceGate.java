@@ -29,7 +29,7 @@ public record ServiceGate(String unit) {
         return root.resolve(ruleFile().substring(1));
     }
 
-    /** @param subject what the rule is for, such as "mosquitto.service" */
+    /** Returns the text of the rule for a subject such as "mosquitto.service". */
     public String rule(String subject) {
         String header = "# Lets " + subject
                 + " start only while this host is its primary. Remove it with coordctl uninstall.\n";

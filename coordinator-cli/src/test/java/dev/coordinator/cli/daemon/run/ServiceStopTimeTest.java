@@ -16,7 +16,7 @@ final class ServiceStopTimeTest {
 
     @Test
     void theWarningNamesTheShortestTtlThatFits() {
-        Optional<Duration> needed = Optional.of(ofSeconds(300));
+        Optional<Duration> needed = Optional.of(Duration.ofMinutes(5));
 
         assertThat(warning(needed, true, 120))
                 .hasValue(
