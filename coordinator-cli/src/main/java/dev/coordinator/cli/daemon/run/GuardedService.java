@@ -191,7 +191,7 @@ final class GuardedService implements StartNeed {
         return true;
     }
 
-    /** The backstop ends by itself. */
+    /** The wait needs no time limit, because the backstop has its own. */
     private boolean runBackstop() {
         try {
             return new ProcessBuilder(backstopGuard.toString(), "--backstop", backstopRequest.toString())

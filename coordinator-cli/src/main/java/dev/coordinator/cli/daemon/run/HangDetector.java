@@ -14,4 +14,26 @@ interface HangDetector {
      * @param onHang receives the reason, on another thread. A call may still arrive just after the close
      */
     Registration watch(Epoch epoch, Consumer<String> onHang);
+
+    /** Wait that returns the reason of a hang. */
+    @FunctionalInterface
+    interface HangWait {
+        String await() throws InterruptedException;
+    }
+
+    /** Waits on a thread of its own, which closing the registration interrupts. */
+    static Registration awaitOnThread(String name, HangWait wait, Consumer<String> onHang) {
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        onHang.accept(wait.await());
+                    } catch (InterruptedException closed) {
+                        Thread.currentThread().interrupt();
+                    }
+                },
+                name);
+        thread.setDaemon(true);
+        thread.start();
+        return thread::interrupt;
+    }
 }

@@ -43,18 +43,8 @@ final class LivenessCheck implements HangDetector {
     @Override
     public Registration watch(Epoch epoch, Consumer<String> onHang) {
         long startNanos = time.nanoTime();
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        onHang.accept(awaitHang(probes.apply(epoch), startNanos));
-                    } catch (InterruptedException closed) {
-                        Thread.currentThread().interrupt();
-                    }
-                },
-                "coordctl-liveness");
-        thread.setDaemon(true);
-        thread.start();
-        return thread::interrupt;
+        return HangDetector.awaitOnThread(
+                "coordctl-liveness", () -> awaitHang(probes.apply(epoch), startNanos), onHang);
     }
 
     /** Probes until too many attempts in a row have failed, and returns the reason. */

@@ -37,18 +37,8 @@ final class ServiceWatch implements HangDetector {
 
     @Override
     public Registration watch(Epoch epoch, Consumer<String> onFailure) {
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        onFailure.accept(service.subject() + " " + runUntilFailure());
-                    } catch (InterruptedException closed) {
-                        Thread.currentThread().interrupt();
-                    }
-                },
-                "coordctl-service");
-        thread.setDaemon(true);
-        thread.start();
-        return thread::interrupt;
+        return HangDetector.awaitOnThread(
+                "coordctl-service", () -> service.subject() + " " + runUntilFailure(), onFailure);
     }
 
     private String runUntilFailure() throws InterruptedException {

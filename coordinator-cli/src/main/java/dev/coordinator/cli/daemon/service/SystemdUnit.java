@@ -13,7 +13,7 @@ final class SystemdUnit implements ManagedService {
 
     private static final String SUFFIX = ".service";
 
-    /** A client of an engine. Its container lies outside the unit's cgroup, unless Podman is told to keep it there. */
+    /** A client of an engine. Its container lies outside the unit's cgroup, unless Podman has an option that keeps it there. */
     private static final Pattern ENGINE_CLIENT =
             Pattern.compile("\\b(docker|docker-compose|podman|podman-compose|nerdctl)\\s[^;]*?\\b(run|start|up)\\b");
 
