@@ -147,7 +147,7 @@ final class GuardedService implements StartNeed {
 
     /** The proof must not wait for sockets: at a shutdown, systemd stops them only after the unit of coordctl. */
     private List<String> firstStop() {
-        List<String> sockets = guarded.units().subList(1, guarded.units().size());
+        List<String> sockets = guarded.sockets();
         return sockets.isEmpty()
                 ? guarded.engineStop()
                 : Stream.concat(Stream.of(systemctl, "stop", "--no-block", "--"), sockets.stream())

@@ -26,4 +26,18 @@ enum ContainerEngine {
                 .flatMap(List::stream)
                 .toList();
     }
+
+    /**
+     * Podman's monitor, conmon, must outlive both the container and coordctl: only it records that a container has ended, and
+     * without that record Podman 4 never starts the container again. Podman moves it into the container's slice, which the
+     * guard kills, unless it is called from a unit. So it is called from a scope of its own.
+     */
+    List<String> startCommand(String container) {
+        List<String> unit = switch (this) {
+            case DOCKER -> List.of();
+            case PODMAN ->
+                List.of("systemd-run", "--scope", "--quiet", "--collect", "--description=Monitor of " + container);
+        };
+        return Stream.concat(unit.stream(), command("start", container).stream()).toList();
+    }
 }

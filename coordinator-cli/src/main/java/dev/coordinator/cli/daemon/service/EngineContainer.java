@@ -96,7 +96,7 @@ final class EngineContainer implements ManagedService {
         return new ServicePlan(
                 gate(),
                 cgroups.ofSlice(slice),
-                List.of(slice),
+                List.of(),
                 stop,
                 Optional.of(Duration.ofSeconds(seconds)).filter(time -> !time.isNegative()),
                 seconds != USUAL_STOP_SECONDS);
@@ -190,7 +190,7 @@ final class EngineContainer implements ManagedService {
     @Override
     public void start(ServicePlan plan) throws IOException {
         commands.run("systemctl", "start", "--", gate().unit());
-        commands.run(START_TIMEOUT, engine().command("start", name));
+        commands.run(START_TIMEOUT, engine().startCommand(name));
     }
 
     @Override

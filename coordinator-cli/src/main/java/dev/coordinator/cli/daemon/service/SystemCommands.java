@@ -19,7 +19,7 @@ import java.util.Optional;
 
 /**
  * The real programs of this host. They run without the caller's environment: {@code DOCKER_HOST} could name another
- * machine, and with {@code INVOCATION_ID} Podman would keep its monitor in the unit of coordctl.
+ * machine, and {@code NOTIFY_SOCKET} is only for coordctl.
  */
 public final class SystemCommands implements HostCommands {
 

@@ -76,7 +76,7 @@ final class SystemdUnit implements ManagedService {
         return new ServicePlan(
                 gate(),
                 cgroup,
-                withSockets(loaded),
+                sockets(loaded),
                 List.of(),
                 loaded.time("TimeoutStopUSec"),
                 !loaded.is("TimeoutStopUSec", usualTimeout));
@@ -141,16 +141,16 @@ final class SystemdUnit implements ManagedService {
     }
 
     /** On a standby, a socket would accept connections in vain, and then fail. So it starts and stops with the service. */
-    private List<String> withSockets(UnitProperties loaded) throws IOException {
-        List<String> units = new ArrayList<>(List.of(unit));
+    private List<String> sockets(UnitProperties loaded) throws IOException {
+        List<String> sockets = new ArrayList<>();
         for (String trigger : loaded.words("TriggeredBy").stream().sorted().toList()) {
             if (trigger.endsWith(".socket")
                     && !UnitProperties.of(commands, trigger, "UnitFileState")
                             .is("UnitFileState", "disabled", "masked")) {
-                units.add(trigger);
+                sockets.add(trigger);
             }
         }
-        return units;
+        return sockets;
     }
 
     @Override
@@ -165,11 +165,15 @@ final class SystemdUnit implements ManagedService {
     @Override
     public void start(ServicePlan plan) throws IOException {
         // The sockets come first, because systemd starts no socket of a running service.
-        List<String> units = plan.units();
-        for (int index = units.size() - 1; index >= 0; index--) {
-            resetFailed(units.get(index));
-            commands.run("systemctl", "start", "--no-block", "--", units.get(index));
+        for (String socket : plan.sockets()) {
+            queueStart(socket);
         }
+        queueStart(unit);
+    }
+
+    private void queueStart(String each) throws IOException {
+        resetFailed(each);
+        commands.run("systemctl", "start", "--no-block", "--", each);
     }
 
     /** Starts that the gate has refused may have used up the unit's limit of starts. */

@@ -91,7 +91,7 @@ final class ServiceInspectionTest {
     void aContainerThatPodmanKeepsInItsUnitIsAService() throws IOException {
         host.addService("web.service", "ExecStart={ argv[]=/usr/bin/podman run --cgroups=split web ; }");
 
-        assertThat(host.service("--unit", "web").inspect().units()).containsExactly("web.service");
+        assertThat(host.service("--unit", "web").inspect().gate().unit()).isEqualTo("web.service");
     }
 
     @Test
@@ -159,6 +159,15 @@ final class ServiceInspectionTest {
 
         host.addContainer("podman");
         assertRefused(host.service("--container", "web"), "Choose one with --engine");
+    }
+
+    @Test
+    void theMonitorOfPodmanIsOutsideTheSliceThatTheGuardKills() throws IOException {
+        ManagedService web = host.addContainer("podman").service("--container", "web");
+
+        web.start(web.inspect());
+
+        assertThat(host.changes()).last().asString().startsWith("systemd-run --scope").endsWith("podman start web");
     }
 
     @Test
