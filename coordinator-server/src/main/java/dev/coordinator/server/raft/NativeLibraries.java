@@ -1,5 +1,6 @@
 package dev.coordinator.server.raft;
 
+import com.google.common.annotations.VisibleForTesting;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.server.raft.RaftNode.RaftStartException;
 import java.io.BufferedInputStream;
@@ -11,10 +12,13 @@ import java.net.URL;
 import java.net.URLConnection;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
@@ -30,6 +34,10 @@ import org.rocksdb.util.Environment;
 final class NativeLibraries {
 
     private static final String NAME = "native";
+    private static final String ROOT = "root";
+    private static final int STICKY = 01000;
+    private static final int GROUP_WRITE = 020;
+    private static final int OTHERS_WRITE = 02;
     private static boolean loaded;
 
     private NativeLibraries() {}
@@ -37,8 +45,8 @@ final class NativeLibraries {
     /**
      * Loads RocksDB's library, once per process. Replaces a damaged copy and one of another release.
      *
-     * @param data the node's data directory; if it can't be written or executed, the temporary directory is used and
-     *     cleaned up
+     * @param data the node's data directory; if it can't be written or executed, or if root would run code that another
+     *     user can replace, the temporary directory is used and cleaned up
      * @throws RaftStartException if neither works
      */
     static synchronized void load(Path data) throws RaftStartException {
@@ -83,6 +91,7 @@ final class NativeLibraries {
 
     private static boolean loadFrom(Path folder, List<String> reasons) {
         try {
+            requireSafeForRoot(folder);
             Files.createDirectories(folder);
             unpack(folder);
             RocksDB.loadLibrary(List.of(folder.toString()));
@@ -90,6 +99,39 @@ final class NativeLibraries {
         } catch (IOException | RuntimeException | UnsatisfiedLinkError refused) {
             reasons.add(refused instanceof UnsatisfiedLinkError ? refused.getMessage() : refused.toString());
             return false;
+        }
+    }
+
+    /**
+     * Root runs commands such as {@code recover} on the data of the node's user, who could replace the library, or any folder
+     * on the way to it, between its check and its use.
+     */
+    @VisibleForTesting
+    static void requireSafeForRoot(Path folder) throws IOException {
+        if (!ROOT.equals(System.getProperty("user.name"))) {
+            return;
+        }
+        Path library = folder.toAbsolutePath().resolve(Environment.getJniLibraryFileName("rocksdbjni"));
+        for (Path named = library; named != null; named = named.getParent()) {
+            if (Files.exists(named, LinkOption.NOFOLLOW_LINKS)) {
+                requireOnlyRootWrites(named);
+                for (Path real = named.toRealPath(); real != null; real = real.getParent()) {
+                    requireOnlyRootWrites(real);
+                }
+            }
+        }
+    }
+
+    private static void requireOnlyRootWrites(Path path) throws IOException {
+        Map<String, Object> attributes = Files.readAttributes(path, "unix:uid,gid,mode", LinkOption.NOFOLLOW_LINKS);
+        int mode = (int) Objects.requireNonNull(attributes.get("mode"));
+        boolean isRootGroup = Objects.equals(attributes.get("gid"), 0);
+        boolean othersWrite = (mode & OTHERS_WRITE) != 0 || ((mode & GROUP_WRITE) != 0 && !isRootGroup);
+        // The mode of a link has no meaning. In a folder like /tmp, a user can replace only its own files.
+        boolean isProtected =
+                !othersWrite || Files.isSymbolicLink(path) || ((mode & STICKY) != 0 && Files.isDirectory(path));
+        if (!Objects.equals(attributes.get("uid"), 0) || !isProtected) {
+            throw new IOException("root loads no code below " + path + ", which another user can write");
         }
     }
 
