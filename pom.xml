@@ -118,7 +118,7 @@
          on the same processors as the nodes, where the optimizing compiler would occupy one of them. -->
     <run>none</run>
     <long.skip>true</long.skip>
-    <long.names>applications|benchmarks|console|crash|faults|figures|footprint|fuzz|hostile|jobs|leader-loss|liveness|membership|model|mutants|peers|scale|screenshots|site|site-layouts|soak|storm|upgrade</long.names>
+    <long.names>applications|benchmarks|console|crash|faults|figures|footprint|fuzz|hostile|jobs|leader-loss|liveness|membership|model|mutants|peers|revocation|scale|screenshots|site|site-layouts|soak|storm|upgrade</long.names>
     <long.applications>${test.jit}</long.applications>
     <long.benchmarks>-XX:+UseParallelGC</long.benchmarks>
     <long.console>${test.jit}</long.console>
@@ -135,6 +135,7 @@
     <long.model>${test.jit}</long.model>
     <long.mutants>${test.jit}</long.mutants>
     <long.peers>-XX:+TieredCompilation</long.peers>
+    <long.revocation>-XX:+UseParallelGC</long.revocation>
     <long.scale>-XX:TieredStopAtLevel=1 -Xmx2g</long.scale>
     <long.screenshots>${test.jit}</long.screenshots>
     <long.site>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms4g -Xmx4g</long.site>

@@ -6,6 +6,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.cli.certs.AccessTokens;
+import dev.coordinator.client.ConnectionFile;
 import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.Timeouts;
 import dev.coordinator.v1.BackupEnd;
@@ -14,21 +16,27 @@ import dev.coordinator.v1.BackupPart;
 import dev.coordinator.v1.BackupRecord;
 import dev.coordinator.v1.BackupServiceGrpc;
 import dev.coordinator.v1.BackupSource;
+import dev.coordinator.v1.BackupTokens;
 import dev.coordinator.v1.ClusterServiceGrpc;
+import dev.coordinator.v1.ConfirmBackupRequest;
+import dev.coordinator.v1.ConfirmBackupResponse;
 import dev.coordinator.v1.Consistency;
+import dev.coordinator.v1.JsonWebKeySet;
 import dev.coordinator.v1.SaveBackupRequest;
 import dev.coordinator.v1.SaveBackupResponse;
-import dev.coordinator.v1.StatusRequest;
-import dev.coordinator.v1.StatusResponse;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,8 +76,10 @@ class BackupTest {
     @BeforeEach
     void choose() {
         file = folder.resolve("state.backup");
-        node.<StatusRequest, StatusResponse>answers(
-                ClusterServiceGrpc.getStatusMethod(), question -> StatusResponse.getDefaultInstance());
+        node.answers(
+                ClusterServiceGrpc.getListVerificationKeysMethod(), question -> JsonWebKeySet.getDefaultInstance());
+        node.answers(
+                BackupServiceGrpc.getConfirmBackupMethod(), question -> ConfirmBackupResponse.getDefaultInstance());
     }
 
     @AfterEach
@@ -86,6 +96,93 @@ class BackupTest {
         golden.check(0, cli.run("backup", "verify", file.toString()));
         assertThat(node.requests(SaveBackupRequest.class).get(0).getConsistency())
                 .isEqualTo(Consistency.CONSISTENCY_LINEARIZABLE);
+    }
+
+    private Result saveNightly(Path into, String... options) {
+        cli.time().advance(Duration.ofDays(1));
+        return cli.run(Stream.concat(Stream.of("backup", "save", into.toString(), "--keep", "2"), Stream.of(options))
+                .toArray(String[]::new));
+    }
+
+    @Test
+    void aFolderKeepsTheLastBackupsOfEachClusterAndAllOtherFiles() throws IOException {
+        Path nightly = folder.resolve("nightly");
+        sends(HEADER);
+        saveNightly(nightly);
+        Files.writeString(nightly.resolve("before-upgrade.backup"), "by hand");
+        Files.setLastModifiedTime(
+                Files.writeString(nightly.resolve("unfinished.backup.1.partial"), "killed"), FileTime.fromMillis(0));
+        saveNightly(nightly);
+
+        golden.check(0, saveNightly(nightly));
+        sends(HEADER.toBuilder().setClusterId("other/../c1").build());
+        saveNightly(nightly);
+
+        assertThat(nightly.toFile().list())
+                .containsExactlyInAnyOrder(
+                        "before-upgrade.backup",
+                        "2026-03-04T100000Z-c1.backup",
+                        "2026-03-05T100000Z-c1.backup",
+                        "2026-03-06T100000Z-other_.._c1.backup");
+    }
+
+    @Test
+    void aFailedBackupDeletesNoOlderOneAndIsNotConfirmed() {
+        sends(HEADER);
+        saveNightly(folder);
+        saveNightly(folder, "--max-age", "0s");
+        cli.run("backup", "save", file.toString());
+        sends(HEADER.toBuilder().setFormat(2).build());
+
+        assertThat(saveNightly(folder).status()).isOne();
+
+        assertThat(folder.toFile().list()).hasSize(3);
+        assertThat(node.requests(ConfirmBackupRequest.class))
+                .map(request -> request.hasMaxAgeMs() ? request.getMaxAgeMs() : -1)
+                .containsExactly(Duration.ofDays(2).toMillis(), 0L, -1L);
+    }
+
+    @Test
+    void keepNeedsAFolderAndANumber() throws IOException {
+        sends(HEADER);
+
+        assertThat(saveNightly(Files.createFile(file)).err()).contains("is no folder");
+        assertThat(saveNightly(Path.of("-")).status()).isEqualTo(2);
+        assertThat(cli.run("backup", "save", folder.toString(), "--keep", "0").status())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void aRestoreWithAnOutdatedFolderReplacesRevokedTokensAndNamesTheMissingOnes() {
+        Path prod = folder.resolve("prod");
+        cli.run("setup", prod.toString(), "--node", "10.0.0.1", "--app", "orders");
+        Function<String, String> token = caller -> ConnectionFile.read(prod.resolve(caller + ".connection"))
+                .token()
+                .get();
+        String leaked = token.apply("orders");
+        String admin = token.apply("admin");
+        BackupTokens tokens = BackupTokens.newBuilder()
+                .addRevoked(AccessTokens.id(leaked))
+                .putCallers(AccessTokens.id(admin), "admin")
+                .putCallers("111111111111", "admin")
+                .putCallers("0123456789ab", "orders")
+                .putCallers("ba9876543210", "billing")
+                .build();
+        node.<SaveBackupRequest, SaveBackupResponse>streams(
+                BackupServiceGrpc.getSaveBackupMethod(), (question, answers) -> {
+                    answers.onNext(piece(BackupRecord.newBuilder().setHeader(HEADER), 0));
+                    answers.onNext(piece(
+                            BackupRecord.newBuilder().setEnd(end("").toBuilder().setTokens(tokens)), 0));
+                    answers.onCompleted();
+                });
+        cli.run("backup", "save", file.toString());
+
+        Result restore = cli.run("setup", prod.toString(), "--restore", file.toString());
+
+        assertThat(restore.err()).contains("had revoked tokens for orders.", "this folder lacks, for admin, billing.");
+        assertThat(restore.out()).contains("orders.connection").doesNotContain("keep working");
+        assertThat(token.apply("orders")).isNotEqualTo(leaked);
+        assertThat(token.apply("admin")).isEqualTo(admin);
     }
 
     @Test

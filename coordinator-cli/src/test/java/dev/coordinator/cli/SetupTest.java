@@ -2,16 +2,22 @@ package dev.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.cli.certs.AccessTokens;
 import dev.coordinator.client.ConnectionFile;
 import dev.coordinator.common.text.NodeFile;
 import dev.coordinator.common.text.PemFile;
 import dev.coordinator.common.text.RevisionHistory;
+import dev.coordinator.common.text.RevokedTokens;
 import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.PoolServiceGrpc;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
@@ -166,6 +172,99 @@ class SetupTest {
 
         assertThat(token("orders")).isNotEqualTo(leaked);
         assertThat(node("n1").access()).contains("shop-*").doesNotContain("orders/*");
+    }
+
+    @Test
+    void aRemovalMayBeRepeatedAndItsTokenReachesTheNodeFiles() throws IOException {
+        setup(CLUSTER + " --alias lb.example");
+        String removed = AccessTokens.id(token("orders"));
+        setup("--remove orders,n3,lb.example");
+        Map<Path, String> before = allFiles();
+
+        assertThat(setup("--remove orders,n3,lb.example").status()).isZero();
+
+        assertThat(allFiles()).isEqualTo(before);
+        assertThat(node("n1").revoked().ids()).containsExactly(removed);
+    }
+
+    @Test
+    void aTokenIsReplacedWithoutAGap() throws IOException {
+        setup(CLUSTER);
+        String old = AccessTokens.hash(token("orders"));
+
+        golden.check(0, setup("--new-token orders"));
+        String next = AccessTokens.hash(token("orders"));
+        assertThat(setup("--new-token orders --app orders").err()).contains("orders has got NO further token");
+
+        assertThat(node("n1").access()).contains(old, next).contains(AccessTokens.hash(token("orders")));
+        assertThat(AccessTokens.hash(token("orders"))).isEqualTo(next).isNotEqualTo(old);
+        assertThat(node("n1").revoked().ids()).isEmpty();
+
+        setup("--end-old-token *");
+
+        assertThat(node("n1").access()).contains(next).doesNotContain(old);
+        assertThat(node("n1").revoked().ids()).containsExactly(RevokedTokens.idOf(old));
+        assertThat(file("setup.json")).content().contains("\"format\": 1");
+    }
+
+    @Test
+    void anOlderInventoryBringsNoRevokedTokenBack() throws IOException {
+        setup(CLUSTER);
+        String leaked = token("orders");
+        String inventory = Files.readString(file("setup.json"));
+        setup("--remove orders --app orders");
+        Files.writeString(file("setup.json"), inventory);
+
+        assertThat(setup("").err()).contains("had revoked tokens for orders");
+
+        assertThat(token("orders")).isNotEqualTo(leaked);
+    }
+
+    private JsonObject report(String options) {
+        Result result = setup(options + " -o json");
+        assertThat(result.status()).as(result.err()).isZero();
+        return JsonParser.parseString(result.out()).getAsJsonObject();
+    }
+
+    @Test
+    void aDryRunChangesNothingAndReportsWhatTheRealOneDoes() throws IOException {
+        for (String options : List.of(
+                CLUSTER,
+                CLUSTER,
+                "--backup nightly",
+                "--node 10.0.0.4",
+                "--renew --lifetime 12h",
+                "--remove orders",
+                "--replace-ca prepare",
+                "--replace-ca prepare",
+                "--replace-ca switch",
+                "--replace-ca finish")) {
+            Map<Path, String> before = allFiles();
+
+            JsonObject expected = report(options + " --dry-run");
+
+            assertThat(allFiles()).isEqualTo(before);
+            JsonObject actual = report(options);
+            for (String field : List.of("written", "revision", "certificatesExpire", "changed")) {
+                assertThat(expected.get(field)).as("%s of %s", field, options).isEqualTo(actual.get(field));
+            }
+            assertThat(actual.get("changed").getAsBoolean())
+                    .isEqualTo(!allFiles().equals(before));
+        }
+        golden.check(0, setup("--app billing --dry-run"));
+    }
+
+    @Test
+    void aCommandWaitsForAnotherOneInItsFolder() throws IOException {
+        setup(CLUSTER);
+        Map<Path, String> before = allFiles();
+
+        try (FileChannel other = FileChannel.open(file("setup.lock"), StandardOpenOption.WRITE)) {
+            assertThat(other.lock().isValid()).isTrue();
+            golden.check(1, setup("--app billing"));
+        }
+
+        assertThat(allFiles()).isEqualTo(before);
     }
 
     @Test
@@ -342,6 +441,11 @@ class SetupTest {
             --move n1=a,n2=b,n3=c --push  | would reach no node
             --unsafe-now                  | needs --restore
             --renew --days 0              | --days
+            --renew --lifetime 10s        | --lifetime
+            --days 2 --lifetime 2d        | not both
+            --renew --renew-if-due        | can't be used with --renew
+            --new-token order             | no caller 'order'
+            --new-token * --end-old-token orders | both name orders
             """)
     void aMistakeIsNamedAndChangesNothing(String options, String message) throws IOException {
         setup(CLUSTER);

@@ -3,18 +3,25 @@ package dev.coordinator.cli.backup;
 import dev.coordinator.cli.backup.VerifiedBackup.RecordFraming;
 import dev.coordinator.cli.backup.VerifiedBackup.RecordValidator;
 import dev.coordinator.cli.command.CliCommand;
+import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.OutputTarget;
 import dev.coordinator.cli.command.ProgressBar;
 import dev.coordinator.cli.command.ReadOptions;
+import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.connection.CallResult;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.text.Formats;
+import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.v1.BackupServiceGrpc;
 import dev.coordinator.v1.ClusterServiceGrpc;
+import dev.coordinator.v1.ConfirmBackupRequest;
+import dev.coordinator.v1.ConfirmBackupResponse;
+import dev.coordinator.v1.ListVerificationKeysRequest;
 import dev.coordinator.v1.SaveBackupRequest;
 import dev.coordinator.v1.SaveBackupResponse;
-import dev.coordinator.v1.StatusRequest;
+import io.grpc.StatusRuntimeException;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -25,7 +32,11 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,16 +51,42 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "  coordctl backup save /backups/orders-monday.backup",
+            "  coordctl backup save /backups --keep 14         (for a nightly timer)",
             "  coordctl backup save - | gzip >orders-monday.backup.gz",
             "  coordctl backup save --stale emergency.backup   (without a quorum)",
         })
 public final class BackupSaveCommand extends CliCommand {
 
-    @Parameters(paramLabel = "FILE", description = "The file to create, a pipe, or - for standard output.")
+    private static final int MAX_KEPT = 100_000;
+    private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration LONGEST_MAX_AGE = Duration.ofDays(3650);
+
+    /** One missed night is no reason to warn. */
+    private static final Duration USUAL_MAX_AGE = Duration.ofDays(2);
+
+    @Parameters(
+            paramLabel = "FILE",
+            description = "The file to create, a pipe, or - for standard output. With --keep, a folder.")
     private Path file = Path.of("");
 
     @Option(names = "--force", description = "Replace the file if it exists.")
     private boolean force;
+
+    @Option(
+            names = "--keep",
+            paramLabel = "N",
+            description =
+                    "Save into the folder FILE, under a name with the time. Then delete all but the last N backups of"
+                            + " this cluster there.")
+    private @Nullable Integer keep;
+
+    @Option(
+            names = "--max-age",
+            paramLabel = "DURATION",
+            description =
+                    "Let `doctor` and an alert warn when the last backup is older than this; 0s: never. Default: 2d"
+                            + " with --keep, otherwise as before.")
+    private @Nullable Duration maxAge;
 
     @Mixin
     private final ReadOptions read = new ReadOptions();
@@ -59,19 +96,20 @@ public final class BackupSaveCommand extends CliCommand {
         OutputTarget target = new OutputTarget(context, file);
         target.requireNoTerminal();
         boolean streams = target.isStream();
+        requireValidOptions(streams);
         ProgressBar progress = new ProgressBar(context);
         try (ClusterClient cluster = context.clusterClient()) {
-            // Finds a node that responds. The stream itself has no time limit.
-            cluster.read(ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+            findRespondingNode(cluster);
             VerifiedBackup saved = streams ? stream(cluster, target, progress) : save(cluster, progress);
             progress.clear();
-            target.report(() ->
-                    printResult(saved, streams ? "Verified and sent to " + target : "Saved and verified " + file));
-            return ExitStatus.OK.code();
+            target.report(() -> printResult(
+                    saved, streams ? "Verified and sent to " + target : "Saved and verified " + saved.file()));
+            confirm(cluster);
+            return keep == null ? ExitStatus.OK.code() : prune(saved, keep).code();
         } catch (FileAlreadyExistsException exists) {
             context.printError(file
                     + (Files.isDirectory(file)
-                            ? " is a directory; choose a file name."
+                            ? " is a directory; choose a file name, or use --keep N."
                             : " already exists. Choose another name, or replace it with --force."));
             return ExitStatus.USAGE.code();
         } catch (IOException failed) {
@@ -82,6 +120,68 @@ public final class BackupSaveCommand extends CliCommand {
         } catch (RuntimeException failed) {
             progress.clear();
             throw failed;
+        }
+    }
+
+    private void requireValidOptions(boolean streams) {
+        if (keep != null) {
+            CommonOptions.requireRange("--keep", keep, 1, MAX_KEPT);
+            if (streams) {
+                throw new UsageException("--keep needs a folder, not " + file + ".");
+            }
+        }
+        if (maxAge != null) {
+            CommonOptions.requireRange("--max-age", maxAge, Duration.ZERO, LONGEST_MAX_AGE);
+        }
+    }
+
+    /**
+     * The stream itself has no time limit. This request needs no permission, because a caller may have none but that for
+     * backups.
+     */
+    private static void findRespondingNode(ClusterClient cluster) {
+        try {
+            cluster.read(
+                    ClusterServiceGrpc.getListVerificationKeysMethod(),
+                    ListVerificationKeysRequest.getDefaultInstance());
+        } catch (StatusRuntimeException rejected) {
+            // A node has responded. If it rejects this caller, the request for the backup says so.
+        }
+    }
+
+    /** The newest confirmation on any node counts, so one node is enough. Release 1.2.0 records none. */
+    private void confirm(ClusterClient cluster) {
+        ConfirmBackupRequest.Builder request = ConfirmBackupRequest.newBuilder();
+        Optional.ofNullable(maxAge)
+                .or(() -> keep == null ? Optional.empty() : Optional.of(USUAL_MAX_AGE))
+                .ifPresent(age -> request.setMaxAgeMs(age.toMillis()));
+        Collection<CallResult<ConfirmBackupResponse>> results = cluster.callEach(
+                        cluster.endpoints(),
+                        BackupServiceGrpc.getConfirmBackupMethod(),
+                        request.build(),
+                        CONFIRM_TIMEOUT)
+                .values();
+        if (request.hasMaxAgeMs()
+                && results.stream().allMatch(result -> result.response().isEmpty())) {
+            context.printError(
+                    "Warning: the backup is saved, but no node has recorded that, so its age is not watched: "
+                            + SanitizedText.of(results.iterator().next().error()) + ".");
+        }
+    }
+
+    private ExitStatus prune(VerifiedBackup saved, int kept) {
+        try {
+            new BackupFolder(file)
+                    .prune(
+                            saved.header().getClusterId(),
+                            saved.file(),
+                            kept,
+                            context.time().instant())
+                    .forEach(old -> context.printUnlessJson("Deleted " + old + "."));
+            return ExitStatus.OK;
+        } catch (IOException failed) {
+            BackupCommand.reportError(context, file, failed, " The backup is saved, but older ones were not deleted.");
+            return ExitStatus.FAILED;
         }
     }
 
@@ -99,14 +199,17 @@ public final class BackupSaveCommand extends CliCommand {
                 }
                 return writer;
             });
-            return new VerifiedBackup(file, writer.validator.requireComplete(), writer.bytes);
+            return new VerifiedBackup(
+                    file, writer.validator.requireComplete(), writer.validator.tokens(), writer.bytes);
         } catch (UncheckedIOException failed) {
             throw failed.getCause();
         }
     }
 
     private VerifiedBackup save(ClusterClient cluster, ProgressBar progress) throws IOException {
-        try (PartialFile partial = new PartialFile(file, force)) {
+        Optional<BackupFolder> folder = keep == null ? Optional.empty() : Optional.of(new BackupFolder(file));
+        try (PartialFile partial =
+                new PartialFile(folder.map(BackupFolder::unfinished).orElse(file), force)) {
             context.interrupts().onInterrupt(() -> closeQuietly(partial));
             cluster.readStream(
                     BackupServiceGrpc.getSaveBackupMethod(),
@@ -114,8 +217,15 @@ public final class BackupSaveCommand extends CliCommand {
                     () -> new BackupWriter(partial.restart(), progress));
             partial.sync();
             VerifiedBackup whole = VerifiedBackup.verify(partial.path());
-            partial.moveToTarget();
-            return new VerifiedBackup(file, whole.header(), whole.size());
+            Path saved = file;
+            if (folder.isPresent()) {
+                saved = folder.get()
+                        .fileFor(whole.header().getClusterId(), context.time().instant());
+                DurableFiles.replace(saved, partial.path());
+            } else {
+                partial.moveToTarget();
+            }
+            return new VerifiedBackup(saved, whole.header(), whole.tokens(), whole.size());
         } catch (UncheckedIOException failed) {
             throw failed.getCause();
         }

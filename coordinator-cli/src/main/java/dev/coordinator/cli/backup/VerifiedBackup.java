@@ -12,6 +12,7 @@ import dev.coordinator.v1.BackupEnd;
 import dev.coordinator.v1.BackupHeader;
 import dev.coordinator.v1.BackupRecord;
 import dev.coordinator.v1.BackupSource;
+import dev.coordinator.v1.BackupTokens;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -25,7 +26,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /** Backup file whose records and checksums were verified. */
-public record VerifiedBackup(Path file, BackupHeader header, long size) {
+public record VerifiedBackup(Path file, BackupHeader header, BackupTokens tokens, long size) {
 
     /**
      * Reads a file and verifies its checksums.
@@ -47,7 +48,7 @@ public record VerifiedBackup(Path file, BackupHeader header, long size) {
         } catch (InvalidProtocolBufferException unreadable) {
             throw RecordFraming.damaged();
         }
-        return new VerifiedBackup(file, validator.requireComplete(), Files.size(file));
+        return new VerifiedBackup(file, validator.requireComplete(), validator.tokens(), Files.size(file));
     }
 
     KeyValueList describe(ZoneId zone) {
@@ -142,6 +143,7 @@ public record VerifiedBackup(Path file, BackupHeader header, long size) {
 
         private final Hasher digest = Hashing.sha256().newHasher();
         private BackupHeader header = BackupHeader.getDefaultInstance();
+        private BackupTokens tokens = BackupTokens.getDefaultInstance();
         private long bytes;
         private boolean hasHeader;
         private boolean hasEnd;
@@ -179,6 +181,7 @@ public record VerifiedBackup(Path file, BackupHeader header, long size) {
         private void end(BackupEnd end) throws InvalidBackupException {
             require(hasHeader);
             hasEnd = true;
+            tokens = end.getTokens();
             if (end.getBytes() != bytes
                     || !end.getSha256().equals(ByteString.copyFrom(digest.hash().asBytes()))) {
                 throw new InvalidBackupException("it is damaged: the overall checksum doesn't match; use another copy");
@@ -194,6 +197,11 @@ public record VerifiedBackup(Path file, BackupHeader header, long size) {
         /** The header; the default instance before it was read. */
         BackupHeader header() {
             return header;
+        }
+
+        /** What the end says about tokens; the default instance before it was read. */
+        BackupTokens tokens() {
+            return tokens;
         }
 
         /** Returns the header of a complete backup. */

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.certs;
 
 import com.google.common.hash.Hashing;
+import dev.coordinator.common.text.RevokedTokens;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -19,6 +20,11 @@ public final class AccessTokens {
         byte[] random = new byte[RANDOM_BYTES];
         new SecureRandom().nextBytes(random);
         return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
+    }
+
+    /** The token's name among {@link RevokedTokens}. */
+    public static String id(String token) {
+        return RevokedTokens.idOf(hash(token));
     }
 
     public static String hash(String token) {

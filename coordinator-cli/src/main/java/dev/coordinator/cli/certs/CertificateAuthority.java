@@ -47,7 +47,7 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
     static final String CLIENT = "urn:coordinator:client:";
 
     /** Certificates are backdated, so that hosts whose clock is slightly behind accept a new one. */
-    private static final Duration BACKDATING = Duration.ofMinutes(5);
+    public static final Duration BACKDATING = Duration.ofMinutes(5);
 
     private static final int SERIAL_BITS = 127;
     private static final SecureRandom RANDOM = new SecureRandom();

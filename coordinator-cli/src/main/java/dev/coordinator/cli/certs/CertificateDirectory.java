@@ -118,6 +118,11 @@ public final class CertificateDirectory {
         DurableFiles.regularTarget(certificate(name));
     }
 
+    /** The first certificate in the file of this name. */
+    public X509Certificate first(String name) throws IOException {
+        return read(certificate(name));
+    }
+
     /** The distinguished name of a certificate. */
     public String subjectOf(String name) throws IOException {
         return read(certificate(name)).getSubjectX500Principal().getName();

@@ -48,6 +48,7 @@ public record DoctorReport(List<CheckFinding> entries) {
             new DoctorCheck("wall-clock", HostChecks::wallClocks),
             new DoctorCheck("certificates", HostChecks::expiry),
             new DoctorCheck("access", AccessChecks::sameRules),
+            new DoctorCheck("backup", BackupChecks::age),
             new DoctorCheck("pools-readable", PoolChecks::readability));
 
     /** A finding with the name of its check. */

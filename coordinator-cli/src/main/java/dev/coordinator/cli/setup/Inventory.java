@@ -6,11 +6,13 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParseException;
 import dev.coordinator.cli.certs.AccessTokens;
 import dev.coordinator.common.text.NodeFile.NodeLayout;
+import dev.coordinator.common.text.RevokedTokens;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,9 @@ record Inventory(
 
     /** Has sites, witnesses, moves or aliases, which release 1.1.0 would drop. */
     private static final int FORMAT_WITH_LAYOUT = 2;
+
+    /** Has a caller for backups or with two tokens, which release 1.2.0 would misread. */
+    private static final int FORMAT_WITH_NEW_CALLERS = 3;
 
     private static final int MAX_FORMER_TOKENS = 10;
     private static final int CLUSTER_ID_BYTES = 16;
@@ -145,7 +150,8 @@ record Inventory(
     enum CallerKind {
         OPERATOR("may: [administer]"),
         APPLICATION("may: [check_in, read, set_lease_ttl], instances: [\"*\"]"),
-        READER("may: [read]");
+        READER("may: [read]"),
+        BACKUP("may: [backup]");
 
         /** The part of its grant in the access file. */
         private final String grant;
@@ -155,14 +161,40 @@ record Inventory(
         }
     }
 
-    /** @param pools patterns of the pools to which its permissions apply */
-    record InventoryCaller(String name, CallerKind kind, List<String> pools, String token) {
+    /**
+     * A holder of a connection file.
+     *
+     * @param pools patterns of the pools to which its permissions apply
+     * @param oldToken stays valid beside {@code token} until the operator ends it; null: none
+     */
+    record InventoryCaller(
+            String name,
+            CallerKind kind,
+            List<String> pools,
+            String token,
+            @Nullable String oldToken) {
 
         InventoryCaller {
             Objects.requireNonNull(name);
             Objects.requireNonNull(kind);
             Objects.requireNonNull(token);
             pools = List.copyOf(pools);
+        }
+
+        /** The valid tokens, the newest first. */
+        List<String> tokens() {
+            return oldToken == null ? List.of(token) : List.of(token, oldToken);
+        }
+
+        InventoryCaller withTokens(String newToken, @Nullable String newOldToken) {
+            return new InventoryCaller(name, kind, pools, newToken, newOldToken);
+        }
+
+        /** A revoked token is replaced, and a revoked old token is dropped. */
+        private InventoryCaller without(RevokedTokens revoked) {
+            return withTokens(
+                    revoked.contains(AccessTokens.id(token)) ? AccessTokens.create() : token,
+                    oldToken == null || revoked.contains(AccessTokens.id(oldToken)) ? null : oldToken);
         }
 
         /** Omits the token, which is secret. */
@@ -189,7 +221,7 @@ record Inventory(
             String what = damaged instanceof JsonParseException ? "is not valid JSON" : "lacks a field";
             throw new IllegalArgumentException(what + ". Restore it from your backup of the folder", damaged);
         }
-        if (read.format() != FORMAT && read.format() != FORMAT_WITH_LAYOUT) {
+        if (read.format() < FORMAT || read.format() > FORMAT_WITH_NEW_CALLERS) {
             throw new IllegalArgumentException("was written by a newer release. Use that release of coordctl");
         }
         return read;
@@ -219,11 +251,13 @@ record Inventory(
                                 node.site() != null || node.witness() != null || node.formerAddresses() != null);
         List<String> former = Stream.concat(operatorTokens().stream(), formerOperatorTokens().stream())
                 .filter(token ->
-                        newCallers.stream().noneMatch(caller -> caller.token().equals(token)))
+                        newCallers.stream().noneMatch(caller -> caller.tokens().contains(token)))
                 .limit(MAX_FORMER_TOKENS)
                 .toList();
+        boolean hasNewCallers =
+                newCallers.stream().anyMatch(caller -> caller.kind() == CallerKind.BACKUP || caller.oldToken() != null);
         return new Inventory(
-                hasLayout ? FORMAT_WITH_LAYOUT : FORMAT,
+                hasNewCallers ? FORMAT_WITH_NEW_CALLERS : hasLayout ? FORMAT_WITH_LAYOUT : FORMAT,
                 id,
                 revision,
                 isEmpty() ? withAddresses(newNodes) : firstNodesAt(newNodes),
@@ -231,6 +265,32 @@ record Inventory(
                 newCallers,
                 newAliases.isEmpty() ? null : newAliases,
                 former.isEmpty() ? null : former);
+    }
+
+    /** Gives a new token to each caller whose token is revoked. */
+    Inventory without(RevokedTokens revoked) {
+        List<InventoryCaller> cleaned =
+                callers.stream().map(caller -> caller.without(revoked)).toList();
+        return cleaned.equals(callers) ? this : with(clusterId, nodes, cleaned, allAliases());
+    }
+
+    /** The ids of all valid tokens, as {@link RevokedTokens} names them. */
+    Set<String> tokenIds() {
+        return callers.stream()
+                .flatMap(caller -> caller.tokens().stream())
+                .map(AccessTokens::id)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** All that {@code --remove} can name. */
+    Set<String> names() {
+        return Stream.of(
+                        nodes.stream().map(InventoryNode::name),
+                        callers.stream().map(InventoryCaller::name),
+                        allAliases().stream()
+                                .flatMap(alias -> Stream.of(alias, alias.substring(alias.indexOf('=') + 1))))
+                .flatMap(names -> names)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** After a restore: all nodes create the new cluster together, also those that had joined the old one. */
@@ -266,7 +326,7 @@ record Inventory(
     List<String> operatorTokens() {
         return callers.stream()
                 .filter(caller -> caller.kind() == CallerKind.OPERATOR)
-                .map(InventoryCaller::token)
+                .flatMap(caller -> caller.tokens().stream())
                 .toList();
     }
 
@@ -331,8 +391,10 @@ record Inventory(
     /** The access file of the nodes. */
     String accessRules() {
         Stream<String> principals = callers.stream()
-                .map(each -> "  - name: \"%s\"\n    tokens:\n      - hash: %s\n"
-                        .formatted(each.name(), AccessTokens.hash(each.token())));
+                .map(each -> "  - name: \"%s\"\n    tokens:\n".formatted(each.name())
+                        + each.tokens().stream()
+                                .map(token -> "      - hash: " + AccessTokens.hash(token) + "\n")
+                                .collect(Collectors.joining()));
         Stream<String> grants = callers.stream()
                 .map(each -> "  - {to: [\"%s\"], pools: [\"%s\"], %s}\n"
                         .formatted(each.name(), String.join("\", \"", each.pools()), each.kind().grant));

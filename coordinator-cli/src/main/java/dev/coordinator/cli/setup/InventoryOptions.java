@@ -24,6 +24,7 @@ final class InventoryOptions {
     static final String FIRST_OPERATOR = "admin";
 
     private static final int MAX_NODES = 9;
+    private static final String ALL_CALLERS = "*";
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
     private static final Pattern YAML_WORD = Pattern.compile("(?i)true|yes|on|false|no|off|none|null");
     private static final Pattern POOLS = Pattern.compile("[A-Za-z0-9._:/*-]{1,253}");
@@ -57,11 +58,34 @@ final class InventoryOptions {
     private List<String> readers = List.of();
 
     @Option(
+            names = "--backup",
+            paramLabel = "NAME",
+            order = 4,
+            description = "Add a caller that may only save backups. May be repeated.")
+    private List<String> backupSavers = List.of();
+
+    @Option(
+            names = "--new-token",
+            paramLabel = "NAME",
+            order = 5,
+            description = "Give a caller a new token, or all callers with '*'. The old one stays valid until"
+                    + " --end-old-token. May be repeated.")
+    private List<String> withNewToken = List.of();
+
+    @Option(
+            names = "--end-old-token",
+            paramLabel = "NAME",
+            order = 5,
+            description =
+                    "Revoke the token that --new-token has replaced, also of all callers with '*'. May be repeated.")
+    private List<String> withEndedToken = List.of();
+
+    @Option(
             names = "--remove",
             paramLabel = "NAME",
             order = 5,
             description =
-                    "Remove a node, a caller or an alias. To replace a caller's token, remove and add it in one command."
+                    "Remove a node, a caller or an alias. To revoke a leaked token at once, remove and add its caller in one command."
                             + " May be repeated.")
     private List<String> removed = List.of();
 
@@ -75,9 +99,10 @@ final class InventoryOptions {
     /**
      * Returns the inventory with these changes, in the same revision. What it has already stays as it is.
      *
+     * @param removedEarlier names that it is no mistake to remove again
      * @throws UsageException if an option is invalid, or contradicts the inventory
      */
-    Inventory applyTo(Inventory before, Optional<String> restoredId) {
+    Inventory applyTo(Inventory before, Optional<String> restoredId, Set<String> removedEarlier) {
         Map<String, InventoryNode> newNodes = new LinkedHashMap<>();
         Map<String, InventoryCaller> newCallers = new LinkedHashMap<>();
         before.nodes().forEach(node -> newNodes.put(node.name(), node));
@@ -88,7 +113,7 @@ final class InventoryOptions {
                     || (newCallers.remove(name) != null)
                     || aliases.removeIf(alias -> alias.equals(name) || alias.endsWith("=" + name));
             aliases.removeIf(alias -> alias.startsWith(name + "="));
-            if (!isKnown) {
+            if (!isKnown && !removedEarlier.contains(name)) {
                 throw new UsageException("--remove: there is no node or caller '" + name + "'.");
             }
         }
@@ -100,6 +125,9 @@ final class InventoryOptions {
         applications.forEach(text -> addApplications(text, before, newCallers));
         split(readers)
                 .forEach(name -> addCaller("--reader", name, CallerKind.READER, Optional.empty(), before, newCallers));
+        split(backupSavers)
+                .forEach(name -> addCaller("--backup", name, CallerKind.BACKUP, Optional.empty(), before, newCallers));
+        replaceTokens(before, newCallers);
         requireComplete(newNodes, newCallers);
         if (clusterId != null && !clusterId.matches("[A-Za-z0-9_-]{1,64}")) {
             throw new UsageException(
@@ -115,13 +143,52 @@ final class InventoryOptions {
                 List.copyOf(aliases));
     }
 
+    /** A caller gets no third token, so that it is safe to repeat a command whose push has failed. */
+    private void replaceTokens(Inventory before, Map<String, InventoryCaller> callers) {
+        Set<String> inUse = before.tokenIds();
+        List<String> ended = callersNamed("--end-old-token", withEndedToken, callers);
+        for (String name : callersNamed("--new-token", withNewToken, callers)) {
+            if (ended.contains(name)) {
+                throw new UsageException("--new-token and --end-old-token both name " + name + ". Hand out its new"
+                        + " connection file between the two.");
+            }
+            callers.computeIfPresent(
+                    name,
+                    (same, caller) -> caller.oldToken() == null && inUse.contains(AccessTokens.id(caller.token()))
+                            ? caller.withTokens(AccessTokens.create(), caller.token())
+                            : caller);
+        }
+        ended.forEach(
+                name -> callers.computeIfPresent(name, (same, caller) -> caller.withTokens(caller.token(), null)));
+    }
+
+    private static List<String> callersNamed(String option, List<String> values, Map<String, InventoryCaller> callers) {
+        List<String> names = split(values);
+        for (String name : names) {
+            if (!name.equals(ALL_CALLERS) && !callers.containsKey(name)) {
+                throw new UsageException(option + ": there is no caller '" + name + "'.");
+            }
+        }
+        return names.contains(ALL_CALLERS) ? List.copyOf(callers.keySet()) : names;
+    }
+
     boolean namesClusterId() {
         return clusterId != null;
     }
 
     /** What is allowed, but probably not meant. */
     List<String> warnings(Inventory before, Inventory after) {
-        return nodes.warnings(before, after);
+        List<String> warnings = new ArrayList<>(nodes.warnings(before, after));
+        List<String> asked = split(withNewToken);
+        for (InventoryCaller caller : after.callers()) {
+            if ((asked.contains(ALL_CALLERS) || asked.contains(caller.name()))
+                    && before.caller(caller.name()).filter(caller::equals).isPresent()) {
+                warnings.add(
+                        "Warning: " + caller.name() + " has got NO further token, because its last replacement is not"
+                                + " finished. For another one, first use --end-old-token " + caller.name() + ".");
+            }
+        }
+        return warnings;
     }
 
     private static void requireComplete(Map<String, InventoryNode> nodes, Map<String, InventoryCaller> callers) {
@@ -191,7 +258,8 @@ final class InventoryOptions {
                                         .filter(caller -> caller.kind() == kind)
                                         .map(InventoryCaller::pools))
                                 .orElse(usual),
-                        existing.map(InventoryCaller::token).orElseGet(AccessTokens::create)));
+                        existing.map(InventoryCaller::token).orElseGet(AccessTokens::create),
+                        existing.map(InventoryCaller::oldToken).orElse(null)));
     }
 
     static String name(String option, String name) {

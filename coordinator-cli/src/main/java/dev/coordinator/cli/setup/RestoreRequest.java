@@ -4,11 +4,17 @@ import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import dev.coordinator.cli.backup.VerifiedBackup;
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.common.text.RestoreDigest;
+import dev.coordinator.common.text.RevokedTokens;
+import dev.coordinator.v1.BackupTokens;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -46,8 +52,39 @@ final class RestoreRequest {
         return (epochFloor == 0 ? "" : " --epoch-floor " + epochFloor) + (unsafeNow ? " --unsafe-now" : "");
     }
 
-    /** Verifies the backup, and returns the id of the restored cluster; empty without {@code --restore}. */
-    Optional<String> newClusterId(long nowMillis) throws IOException {
+    /**
+     * A verified backup.
+     *
+     * @param clusterId of the restored cluster
+     * @param tokens as the old cluster had them when the backup was saved
+     */
+    record PreparedRestore(String clusterId, BackupTokens tokens) {
+
+        /**
+         * What the operator must do if the folder is older than the backup.
+         *
+         * @param replaced the callers whose revoked tokens were replaced; they have their own warning
+         */
+        List<String> warnings(Inventory inventory, RevokedTokens revoked, List<String> replaced) {
+            Set<String> known = inventory.tokenIds();
+            Set<String> missing = new TreeSet<>();
+            tokens.getCallersMap().forEach((id, name) -> {
+                if (!known.contains(id) && !revoked.contains(id) && !replaced.contains(name)) {
+                    missing.add(name);
+                }
+            });
+            return missing.isEmpty()
+                    ? List.of()
+                    : List.of("Warning: the old cluster had tokens that this folder lacks, for "
+                            + SanitizedText.of(String.join(", ", missing))
+                            + ". Their connection files stop working. If you"
+                            + " have a newer copy of the folder, use that. Otherwise add each missing caller, for example with"
+                            + " --app NAME, and hand out the files of this folder to all of them.");
+        }
+    }
+
+    /** Verifies the backup; empty without {@code --restore}. */
+    Optional<PreparedRestore> prepare(long nowMillis) throws IOException {
         if (backup == null) {
             if (!installOptions().isEmpty()) {
                 throw new UsageException(installOptions().strip() + " needs --restore BACKUP.");
@@ -57,14 +94,16 @@ final class RestoreRequest {
         if (epochFloor < 0) {
             throw new UsageException("--epoch-floor must be at least 0, not " + epochFloor + ".");
         }
+        BackupTokens tokens;
         try {
-            VerifiedBackup unused = VerifiedBackup.verify(backup);
+            tokens = VerifiedBackup.verify(backup).tokens();
         } catch (IOException unusable) {
             throw new IOException(backup + ": " + TextFiles.reason(unusable), unusable);
         }
         String fingerprint =
                 MoreFiles.asByteSource(backup).hash(Hashing.sha256()).toString();
-        return Optional.of(
-                "restored-" + nowMillis + "-" + RestoreDigest.of(fingerprint, nowMillis, epochFloor, unsafeNow));
+        return Optional.of(new PreparedRestore(
+                "restored-" + nowMillis + "-" + RestoreDigest.of(fingerprint, nowMillis, epochFloor, unsafeNow),
+                tokens));
     }
 }

@@ -1,185 +1,64 @@
 package dev.coordinator.cli.setup;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Struct;
-import com.google.protobuf.util.Values;
 import dev.coordinator.cli.command.CommandContext;
-import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.connection.CallResult;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.FailedAttempt;
 import dev.coordinator.cli.setup.Inventory.InventoryNode;
-import dev.coordinator.cli.text.JsonObjectBuilder;
-import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Style;
+import dev.coordinator.cli.setup.NodeResult.PushVerdict;
+import dev.coordinator.cli.setup.NodeResult.PushedNode;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.internal.ErrorDetails;
-import dev.coordinator.client.tls.ClientTls;
-import dev.coordinator.client.token.ClientToken;
 import dev.coordinator.v1.PushRevisionRequest;
 import dev.coordinator.v1.PushRevisionResponse;
-import dev.coordinator.v1.SetupServiceGrpc;
-import io.grpc.ChannelCredentials;
+import dev.coordinator.v1.PushTarget;
 import io.grpc.Status;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Delivery of the folder's revision to running nodes. All nodes check it first, so that a refusal changes none of them.
- * Then they install it in the order of their names, so that of two operators at the same time, one loses at the first.
+ * Delivery of a revision to running nodes. All nodes check it first, so that a refusal changes none of them. Then they
+ * install it in the order of their names, so that of two operators at the same time, one loses at the first.
+ *
+ * <p>The folder only says where to begin. Each node responds with the cluster's list of nodes, and a push is complete when
+ * every node on the newest list has confirmed it.
  */
 final class RevisionPush {
 
+    private static final int MAX_ROUNDS = 3;
+    private static final Duration BUSY_DELAY = Duration.ofMillis(250);
+
     private final CommandContext context;
+    private final PushTransport transport;
     private final SetupFolder folder;
     private final Inventory inventory;
     private final ByteString signed;
-    private final ChannelCredentials credentials;
     private final List<String> tokens;
 
-    /** What a node has responded. */
-    enum PushVerdict {
-        CONFIRMED,
-        /** It would accept the revision, but was not asked to install it. */
-        UNCHANGED,
-        /** It doesn't respond. */
-        MISSING,
-        /** It takes no revisions. */
-        UNABLE,
-        /** No node should get this revision. */
-        REFUSED
-    }
+    /** The token that each node has accepted last. It is tried first, so that the audit log has no needless failure. */
+    private final Map<String, String> acceptedTokens = new HashMap<>();
 
-    /**
-     * The result for one node.
-     *
-     * @param token that the node has accepted
-     * @param error empty if it has accepted the revision
-     */
-    record NodeResult(
-            InventoryNode node, PushVerdict verdict, PushRevisionResponse response, String token, String error) {
-
-        private NodeResult as(PushVerdict other) {
-            return new NodeResult(node, other, response, token, error);
-        }
-
-        private String text() {
-            String changes = String.join(", ", response.getChangesList());
-            return switch (verdict) {
-                case CONFIRMED -> "confirmed: " + (changes.isEmpty() ? "no caller or certificate changes" : changes);
-                case UNCHANGED -> "not changed";
-                case MISSING, UNABLE -> "NOT confirmed: " + error;
-                case REFUSED -> "refused: " + error;
-            };
-        }
-
-        /** Omits the token. */
-        @Override
-        public String toString() {
-            return node.name() + " " + verdict;
-        }
-    }
-
-    /** The results of all nodes. */
-    record PushReport(int revision, List<NodeResult> results) {
-
-        boolean isComplete() {
-            return results.stream().allMatch(result -> result.verdict() == PushVerdict.CONFIRMED);
-        }
-
-        boolean hasReachedAny() {
-            return !names(PushVerdict.CONFIRMED).isEmpty();
-        }
-
-        ExitStatus status() {
-            if (!names(PushVerdict.REFUSED).isEmpty()
-                    || !names(PushVerdict.UNABLE).isEmpty()) {
-                return ExitStatus.PRECONDITION;
-            }
-            return isComplete() ? ExitStatus.OK : ExitStatus.UNAVAILABLE;
-        }
-
-        private String names(PushVerdict verdict) {
-            return results.stream()
-                    .filter(result -> result.verdict() == verdict)
-                    .map(result -> result.node().name())
-                    .collect(Collectors.joining(", "));
-        }
-
-        void print(CommandContext context) {
-            context.print(List.of("", "Revision " + revision + ":"));
-            results.forEach(result -> context.print(context.layout()
-                    .hanging("  " + result.node().name() + "  ", SanitizedText.of(result.text()), Style.PLAIN)));
-        }
-
-        /** Empty if all nodes have confirmed. */
-        Optional<String> error(String command) {
-            if (isComplete()) {
-                return Optional.empty();
-            }
-            if (!names(PushVerdict.REFUSED).isEmpty()) {
-                return Optional.of(names(PushVerdict.REFUSED) + " refused revision " + revision + ". "
-                        + (hasReachedAny()
-                                ? "Only " + names(PushVerdict.CONFIRMED) + " installed it."
-                                : "No node was changed.")
-                        + adviceIfOthersAccept(command));
-            }
-            if (!hasReachedAny()) {
-                return Optional.of((names(PushVerdict.UNCHANGED).isEmpty()
-                                ? "No node has confirmed revision " + revision + "."
-                                : "No node was changed, because this step of replacing the CA needs all of them."
-                                        + " If a change can't wait for that, install the node files on the running nodes.")
-                        + " To try again: " + command);
-            }
-            String missing = names(PushVerdict.MISSING);
-            return Optional.of("Not all nodes have confirmed revision " + revision + "."
-                    + (missing.isEmpty() ? "" : " The other nodes pass it on to " + missing + " as soon as they can.")
-                    + " To check: " + command);
-        }
-
-        /** Only the operator knows which of two copies of the folder is right. */
-        private String adviceIfOthersAccept(String command) {
-            String accepting = names(PushVerdict.UNCHANGED);
-            return accepting.isEmpty() && !hasReachedAny()
-                    ? ""
-                    : (accepting.isEmpty() ? "" : " " + accepting + " would accept it.")
-                            + " If this copy of the folder is the right one, and another copy has changed "
-                            + names(PushVerdict.REFUSED)
-                            + ", keep this copy. Run there: sudo coordinator-server install"
-                            + " NODE.node --overwrite. Then: " + command;
-        }
-
-        List<Struct> json() {
-            return results.stream()
-                    .map(result -> new JsonObjectBuilder()
-                            .with("node", result.node().name())
-                            .with("confirmed", result.verdict() == PushVerdict.CONFIRMED)
-                            .with(
-                                    "changes",
-                                    Values.of(result.response().getChangesList().stream()
-                                            .map(Values::of)
-                                            .toList()))
-                            .with("error", result.error())
-                            .build())
-                    .toList();
-        }
-    }
-
-    /** Signs the revision that the folder has. */
-    RevisionPush(CommandContext context, SetupFolder folder, Inventory inventory)
+    /** Signs the revision. */
+    RevisionPush(CommandContext context, PushTransport transport, SetupFolder folder, FolderRevision revision)
             throws IOException, GeneralSecurityException {
         this.context = context;
+        this.transport = transport;
         this.folder = folder;
-        this.inventory = inventory;
-        this.signed =
-                folder.sign(inventory, context.userAtHost(), context.time().instant());
-        this.credentials = ClientTls.trustingPem(folder.trustedCas()).credentials();
+        this.inventory = revision.inventory();
+        this.signed = folder.sign(revision, context.userAtHost(), context.time().instant());
         // The caller's own token first, so that the audit log names the right person.
         List<String> known = Stream.concat(
                         inventory.operatorTokens().stream(), inventory.formerOperatorTokens().stream())
@@ -191,100 +70,193 @@ final class RevisionPush {
 
     /** Returns the nodes that don't have this revision with its certificates, or can't say so. Changes nothing. */
     List<String> nodesThatLag(List<InventoryNode> nodes) throws IOException {
-        return check(nodes).stream()
+        return check(nodes, true).results().stream()
+                .filter(result -> result.verdict() != PushVerdict.NO_MEMBER)
                 .filter(result -> result.verdict() != PushVerdict.UNCHANGED
                         || result.response().getChangesCount() > 0)
                 .map(result -> result.node().name() + (result.error().isEmpty() ? "" : " (" + result.error() + ")"))
                 .toList();
     }
 
-    PushReport pushTo(List<InventoryNode> nodes) throws IOException {
-        List<NodeResult> checked = check(nodes);
-        boolean needsAll = checked.stream().anyMatch(result -> result.response().getNeedsAllNodes());
-        boolean isStopped = checked.stream()
-                .anyMatch(result -> result.verdict() == PushVerdict.REFUSED
-                        || (needsAll && result.verdict() != PushVerdict.UNCHANGED));
-        List<NodeResult> results = new ArrayList<>();
-        for (NodeResult result : checked) {
-            if (isStopped || result.verdict() != PushVerdict.UNCHANGED) {
-                results.add(result);
-                continue;
-            }
-            // Another node may have passed the revision on meanwhile. Then only the new tokens work.
-            NodeResult installed = call(
-                    result.node(),
-                    Stream.concat(Stream.of(result.token()), tokens.stream())
-                            .distinct()
-                            .toList(),
-                    false);
-            isStopped = installed.verdict() == PushVerdict.REFUSED;
-            results.add(installed.verdict() == PushVerdict.UNCHANGED ? result.as(PushVerdict.CONFIRMED) : installed);
-        }
-        return new PushReport(inventory.revision(), results);
-    }
-
-    private List<NodeResult> check(List<InventoryNode> nodes) throws IOException {
-        List<NodeResult> results = new ArrayList<>();
+    /**
+     * Asks these nodes, and the others that they name, whether they would accept the revision. Changes nothing.
+     *
+     * @param isForCertificates whether a node must get its certificate too, which the folder can't give to one that it lacks
+     */
+    PushReport check(List<InventoryNode> nodes, boolean isForCertificates) throws IOException {
+        SortedMap<String, NodeResult> results = new TreeMap<>();
         for (InventoryNode node :
                 nodes.stream().sorted(Comparator.comparing(InventoryNode::name)).toList()) {
-            results.add(call(node, tokens, true));
+            results.put(node.name(), call(new PushedNode(node.name(), node.api(), true), true));
         }
-        return results;
+        // A node that the folder lacks may know a newer list.
+        for (int round = 0; round < MAX_ROUNDS; round++) {
+            for (PushTarget member : newestMembers(results.values())) {
+                if (isUnasked(member, results.get(member.getNodeId()))) {
+                    results.put(member.getNodeId(), checkOutsideFolder(member, isForCertificates));
+                }
+            }
+        }
+        List<PushTarget> members = newestMembers(results.values());
+        List<NodeResult> counted = results.values().stream()
+                .map(result -> result.verdict() == PushVerdict.UNCHANGED || mayBeMember(result, members)
+                        ? result
+                        : result.as(PushVerdict.NO_MEMBER))
+                .toList();
+        return new PushReport(inventory.revision(), true, counted);
     }
 
-    private NodeResult call(InventoryNode node, List<String> candidates, boolean isDryRun) throws IOException {
+    /** A node that doesn't respond at the folder's address may have moved. */
+    private static boolean isUnasked(PushTarget member, @Nullable NodeResult known) {
+        return known == null
+                || (known.verdict() == PushVerdict.MISSING
+                        && !known.node().address().equals(member.getApiAddress()));
+    }
+
+    private NodeResult checkOutsideFolder(PushTarget member, boolean isForCertificates) throws IOException {
+        NodeResult result = call(new PushedNode(member.getNodeId(), member.getApiAddress(), false), true);
+        return isForCertificates && result.verdict() == PushVerdict.UNCHANGED
+                ? new NodeResult(
+                        result.node(),
+                        PushVerdict.UNABLE,
+                        result.response(),
+                        "the cluster has this node at " + member.getApiAddress()
+                                + ", but this folder has no certificate for that")
+                : result;
+    }
+
+    /** Nodes of release 1.2.0 name no members. All nodes of the folder then count. */
+    private static boolean mayBeMember(NodeResult result, List<PushTarget> members) {
+        return members.isEmpty()
+                || members.stream()
+                        .anyMatch(member ->
+                                member.getNodeId().equals(result.node().name()));
+    }
+
+    /** The nodes on the newest list that any of these has responded with. */
+    private static List<PushTarget> newestMembers(Collection<NodeResult> results) {
+        long newest = results.stream()
+                .mapToLong(result -> result.response().getRosterVersion())
+                .max()
+                .orElse(0);
+        return results.stream()
+                .map(NodeResult::response)
+                .filter(response -> response.getRosterVersion() == newest)
+                .flatMap(response -> response.getMembersList().stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Installs the revision on the nodes that have passed the {@link #check}, unless one of them has stopped it. */
+    PushReport install(PushReport checked) throws IOException {
+        boolean needsAll =
+                checked.results().stream().anyMatch(result -> result.response().getNeedsAllNodes());
+        boolean isStopped = (needsAll && !checked.isComplete())
+                || checked.results().stream().anyMatch(RevisionPush::stopsThePush);
+        SortedMap<String, NodeResult> results = new TreeMap<>();
+        List<NodeResult> responses = new ArrayList<>(checked.results());
+        for (NodeResult result : checked.results()) {
+            NodeResult outcome = result;
+            if (!isStopped && result.verdict() == PushVerdict.UNCHANGED) {
+                NodeResult installed = call(result.node(), false);
+                responses.add(installed);
+                isStopped = stopsThePush(installed);
+                outcome = installed.verdict() == PushVerdict.UNCHANGED ? confirmed(result, installed) : installed;
+            }
+            results.put(result.node().name(), outcome);
+        }
+        newestMembers(responses).forEach(member -> requireSameNode(member, results));
+        return new PushReport(inventory.revision(), false, List.copyOf(results.values()));
+    }
+
+    /** Another push has won, or may be winning. A node that is broken must not keep a revocation from the others. */
+    private static boolean stopsThePush(NodeResult result) {
+        return result.verdict() == PushVerdict.REFUSED || result.verdict() == PushVerdict.BUSY;
+    }
+
+    /** Reports the changes of the check, because another node may have passed the revision on since. */
+    private static NodeResult confirmed(NodeResult checked, NodeResult installed) {
+        PushRevisionResponse response = checked.response().toBuilder()
+                .setStorageId(installed.response().getStorageId())
+                .build();
+        return new NodeResult(checked.node(), PushVerdict.CONFIRMED, response, "");
+    }
+
+    /** A node that has joined meanwhile, also in place of another one, may have joined before the others had the revision. */
+    private static void requireSameNode(PushTarget member, Map<String, NodeResult> results) {
+        NodeResult known = results.get(member.getNodeId());
+        int storageId = known == null ? 0 : known.response().getStorageId();
+        boolean isOtherNode = storageId != 0 && storageId != member.getStorageId();
+        if (known == null || known.verdict() == PushVerdict.NO_MEMBER || isOtherNode) {
+            PushedNode node = new PushedNode(member.getNodeId(), member.getApiAddress(), false);
+            results.put(node.name(), NodeResult.failed(node, PushVerdict.MISSING, "it has joined during this push"));
+        }
+    }
+
+    /** Waits for a node that works on another push. It is alive, and may refuse this revision after that one. */
+    private NodeResult call(PushedNode node, boolean isDryRun) throws IOException {
         PushRevisionRequest request = PushRevisionRequest.newBuilder()
                 .setNodeId(node.name())
                 .setRevision(inventory.revision())
                 .setSignedRevision(signed)
-                .setPrivateKey(folder.privateKey(node))
+                .setPrivateKey(
+                        node.isInFolder()
+                                ? folder.privateKey(inventory.node(node.name()).orElseThrow())
+                                : "")
                 .setOperatorToken(inventory.operatorTokens().get(0))
                 .setDryRun(isDryRun)
                 .setRequestedBy(context.userAtHost())
                 .build();
-        Endpoint endpoint = Endpoint.parse(node.api());
+        long start = context.time().nanoTime();
+        NodeResult result = callOnce(node, request);
+        while (result.verdict() == PushVerdict.BUSY
+                && context.time().since(start).compareTo(context.timeout()) < 0
+                && ClusterClient.sleep(context.time(), BUSY_DELAY)) {
+            result = callOnce(node, request);
+        }
+        return result;
+    }
+
+    /** Tries all tokens, because the node has either the operators of this revision or those of an earlier one. */
+    private NodeResult callOnce(PushedNode node, PushRevisionRequest request) {
+        List<String> candidates = Stream.concat(Stream.ofNullable(acceptedTokens.get(node.name())), tokens.stream())
+                .distinct()
+                .toList();
         for (String token : candidates) {
-            try (ClusterClient client = new ClusterClient(
-                    context.time(),
-                    List.of(endpoint),
-                    context.timeout(),
-                    () -> credentials,
-                    Optional.of(ClientToken.from(() -> token)))) {
-                CallResult<PushRevisionResponse> result =
-                        client.callNode(endpoint, SetupServiceGrpc.getPushRevisionMethod(), request, context.timeout());
-                if (result.response().isPresent()) {
-                    return new NodeResult(
-                            node, PushVerdict.UNCHANGED, result.response().get(), token, "");
-                }
-                if (!result.failure().orElseThrow().isDenied()) {
-                    return failed(node, result.failure().orElseThrow());
-                }
+            CallResult<PushRevisionResponse> result = transport.send(Endpoint.parse(node.address()), token, request);
+            Optional<FailedAttempt> failure = result.failure();
+            if (failure.isEmpty()) {
+                acceptedTokens.put(node.name(), token);
+                return new NodeResult(node, PushVerdict.UNCHANGED, result.orThrow(), "");
+            }
+            if (!failure.get().isDenied()) {
+                return failed(node, failure.get());
             }
         }
-        return failed(
+        return NodeResult.failed(
                 node,
                 PushVerdict.REFUSED,
                 "it knows no operator of this folder. If another copy of the folder has changed the cluster, replace"
                         + " this copy with that one, and repeat your change there");
     }
 
-    private static NodeResult failed(InventoryNode node, FailedAttempt attempt) {
+    private static NodeResult failed(PushedNode node, FailedAttempt attempt) {
         Status status = attempt.failure().getStatus();
         String reason = ErrorDetails.of(attempt.failure()).reason();
         String install = ". Install " + node.name() + ".node on its machine";
         if (status.getCode() == Status.Code.FAILED_PRECONDITION) {
             PushVerdict verdict = reason.equals("REVISION_REFUSED") ? PushVerdict.REFUSED : PushVerdict.UNABLE;
-            return failed(node, verdict, String.valueOf(status.getDescription()));
+            return NodeResult.failed(node, verdict, String.valueOf(status.getDescription()));
+        }
+        if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED) {
+            return NodeResult.failed(node, PushVerdict.BUSY, attempt.description());
         }
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-            return failed(node, PushVerdict.UNABLE, "its release has no --push" + install + ", or upgrade it");
+            return NodeResult.failed(
+                    node, PushVerdict.UNABLE, "its release has no --push" + install + ", or upgrade it");
         }
         return attempt.isTlsFailure()
-                ? failed(node, PushVerdict.UNABLE, attempt.description() + install)
-                : failed(node, PushVerdict.MISSING, attempt.description());
-    }
-
-    private static NodeResult failed(InventoryNode node, PushVerdict verdict, String error) {
-        return new NodeResult(node, verdict, PushRevisionResponse.getDefaultInstance(), "", error);
+                ? NodeResult.failed(node, PushVerdict.UNABLE, attempt.description() + install)
+                : NodeResult.failed(node, PushVerdict.MISSING, attempt.description());
     }
 }

@@ -1,19 +1,19 @@
 package dev.coordinator.cli.setup;
 
-import com.google.protobuf.util.Values;
+import com.google.common.annotations.VisibleForTesting;
 import dev.coordinator.cli.certs.CertificateAuthority;
 import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.CommonOptions;
+import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.setup.CaReplacement.CaStep;
+import dev.coordinator.cli.setup.CertificateOptions.RenewalPlan;
+import dev.coordinator.cli.setup.Inventory.InventoryCaller;
 import dev.coordinator.cli.setup.Inventory.InventoryNode;
-import dev.coordinator.cli.setup.RevisionPush.PushReport;
-import dev.coordinator.cli.setup.SetupFolder.WrittenRevision;
-import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.JsonObjectBuilder;
+import dev.coordinator.cli.setup.RestoreRequest.PreparedRestore;
 import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.common.text.RevisionHistory;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -21,10 +21,12 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,15 +49,17 @@ import picocli.CommandLine.Parameters;
             "  coordctl setup prod --node 10.0.0.1,10.0.0.2,10.0.0.3 --app orders",
             "  coordctl setup prod --app billing --push",
             "  coordctl setup prod --remove orders --app orders --push",
-            "  coordctl setup prod --renew --push",
+            "  coordctl setup prod --new-token orders --push",
+            "  coordctl setup prod --renew-if-due",
             "",
             "Keep the folder secret, and back it up: it has the CA's key and all tokens.",
             "",
-            "Exit status of --push: 4 if a node doesn't respond, 5 if one refuses.",
+            "Exit status of --push: 4 if a node doesn't respond or is busy, 5 if one refuses.",
         })
 public final class SetupCommand extends CliCommand {
 
-    private static final int MAX_DAYS = 3650;
+    /** Stands for the certificates that a dry run doesn't issue, so that its revision gets a new number too. */
+    private static final String UNISSUED = "certificates of a dry run";
 
     @Parameters(paramLabel = "DIR", description = "Folder of the cluster's files; created if it does not exist.")
     private Path path = Path.of("");
@@ -63,15 +67,8 @@ public final class SetupCommand extends CliCommand {
     @Mixin
     private final InventoryOptions changes = new InventoryOptions();
 
-    @Option(names = "--renew", order = 6, description = "Issue new certificates for all nodes.")
-    private boolean renews;
-
-    @Option(
-            names = "--days",
-            paramLabel = "N",
-            order = 7,
-            description = "Validity of new certificates in days. Default: ${DEFAULT-VALUE}.")
-    private int days = 365;
+    @Mixin
+    private final CertificateOptions certificates = new CertificateOptions();
 
     @Option(
             names = "--push",
@@ -81,11 +78,10 @@ public final class SetupCommand extends CliCommand {
     private boolean pushes;
 
     @Option(
-            names = "--replace-ca",
-            paramLabel = "STEP",
-            order = 24,
-            description = "Replace the CA without downtime. The steps are prepare, switch and finish.")
-    private @Nullable String caStep;
+            names = "--dry-run",
+            order = 9,
+            description = "Say what would change, but change nothing. With --push, the nodes check the change too.")
+    private boolean isDryRun;
 
     @Mixin
     private final RestoreRequest restore = new RestoreRequest();
@@ -97,15 +93,54 @@ public final class SetupCommand extends CliCommand {
                     + " have put into DIR.")
     private boolean rebuilds;
 
+    private final BiFunction<CommandContext, String, PushTransport> transports;
+
+    public SetupCommand() {
+        this(PushTransport::overTls);
+    }
+
+    /** @param transports creates one that trusts the given CAs */
+    @VisibleForTesting
+    SetupCommand(BiFunction<CommandContext, String, PushTransport> transports) {
+        this.transports = transports;
+    }
+
+    /**
+     * A change that has passed all checks of the folder and the options.
+     *
+     * @param before the folder as it is, with the revocations of a restored backup
+     * @param changed the new inventory, without its number
+     * @param running the nodes that a push can reach at the addresses of the folder
+     * @param toCertify the nodes that get a new certificate
+     * @param warnings about tokens that stop working
+     */
+    private record SetupPlan(
+            FolderRevision before,
+            Inventory changed,
+            List<InventoryNode> running,
+            List<InventoryNode> toCertify,
+            RenewalPlan renewal,
+            List<String> warnings) {}
+
     @Override
+    @SuppressWarnings("try") // The lock is only held.
     public Integer call() {
         context.validateOutputFormat();
-        CommonOptions.requireRange("--days", days, 1, MAX_DAYS);
+        certificates.validate();
         if (path.toString().equals("-") || (Files.exists(path) && !Files.isDirectory(path))) {
             throw new UsageException("DIR must be a folder, not '" + path + "'.");
         }
+        SetupFolder folder = new SetupFolder(path);
         try {
-            return setUp(new SetupFolder(path)).code();
+            if (isDryRun) {
+                return preview(folder, plan(folder)).code();
+            }
+            if (!folder.hasInventory()) {
+                SetupPlan unused = plan(folder); // A mistake must leave no folder and no lock behind.
+            }
+            try (Closeable unused = FolderLock.acquire(path, context.time(), context::printNotice)) {
+                return apply(folder, plan(folder)).code();
+            }
         } catch (FileSystemException failed) {
             context.printError(failed.getFile() + ": " + TextFiles.reason(failed) + ".");
         } catch (IOException | GeneralSecurityException failed) {
@@ -114,64 +149,57 @@ public final class SetupCommand extends CliCommand {
         return ExitStatus.FAILED.code();
     }
 
-    private ExitStatus setUp(SetupFolder folder) throws IOException, GeneralSecurityException {
-        Optional<CaStep> step = Optional.ofNullable(caStep).map(CaStep::parse);
+    private boolean connects() {
+        return pushes || certificates.renewsIfDue();
+    }
+
+    /** Changes nothing. */
+    private SetupPlan plan(SetupFolder folder) throws IOException {
+        Optional<CaStep> step = certificates.caStep();
         Inventory stored = rebuilds ? Inventory.empty() : folder.read();
         requireConsistentOptions(stored);
         if (step.isPresent()) {
             folder.caReplacement().requireInOrder(step.get());
         }
-        Inventory planned =
-                changes.applyTo(stored, restore.newClusterId(context.time().millis()));
-        Inventory complete = rebuilds ? folder.rebuild(planned) : planned;
-        Inventory changed = restore.backup().isPresent() ? complete.withAllAsFirstNodes() : complete;
-        Inventory before = rebuilds ? changed : stored;
-        RevisionHistory history = rebuilds ? RevisionHistory.NONE : folder.history(stored);
+        Optional<PreparedRestore> restored = restore.prepare(context.time().millis());
+        FolderRevision present = folder.revisionOf(stored)
+                .withRevoked(restored.map(backup -> List.copyOf(backup.tokens().getRevokedList()))
+                        .orElse(List.of()));
+        Inventory asked = changes.applyTo(
+                stored,
+                restored.map(PreparedRestore::clusterId),
+                present.removals().names());
+        Inventory complete = rebuilds ? folder.rebuild(asked) : asked;
+        Inventory safe = complete.without(present.removals().tokens());
+        Inventory changed = restored.isPresent() ? safe.withAllAsFirstNodes() : safe;
+        FolderRevision before =
+                rebuilds ? new FolderRevision(changed, RevisionHistory.NONE, present.removals()) : present;
         List<InventoryNode> running =
-                changed.nodes().stream().filter(before::hasInPlace).toList();
-        if (pushes && running.isEmpty()) {
+                changed.nodes().stream().filter(before.inventory()::hasInPlace).toList();
+        if (connects() && running.isEmpty()) {
             throw new UsageException("--push would reach no node, because all are new or have moved. Leave it out, and"
                     + " install the node files.");
         }
-        if (pushes && !isReadyToPush(folder, before, step)) {
-            return ExitStatus.PRECONDITION;
-        }
-
-        issueCertificates(folder, before, changed, step);
-        Instant expiry = folder.firstExpiry(changed);
-        List<InventoryNode> recertified = folder.withNewCertificates(changed);
-        WrittenRevision written = folder.write(before, changed, history);
-        Inventory after = written.inventory();
-        Optional<PushReport> pushed =
-                pushes ? Optional.of(new RevisionPush(context, folder, after).pushTo(running)) : Optional.empty();
-        if (pushed.filter(PushReport::isComplete).isPresent() && running.equals(after.nodes())) {
-            folder.writeInventory(after.withoutFormerTokens());
-        }
-
-        SetupSteps steps = new SetupSteps(folder, before, after, context.layout());
-        if (restore.backup().isPresent()) {
-            steps.restore(restore.backup().get(), restore.installOptions());
-        } else if (rebuilds) {
-            steps.adoptRebuiltFolder(step);
-        } else if (pushed.isEmpty() || pushed.get().hasReachedAny()) {
-            steps.change(recertified, pushes, step);
-        }
-        print(written, expiry, summary(folder, before, after, written.files(), expiry), pushed, steps.lines());
-        changes.warnings(before, after).forEach(context::printError);
-        pushed.flatMap(report -> report.error(steps.setup() + " --push")).ifPresent(context::printError);
-        return pushed.map(PushReport::status).orElse(ExitStatus.OK);
+        RenewalPlan renewal = certificates.plan(folder, stored, context.time().instant());
+        List<InventoryNode> toCertify = renewal.renews() || isDue(folder, CaStep.SWITCH)
+                ? changed.nodes()
+                : folder.withoutCertificate(before.inventory(), changed);
+        List<String> warnings =
+                stored.isEmpty() ? List.of() : tokenWarnings(complete, changed, restored, present.removals());
+        return new SetupPlan(before, changed, running, toCertify, renewal, warnings);
     }
 
     private void requireConsistentOptions(Inventory stored) {
-        if (pushes && (restore.backup().isPresent() || rebuilds)) {
+        String option = pushes ? "--push" : "--renew-if-due";
+        if (connects() && (restore.backup().isPresent() || rebuilds)) {
             throw new UsageException(
-                    "--push can't be used with --restore or --rebuild. Those need `install` on each node.");
+                    option + " can't be used with --restore or --rebuild. Those need `install` on each node.");
         }
-        if (pushes && stored.isEmpty()) {
+        if (connects() && stored.isEmpty()) {
             throw new UsageException(
-                    "--push changes a running cluster, and " + path + " has none. Check the folder's name.");
+                    option + " changes a running cluster, and " + path + " has none. Check the folder's name.");
         }
-        if (caStep != null && stored.isEmpty() && !rebuilds) {
+        if (certificates.caStep().isPresent() && stored.isEmpty() && !rebuilds) {
             throw new UsageException("--replace-ca needs the folder of a cluster, and " + path + " has none.");
         }
         if (rebuilds && !changes.namesClusterId()) {
@@ -179,18 +207,143 @@ public final class SetupCommand extends CliCommand {
         }
     }
 
-    /** A step of replacing the CA would lock out a node that has missed the previous one. */
-    private boolean isReadyToPush(SetupFolder folder, Inventory before, Optional<CaStep> step)
+    /** @param safe the inventory that was {@code asked} for, without revoked tokens */
+    private static List<String> tokenWarnings(
+            Inventory asked, Inventory safe, Optional<PreparedRestore> restored, Removals removals) {
+        List<String> replaced = asked.callers().stream()
+                .filter(caller ->
+                        !safe.caller(caller.name()).orElseThrow().token().equals(caller.token()))
+                .map(InventoryCaller::name)
+                .toList();
+        List<String> warnings = new ArrayList<>();
+        if (!replaced.isEmpty()) {
+            warnings.add("Warning: this folder was outdated, and had revoked tokens for " + String.join(", ", replaced)
+                    + ". Each has a new token now, so hand out its new connection file: its present one stops working. If a"
+                    + " caller was meant to be gone, use --remove NAME.");
+        }
+        restored.ifPresent(backup -> warnings.addAll(backup.warnings(safe, removals.tokens(), replaced)));
+        return warnings;
+    }
+
+    /** Whether the operator has asked for this step of replacing the CA, and it is still to be done. */
+    private boolean isDue(SetupFolder folder, CaStep step) {
+        return certificates.caStep().equals(Optional.of(step))
+                && folder.caReplacement().isDue(step);
+    }
+
+    private ExitStatus apply(SetupFolder folder, SetupPlan plan) throws IOException, GeneralSecurityException {
+        if (connects() && !isReadyToPush(folder, plan.before())) {
+            return ExitStatus.PRECONDITION;
+        }
+        issueCertificates(folder, plan);
+        Instant expiry = expiryOf(folder, plan.changed().nodes()).orElseThrow();
+        List<InventoryNode> recertified = folder.withNewCertificates(plan.changed());
+        FolderRevision next = plan.before().followedBy(plan.changed(), folder.certificatesOf(plan.changed()));
+        Inventory before = plan.before().inventory();
+        Inventory after = next.inventory();
+        List<Path> written = folder.write(before, next);
+        Optional<PushReport> pushed = connects() ? Optional.of(push(folder, plan, next)) : Optional.empty();
+        if (pushed.filter(PushReport::isConfirmedByAll).isPresent()
+                && plan.running().equals(after.nodes())) {
+            folder.writeInventory(after.withoutFormerTokens());
+        }
+
+        SetupSteps steps = new SetupSteps(folder, before, after, context.layout());
+        if (restore.backup().isPresent()) {
+            steps.restore(
+                    restore.backup().get(),
+                    restore.installOptions(),
+                    plan.warnings().isEmpty());
+        } else if (rebuilds) {
+            steps.adoptRebuiltFolder(certificates.caStep());
+        } else if (pushed.isEmpty() || pushed.get().hasReachedAny()) {
+            steps.change(recertified, connects(), certificates.caStep());
+        }
+        return report(plan, new SetupReport(folder, before, after, written, expiry, pushed, false), steps);
+    }
+
+    /** {@code --renew-if-due} alone pushes nothing on a day when all nodes have their certificates. */
+    private PushReport push(SetupFolder folder, SetupPlan plan, FolderRevision next)
             throws IOException, GeneralSecurityException {
-        if (step.equals(Optional.of(CaStep.SWITCH)) && folder.caReplacement().isSwitching()) {
+        RevisionPush push = pushOf(folder, next);
+        PushReport checked = push.check(plan.running(), isForCertificates(plan));
+        return wantsPush(plan) || checked.hasNodeWithOldCertificate() ? push.install(checked) : checked;
+    }
+
+    private boolean wantsPush(SetupPlan plan) {
+        return pushes
+                || plan.renewal().renews()
+                || !plan.changed().equals(plan.before().inventory());
+    }
+
+    private boolean isForCertificates(SetupPlan plan) {
+        return plan.renewal().renews()
+                || certificates.renewsIfDue()
+                || certificates.caStep().isPresent();
+    }
+
+    private RevisionPush pushOf(SetupFolder folder, FolderRevision revision)
+            throws IOException, GeneralSecurityException {
+        return new RevisionPush(context, transports.apply(context, folder.trustedCas()), folder, revision);
+    }
+
+    /** The nodes check the new rules with their present certificates. */
+    private ExitStatus preview(SetupFolder folder, SetupPlan plan) throws IOException, GeneralSecurityException {
+        if (connects() && !isReadyToPush(folder, plan.before())) {
+            return ExitStatus.PRECONDITION;
+        }
+        Instant now = context.time().instant();
+        Inventory before = plan.before().inventory();
+        boolean isNew = before.isEmpty() && !rebuilds;
+        if (!isNew && !plan.toCertify().isEmpty() && !isDue(folder, CaStep.SWITCH)) {
+            folder.requireIssuer(now);
+        }
+        boolean changesCas = isNew || Stream.of(CaStep.values()).anyMatch(step -> isDue(folder, step));
+        boolean changesCertificates = changesCas || !plan.toCertify().isEmpty();
+        FolderRevision next = plan.before()
+                .followedBy(plan.changed(), changesCertificates ? UNISSUED : folder.certificatesOf(plan.changed()));
+        List<InventoryNode> kept = new ArrayList<>(plan.changed().nodes());
+        kept.removeAll(plan.toCertify());
+        Instant expiry = expiryOf(folder, kept)
+                .orElse(now.plus(plan.renewal().lifetime()).truncatedTo(ChronoUnit.SECONDS));
+        Optional<PushReport> checked = connects()
+                ? Optional.of(pushOf(folder, next).check(plan.running(), isForCertificates(plan)))
+                : Optional.empty();
+        List<Path> files = folder.filesToWrite(next, changesCertificates, changesCas);
+        return report(
+                plan,
+                new SetupReport(folder, before, next.inventory(), files, expiry, checked, true),
+                new SetupSteps(folder, before, next.inventory(), context.layout()));
+    }
+
+    private static Optional<Instant> expiryOf(SetupFolder folder, List<InventoryNode> nodes) throws IOException {
+        return folder.firstToExpire(nodes).map(first -> first.getNotAfter().toInstant());
+    }
+
+    private ExitStatus report(SetupPlan plan, SetupReport report, SetupSteps steps) {
+        report.print(context, wantsPush(plan), steps.lines());
+        changes.warnings(report.before(), report.after()).forEach(context::printError);
+        plan.warnings().forEach(context::printError);
+        report.pushed().flatMap(push -> push.error(steps.setup() + " --push")).ifPresent(context::printError);
+        report.pushed().flatMap(PushReport::warning).ifPresent(context::printError);
+        plan.renewal().obstacle().ifPresent(context::printError);
+        return plan.renewal().obstacle().isPresent()
+                ? ExitStatus.PRECONDITION
+                : report.pushed().map(PushReport::status).orElse(ExitStatus.OK);
+    }
+
+    /** A step of replacing the CA would lock out a node that has missed the previous one. */
+    private boolean isReadyToPush(SetupFolder folder, FolderRevision before)
+            throws IOException, GeneralSecurityException {
+        if (isDue(folder, CaStep.SWITCH) && folder.caReplacement().isSwitching()) {
             return true; // The folder's certificates are half replaced. The nodes still check the finished revision.
         }
         CertificateAuthority unused = folder.signer(context.time().instant());
-        if (step.filter(next -> next != CaStep.PREPARE && folder.caReplacement().isDue(next))
-                .isEmpty()) {
+        if (!isDue(folder, CaStep.SWITCH) && !isDue(folder, CaStep.FINISH)) {
             return true;
         }
-        List<String> lagging = new RevisionPush(context, folder, before).nodesThatLag(before.nodes());
+        List<String> lagging =
+                pushOf(folder, before).nodesThatLag(before.inventory().nodes());
         if (!lagging.isEmpty()) {
             context.printError("Nothing was changed, because not all nodes have confirmed the previous step: "
                     + String.join(", ", lagging) + ". Use --push alone first.");
@@ -198,59 +351,27 @@ public final class SetupCommand extends CliCommand {
         return lagging.isEmpty();
     }
 
-    private void issueCertificates(SetupFolder folder, Inventory before, Inventory changed, Optional<CaStep> step)
-            throws IOException, GeneralSecurityException {
+    private void issueCertificates(SetupFolder folder, SetupPlan plan) throws IOException, GeneralSecurityException {
         CaReplacement ca = folder.caReplacement();
         Instant now = context.time().instant();
-        Duration lifetime = Duration.ofDays(days);
-        if (step.equals(Optional.of(CaStep.SWITCH)) && ca.isDue(CaStep.SWITCH)) {
+        Duration lifetime = plan.renewal().lifetime();
+        if (isDue(folder, CaStep.SWITCH)) {
             ca.beginSwitch();
-            folder.issue(changed, changed.nodes(), node -> false, now, lifetime);
+            folder.issue(plan.changed(), plan.toCertify(), node -> false, now, lifetime);
             ca.endSwitch();
             return;
         }
         // Nodes pass on no keys. So a node that is down gets its certificate from the others only if it keeps its key.
         folder.issue(
-                changed,
-                renews ? changed.nodes() : folder.withoutCertificate(before, changed),
-                node -> pushes && before.hasInPlace(node),
+                plan.changed(),
+                plan.toCertify(),
+                node -> connects() && plan.running().contains(node),
                 now,
                 lifetime);
-        if (step.equals(Optional.of(CaStep.PREPARE))) {
+        if (certificates.caStep().equals(Optional.of(CaStep.PREPARE))) {
             ca.prepare(now, SetupFolder.CA_LIFETIME);
-        } else if (step.equals(Optional.of(CaStep.FINISH))) {
+        } else if (certificates.caStep().equals(Optional.of(CaStep.FINISH))) {
             ca.finish();
         }
-    }
-
-    private void print(
-            WrittenRevision written, Instant expiry, String summary, Optional<PushReport> pushed, List<String> steps) {
-        JsonObjectBuilder json = new JsonObjectBuilder()
-                .with("clusterId", written.inventory().clusterId())
-                .with(
-                        "written",
-                        Values.of(written.files().stream()
-                                .map(file -> Values.of(file.toString()))
-                                .toList()))
-                .with("certificatesExpire", expiry.toString())
-                .with("revision", written.inventory().revision());
-        pushed.ifPresent(report -> json.with("nodes", report.json()));
-        context.printResult(json.build(), () -> {
-            context.printWrapped(summary);
-            pushed.ifPresent(report -> report.print(context));
-            context.print(steps);
-        });
-    }
-
-    private String summary(SetupFolder folder, Inventory before, Inventory after, List<Path> written, Instant expiry) {
-        return (written.isEmpty()
-                        ? "Nothing has changed in "
-                        : "Wrote " + Formats.count(written.size(), "file") + " to ")
-                + path + ". The cluster has " + Formats.count(after.nodes().size(), "node") + " and "
-                + Formats.count(after.callers().size(), "caller") + ". Renew the certificates with --renew before "
-                + expiry.atOffset(ZoneOffset.UTC).toLocalDate() + "."
-                + (before.isEmpty()
-                        ? " Keep this folder secret, and never copy the CA's key, " + folder.caKey() + ", to a node."
-                        : "");
     }
 }

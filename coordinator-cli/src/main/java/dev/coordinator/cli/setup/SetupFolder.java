@@ -11,7 +11,6 @@ import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.common.text.NodeFile;
 import dev.coordinator.common.text.PemFile;
-import dev.coordinator.common.text.RevisionHistory;
 import dev.coordinator.common.text.RevisionSignature;
 import dev.coordinator.revision.v1.Revision;
 import dev.coordinator.revision.v1.SignedRevision;
@@ -21,12 +20,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +95,10 @@ final class SetupFolder {
         return pki.key(CertificateDirectory.AUTHORITY);
     }
 
+    boolean hasInventory() {
+        return Files.exists(path.resolve(Inventory.FILE));
+    }
+
     /** Returns the inventory, which is empty in a new folder. */
     Inventory read() throws IOException {
         Path file = path.resolve(Inventory.FILE);
@@ -136,7 +141,7 @@ final class SetupFolder {
                 String token = Files.exists(connectionFile(caller))
                         ? ConnectionFile.read(connectionFile(caller)).token().get()
                         : caller.token();
-                callers.add(new InventoryCaller(caller.name(), caller.kind(), caller.pools(), token));
+                callers.add(caller.withTokens(token, null));
             } catch (IllegalArgumentException damaged) {
                 throw new IOException(damaged.getMessage(), damaged);
             }
@@ -214,21 +219,28 @@ final class SetupFolder {
         }
     }
 
-    /** When the first certificate of a node expires. */
-    Instant firstExpiry(Inventory inventory) throws IOException {
-        List<Instant> ends = new ArrayList<>();
-        for (InventoryNode node : inventory.nodes()) {
+    /** The certificate that expires first among those of these nodes; empty without nodes. */
+    Optional<X509Certificate> firstToExpire(List<InventoryNode> nodes) throws IOException {
+        List<X509Certificate> certificates = new ArrayList<>();
+        for (InventoryNode node : nodes) {
             Path file = pki.certificate(node.name());
             try {
-                ends.add(PemFile.certificates(TextFiles.read(file))
-                        .get(0)
-                        .getNotAfter()
-                        .toInstant());
+                certificates.add(PemFile.certificates(TextFiles.read(file)).get(0));
             } catch (IllegalArgumentException damaged) {
                 throw new IOException(file + " " + damaged.getMessage(), damaged);
             }
         }
-        return Collections.min(ends);
+        return certificates.stream().min(Comparator.comparing(X509Certificate::getNotAfter));
+    }
+
+    /** When the CA that issues certificates expires. */
+    Instant caExpiry() throws IOException {
+        return pki.first(CertificateDirectory.AUTHORITY).getNotAfter().toInstant();
+    }
+
+    /** @throws IOException if the CA could issue no certificate */
+    void requireIssuer(Instant now) throws IOException {
+        CertificateAuthority unused = pki.validAuthority(now);
     }
 
     /** The CA that signs revisions. If the old one's key is lost, that is its successor. */
@@ -243,16 +255,21 @@ final class SetupFolder {
                 .validAuthority(now);
     }
 
-    /** Returns the folder's present revision, as nodes take it. */
-    ByteString sign(Inventory inventory, String author, Instant now) throws IOException, GeneralSecurityException {
+    /** Returns a revision with the folder's present certificates, as nodes take it. */
+    ByteString sign(FolderRevision state, String author, Instant now) throws IOException, GeneralSecurityException {
+        Inventory inventory = state.inventory();
         Revision.Builder revision = Revision.newBuilder()
                 .setClusterId(inventory.clusterId())
-                .setHistory(revisions.read(inventory).text())
+                .setHistory(state.history().text())
                 .setAccessRules(inventory.accessRules())
+                .addAllRevokedTokens(state.removals().tokens().ids())
                 .setCaCertificates(trustedCas())
                 .setAuthor(author);
         for (InventoryNode node : inventory.nodes()) {
-            revision.putNodeCertificates(node.name(), certificate(node));
+            // In a dry run, a new node has none.
+            if (pki.has(node.name())) {
+                revision.putNodeCertificates(node.name(), certificate(node));
+            }
         }
         byte[] content = revision.build().toByteArray();
         CertificateAuthority signer = signer(now);
@@ -263,79 +280,130 @@ final class SetupFolder {
                 .toByteString();
     }
 
-    /** Fails before anything is changed if the history is damaged. */
-    RevisionHistory history(Inventory inventory) throws IOException {
-        return revisions.read(inventory);
+    /** The present state, for an inventory from {@link #read}. Fails before anything is changed if a file is damaged. */
+    FolderRevision revisionOf(Inventory inventory) throws IOException {
+        Path file = path.resolve(Removals.FILE);
+        try {
+            Removals removals = Files.exists(file) ? Removals.parse(TextFiles.read(file)) : Removals.NONE;
+            return new FolderRevision(inventory, revisions.read(inventory), removals);
+        } catch (IllegalArgumentException damaged) {
+            throw new IOException(file + " " + damaged.getMessage(), damaged);
+        }
     }
 
     /** The nodes whose files in this folder have other certificates than {@code pki}. Ask before {@link #write}. */
     List<InventoryNode> withNewCertificates(Inventory inventory) throws IOException {
         List<InventoryNode> changed = new ArrayList<>();
         for (InventoryNode node : inventory.nodes()) {
-            if (Files.isRegularFile(nodeFile(node))) {
-                String written = TextFiles.read(nodeFile(node));
-                if (!written.contains("ca_certificate: |\n" + trustedCas().indent(2) + "certificate: |\n"
-                        + certificate(node).indent(2))) {
-                    changed.add(node);
-                }
+            if (Files.isRegularFile(nodeFile(node)) && !hasPresentCertificates(node)) {
+                changed.add(node);
             }
         }
         return changed;
     }
 
-    /**
-     * The result of {@link #write}.
-     *
-     * @param inventory with the number of its revision
-     * @param files for machines that were written
-     */
-    record WrittenRevision(Inventory inventory, List<Path> files) {}
+    private boolean hasPresentCertificates(InventoryNode node) throws IOException {
+        try {
+            NodeFile written = NodeFile.parse(TextFiles.read(nodeFile(node)));
+            return hasSameLines(written.caCertificate(), trustedCas())
+                    && hasSameLines(written.certificate(), certificate(node));
+        } catch (IllegalArgumentException damaged) {
+            return false;
+        }
+    }
+
+    private static boolean hasSameLines(String one, String other) {
+        return one.strip().lines().toList().equals(other.strip().lines().toList());
+    }
+
+    /** The CAs and the certificates of these nodes, as a revision's id depends on them. */
+    String certificatesOf(Inventory inventory) throws IOException {
+        StringBuilder all = new StringBuilder(trustedCas());
+        for (InventoryNode node : inventory.nodes()) {
+            all.append(certificate(node));
+        }
+        return all.toString();
+    }
 
     /**
-     * Writes the history and the inventory, and then each file whose content has changed. So the same command finishes
-     * the work of one that was interrupted.
+     * Writes the folder's own files, and then each file for a machine whose content has changed. So the same command
+     * finishes the work of one that was interrupted.
+     *
+     * @return the files for machines that were written
      */
-    WrittenRevision write(Inventory before, Inventory changed, RevisionHistory earlier) throws IOException {
-        String ca = trustedCas();
-        StringBuilder content =
-                new StringBuilder(changed.withRevision(0).withoutFormerTokens().json()).append(ca);
-        for (InventoryNode node : changed.nodes()) {
-            content.append(certificate(node));
+    List<Path> write(Inventory before, FolderRevision next) throws IOException {
+        if (!next.removals().equals(Removals.NONE)) {
+            writeIfChanged(path.resolve(Removals.FILE), next.removals().text());
         }
-        RevisionHistory history = RevisionFile.including(earlier, content.toString(), changed);
-        Inventory after = changed.withRevision(history.number());
-        revisions.write(history);
-        writeInventory(after);
-        List<Path> written = new ArrayList<>();
-        for (InventoryNode node : after.nodes()) {
+        revisions.write(next.history());
+        writeInventory(next.inventory());
+        Map<Path, String> outdated = outdatedNodeFiles(next);
+        outdated.putAll(outdatedConnectionFiles(next.inventory(), trustedCas()));
+        for (Map.Entry<Path, String> file : outdated.entrySet()) {
+            writeIfChanged(file.getKey(), file.getValue());
+        }
+        deleteRemoved(before, next.inventory());
+        return List.copyOf(outdated.keySet());
+    }
+
+    /**
+     * Returns what {@link #write} would.
+     *
+     * @param changesCertificates whether certificates would have been issued by then, which makes a new revision
+     * @param changesCas whether the trusted CAs would have changed by then
+     */
+    List<Path> filesToWrite(FolderRevision next, boolean changesCertificates, boolean changesCas) throws IOException {
+        Stream<Path> ofNodes = changesCertificates
+                ? next.inventory().nodes().stream().map(this::nodeFile)
+                : outdatedNodeFiles(next).keySet().stream();
+        String cas = changesCas ? "" : trustedCas();
+        return Stream.concat(ofNodes, outdatedConnectionFiles(next.inventory(), cas).keySet().stream())
+                .toList();
+    }
+
+    private Map<Path, String> outdatedNodeFiles(FolderRevision state) throws IOException {
+        Inventory inventory = state.inventory();
+        Map<Path, String> outdated = new LinkedHashMap<>();
+        for (InventoryNode node : inventory.nodes()) {
             NodeFile file = new NodeFile(
                     node.name(),
-                    after.clusterId(),
-                    after.revision(),
-                    after.startingNodesOf(node),
+                    inventory.clusterId(),
+                    inventory.revision(),
+                    inventory.startingNodesOf(node),
                     node.joins(),
-                    !after.hasOnlyFirstNodes(),
+                    !inventory.hasOnlyFirstNodes(),
                     node.httpPort(),
-                    ca,
+                    trustedCas(),
                     certificate(node),
                     privateKey(node),
-                    after.accessRules(),
-                    history,
-                    after.layoutFor(node));
-            writeIfChanged(nodeFile(node), file.text(), written);
+                    inventory.accessRules(),
+                    state.history(),
+                    state.removals().tokens(),
+                    inventory.layoutFor(node));
+            putIfOutdated(nodeFile(node), file.text(), outdated);
         }
-        for (InventoryCaller caller : after.callers()) {
-            writeIfChanged(connectionFile(caller), after.connectionFile(caller, "", ca), written);
-            for (String site : after.sitesOf(caller)) {
-                writeIfChanged(connectionFile(caller, site), after.connectionFile(caller, site, ca), written);
+        return outdated;
+    }
+
+    private Map<Path, String> outdatedConnectionFiles(Inventory inventory, String cas) throws IOException {
+        Map<Path, String> outdated = new LinkedHashMap<>();
+        for (InventoryCaller caller : inventory.callers()) {
+            putIfOutdated(connectionFile(caller), inventory.connectionFile(caller, "", cas), outdated);
+            for (String site : inventory.sitesOf(caller)) {
+                putIfOutdated(connectionFile(caller, site), inventory.connectionFile(caller, site, cas), outdated);
             }
         }
-        deleteRemoved(before, after);
-        return new WrittenRevision(after, written);
+        return outdated;
+    }
+
+    private static void putIfOutdated(Path file, String text, Map<Path, String> outdated) throws IOException {
+        if (!hasContent(file, text)) {
+            outdated.put(file, text);
+        }
     }
 
     void writeInventory(Inventory inventory) throws IOException {
-        writeIfChanged(path.resolve(Inventory.FILE), inventory.json(), new ArrayList<>());
+        writeIfChanged(path.resolve(Inventory.FILE), inventory.json());
     }
 
     private void deleteRemoved(Inventory before, Inventory after) throws IOException {
@@ -359,12 +427,15 @@ final class SetupFolder {
         }
     }
 
-    private static void writeIfChanged(Path file, String text, List<Path> written) throws IOException {
-        byte[] content = text.getBytes(StandardCharsets.UTF_8);
-        Path target = DurableFiles.regularTarget(file);
-        if (!Files.exists(target) || !Arrays.equals(content, Files.readAllBytes(target))) {
-            DurableFiles.writeAtomically(target, content, OWNER_ONLY);
-            written.add(file);
+    private static void writeIfChanged(Path file, String text) throws IOException {
+        if (!hasContent(file, text)) {
+            DurableFiles.writeAtomically(
+                    DurableFiles.regularTarget(file), text.getBytes(StandardCharsets.UTF_8), OWNER_ONLY);
         }
+    }
+
+    private static boolean hasContent(Path file, String text) throws IOException {
+        Path target = DurableFiles.regularTarget(file);
+        return Files.exists(target) && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), Files.readAllBytes(target));
     }
 }

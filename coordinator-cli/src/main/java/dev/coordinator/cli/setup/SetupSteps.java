@@ -49,11 +49,28 @@ final class SetupSteps {
             checkCluster();
         }
         connect(caStep);
+        endOldTokens(isPushed);
         caStep.ifPresent(step -> continueCaReplacement(step, isPushed));
     }
 
-    /** @param options for each {@code install} */
-    void restore(Path backup, String options) {
+    private void endOldTokens(boolean isPushed) {
+        List<String> names = after.callers().stream()
+                .filter(caller -> caller.oldToken() != null)
+                .map(InventoryCaller::name)
+                .toList();
+        if (!names.isEmpty()) {
+            step("Only when all machines have the new connection file, revoke the old token:");
+            command(setup() + " --end-old-token " + String.join(",", names) + (isPushed ? " --push" : ""));
+        }
+    }
+
+    /**
+     * Adds the steps for a restore.
+     *
+     * @param options for each {@code install}
+     * @param hasAllTokens whether the folder has every token of the old cluster
+     */
+    void restore(Path backup, String options, boolean hasAllTokens) {
         step("Stop all nodes of the old cluster, and make sure that they never start again. Otherwise a pool can have"
                 + " two primaries.");
         installPackage();
@@ -65,7 +82,7 @@ final class SetupSteps {
             installCommands(node, " --restore " + (isPlain ? name : "restore.backup") + options);
         }
         checkCluster();
-        if (!before.isEmpty() && after.nodes().stream().allMatch(before::hasInPlace)) {
+        if (hasAllTokens && !before.isEmpty() && after.nodes().stream().allMatch(before::hasInPlace)) {
             lines.add("");
             lines.add("The connection files of the old cluster keep working.");
         }

@@ -1,6 +1,6 @@
 /**
  * The command {@code setup}: the operator's folder of a cluster, the files that it makes for each machine, and the
- * delivery of its revisions to running nodes. Only {@code --push} connects to nodes.
+ * delivery of its revisions to running nodes. Only {@code --push} and {@code --renew-if-due} connect to nodes.
  *
  * <p>Start with {@link dev.coordinator.cli.setup.SetupCommand}.
  *

@@ -18,6 +18,7 @@ import java.util.Optional;
  *     all nodes whether the cluster exists already
  * @param access the access rules, as YAML
  * @param history ends with this revision; empty in a file of release 1.1.0
+ * @param revoked the tokens that the folder has revoked; earlier releases ignore them
  */
 public record NodeFile(
         String node,
@@ -32,6 +33,7 @@ public record NodeFile(
         String key,
         String access,
         RevisionHistory history,
+        RevokedTokens revoked,
         NodeLayout layout) {
 
     private static final String FORMAT = "1";
@@ -87,6 +89,7 @@ public record NodeFile(
                 + block("key", key)
                 + block("access", access)
                 + (history.entries().isEmpty() ? "" : block("history", history.text()))
+                + (revoked.ids().isEmpty() ? "" : block("revoked_tokens", String.join("\n", revoked.ids())))
                 + END + ": true\n";
     }
 
@@ -134,6 +137,8 @@ public record NodeFile(
                 require(values, "key"),
                 require(values, "access"),
                 history,
+                new RevokedTokens(
+                        values.getOrDefault("revoked_tokens", "").lines().toList()),
                 new NodeLayout(
                         values.getOrDefault("nodes", ""),
                         values.getOrDefault("former_addresses", ""),

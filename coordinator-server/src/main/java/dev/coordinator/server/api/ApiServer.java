@@ -168,7 +168,7 @@ public final class ApiServer {
                         time),
                 settings.limits(),
                 executors);
-        backups = new BackupEndpoint(settings, queries, state.status(), meter, time);
+        backups = new BackupEndpoint(settings, queries, state.status(), nodes.backups(), executors, meter, time);
         nodeHealth = new NodeHealth(state.status());
         NodeDrain nodeDrain = new NodeDrain(nodes.self(), leases, nodeHealth);
         ClusterEndpoint cluster = new ClusterEndpoint(settings, security, state, nodes, nodeDrain, executors, time);

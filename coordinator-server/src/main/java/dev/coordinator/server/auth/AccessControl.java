@@ -41,6 +41,7 @@ public final class AccessControl {
     private final SignatureRateLimiter signatureLimiter;
     private final ReloadedFiles<AccessRules> rules;
     private final RemoteKeySets remoteKeySets;
+    private volatile TokenRevocations revocations = TokenRevocations.NONE;
     private volatile AccessPolicy policy;
     private volatile RulesInForce inForce;
 
@@ -54,7 +55,10 @@ public final class AccessControl {
         this.rules = new ReloadedFiles<>(files -> AccessRulesParser.read(file, files, time), time);
         this.remoteKeySets = new RemoteKeySets(this::renewPolicy, time);
         this.policy = new AccessPolicy(
-                rules.value(), remoteKeySets.retain(rules.value().issuers().values()), signatureLimiter);
+                rules.value(),
+                revocations,
+                remoteKeySets.retain(rules.value().issuers().values()),
+                signatureLimiter);
         this.inForce = RulesInForce.of(rules.texts());
         meter.fileChecked(true);
         logLoaded();
@@ -100,10 +104,26 @@ public final class AccessControl {
                 keysInUse().values().stream().mapToInt(IssuerKeys::leftOutCount).sum());
     }
 
+    /**
+     * Puts changed files in force before it returns, together with these revocations: a token that replaces a revoked one
+     * works from the same moment. Only for the thread that calls {@link #tick}.
+     */
+    public void reload(TokenRevocations newRevocations) {
+        boolean hasChanged = !revocations.equals(newRevocations);
+        revocations = newRevocations;
+        // A change takes effect when two successive checks have found it.
+        tick();
+        tick();
+        if (hasChanged) {
+            renewPolicy();
+        }
+    }
+
     /** Replaces the policy with its cache, so that every credential is judged again. */
     private synchronized void renewPolicy() {
         AccessRules now = rules.value();
-        policy = new AccessPolicy(now, remoteKeySets.retain(now.issuers().values()), signatureLimiter);
+        policy = new AccessPolicy(
+                now, revocations, remoteKeySets.retain(now.issuers().values()), signatureLimiter);
     }
 
     private void logLoaded() {

@@ -39,6 +39,7 @@ final class AccessPolicy {
             AuthenticationFailure.badCredential("the token is not signed by a key of its issuer");
 
     private final AccessRules accessRules;
+    private final boolean knowsRevocations;
     private final Set<String> claimVariables;
     private final Map<KeyUrl, RemoteKeySet> remoteKeySets;
     private final Map<TokenHash, Boolean> badSignatures = new ConcurrentHashMap<>();
@@ -56,14 +57,16 @@ final class AccessPolicy {
      */
     AccessPolicy(
             AccessRules accessRules,
+            TokenRevocations revocations,
             Map<KeyUrl, RemoteKeySet> remoteKeySets,
             SignatureRateLimiter signatureRateLimiter) {
         this.claimVariables = accessRules.claimVariables();
         this.remoteKeySets = remoteKeySets;
         this.accessRules = accessRules;
         this.signatureLimiter = signatureRateLimiter;
-        accessRules
-                .tokens()
+        this.knowsRevocations = revocations.isComplete();
+        accessRules.tokens().stream()
+                .filter(token -> !revocations.tokens().contains(token.hash().id()))
                 .forEach(token -> tokens.computeIfAbsent(token.hash().index(), none -> new ArrayList<>())
                         .add(token));
     }
@@ -129,6 +132,9 @@ final class AccessPolicy {
         }
         TokenHash hash = TokenHash.of(token.get());
         Optional<TokenEntry> known = findToken(hash);
+        if (known.isPresent() && !knowsRevocations) {
+            return CredentialStatus.invalid(this, AuthenticationFailure.revocationsUnknown());
+        }
         if (known.isPresent()) {
             return accept(
                     Principal.named(known.get().name()), "token", known.get().expiresAtMillis());

@@ -1,6 +1,7 @@
 package dev.coordinator.server.auth;
 
 import com.google.common.hash.Hashing;
+import dev.coordinator.common.text.RevokedTokens;
 import dev.coordinator.server.auth.AccessControl.PublicResource;
 import dev.coordinator.server.auth.AccessPolicy.GrantedPermissions;
 import dev.coordinator.server.config.Glob;
@@ -206,6 +207,11 @@ record AccessRules(
         /** Key for a hash table. Lookup time may depend on it: a hash reveals nothing about its token. */
         long index() {
             return ByteBuffer.wrap(bytes).getLong();
+        }
+
+        /** Its name among {@link RevokedTokens}. */
+        String id() {
+            return RevokedTokens.idOf(toString());
         }
 
         /** Compares in constant time. */

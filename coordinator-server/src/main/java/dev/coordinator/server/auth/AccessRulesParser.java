@@ -2,6 +2,7 @@ package dev.coordinator.server.auth;
 
 import dev.coordinator.common.io.BoundedTextFile;
 import dev.coordinator.common.text.DurationText;
+import dev.coordinator.common.text.YamlParser;
 import dev.coordinator.common.text.YamlParser.YamlNode;
 import dev.coordinator.server.auth.AccessControl.PublicResource;
 import dev.coordinator.server.auth.AccessRules.CertificateRule;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -45,6 +47,11 @@ final class AccessRulesParser {
     private static final int MAX_ISSUERS = 16;
     private static final Duration DEFAULT_SKEW = Duration.ofSeconds(30);
     private static final Duration DEFAULT_REFRESH = Duration.ofMinutes(5);
+    private static final List<String> TOP_KEYS =
+            List.of("principals", "certificates", "jwt", "unix_socket", "anonymous", "open", "revoked", "grants");
+    private static final List<String> PRINCIPAL_KEYS = List.of("name", "tokens", "certificates");
+    private static final List<String> TOKEN_KEYS = List.of("hash", "expires");
+    private static final List<String> GRANT_KEYS = List.of("to", "may", "pools", "instances");
     private static final List<String> ISSUER_KEYS =
             List.of("issuer", "audience", "keys", "name", "clock_skew", "ca_file", "token_file", "refresh");
 
@@ -117,16 +124,42 @@ final class AccessRulesParser {
             errors.addAt(root.location(), "must be a section of keys, not " + root.description());
             return Optional.empty();
         }
-        return Optional.of(parse(new SectionReader(
-                "",
-                mapping,
-                List.of("principals", "certificates", "jwt", "unix_socket", "anonymous", "open", "revoked", "grants"),
-                errors)));
+        return Optional.of(parse(new SectionReader("", mapping, TOP_KEYS, errors)));
+    }
+
+    /** See {@link ListedCaller#allIn}. */
+    static List<ListedCaller> listedCallers(String text) {
+        ConfigErrors ignored = new ConfigErrors("");
+        if (!(YamlParser.parse("", text, ignored).orElse(null) instanceof YamlNode.Mapping mapping)) {
+            return List.of();
+        }
+        SectionReader top = new SectionReader("", mapping, TOP_KEYS, ignored);
+        Map<String, List<String>> grants = new HashMap<>();
+        for (SectionReader grant : top.sections("grants", MAX_RULES, GRANT_KEYS)) {
+            String permitted = Stream.of("may", "pools", "instances")
+                    .map(key -> grant.list(key, MAX_NAMES, Function.identity()))
+                    .toList()
+                    .toString();
+            for (String name : grant.list("to", MAX_NAMES, Function.identity())) {
+                grants.computeIfAbsent(name, first -> new ArrayList<>()).add(permitted);
+            }
+        }
+        Map<String, ListedCaller> callers = new TreeMap<>();
+        for (SectionReader principal : top.sections("principals", MAX_PRINCIPALS, PRINCIPAL_KEYS)) {
+            Set<String> ids = new HashSet<>();
+            for (SectionReader token : principal.sections("tokens", MAX_TOKENS, TOKEN_KEYS)) {
+                token.requiredSecret("hash", AccessRulesParser::parseHash).ifPresent(hash -> ids.add(hash.id()));
+            }
+            principal
+                    .required("name", AccessRulesParser::name)
+                    .ifPresent(name ->
+                            callers.put(name, new ListedCaller(name, ids, grants.getOrDefault(name, List.of()))));
+        }
+        return List.copyOf(callers.values());
     }
 
     private AccessRules parse(SectionReader top) {
-        top.sections("principals", MAX_PRINCIPALS, List.of("name", "tokens", "certificates"))
-                .forEach(this::parsePrincipal);
+        top.sections("principals", MAX_PRINCIPALS, PRINCIPAL_KEYS).forEach(this::parsePrincipal);
         Optional<String> socket = principalOrNone(top, "unix_socket");
         Optional<String> anonymous = principalOrNone(top, "anonymous");
         socket.ifPresent(listed::add);
@@ -138,7 +171,7 @@ final class AccessRulesParser {
         top.sections("jwt", MAX_ISSUERS, ISSUER_KEYS).forEach(each -> issuer(each, issuers));
         List<Grant> grants = new ArrayList<>();
         List<String> deadGrants = new ArrayList<>();
-        for (SectionReader section : top.sections("grants", MAX_RULES, List.of("to", "may", "pools", "instances"))) {
+        for (SectionReader section : top.sections("grants", MAX_RULES, GRANT_KEYS)) {
             List<String> to = section.nonEmptyList("to", MAX_NAMES, AccessRulesParser::granteePattern);
             Grant grant = grant(section, to);
             whyDead(grant, to).ifPresent(why -> deadGrants.add("grants[" + grants.size() + "] " + why));
@@ -210,7 +243,7 @@ final class AccessRulesParser {
         if (name.isPresent() && !listed.add(known)) {
             section.addProblem("name", known + " is listed twice");
         }
-        for (SectionReader token : section.sections("tokens", MAX_TOKENS, List.of("hash", "expires"))) {
+        for (SectionReader token : section.sections("tokens", MAX_TOKENS, TOKEN_KEYS)) {
             Optional<TokenHash> hash = token.requiredSecret("hash", AccessRulesParser::parseHash);
             Optional<Instant> expires = token.optional("expires", AccessRulesParser::parseInstant);
             if (hash.isPresent() && !hashes.add(hash.get())) {
@@ -420,7 +453,7 @@ final class AccessRulesParser {
         return Permission.ofConfigName(text)
                 .orElseThrow(
                         () -> new IllegalArgumentException(
-                                "must be check_in, read, operate, administer, read_checkpoints, write_checkpoints or set_lease_ttl"));
+                                "must be check_in, read, operate, administer, read_checkpoints, write_checkpoints, set_lease_ttl or backup"));
     }
 
     private static PublicResource publicResource(String text) {

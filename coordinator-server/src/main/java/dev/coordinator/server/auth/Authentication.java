@@ -127,7 +127,9 @@ public final class Authentication {
             /** Too many callers from the same address have failed lately; the credential was not checked. */
             TOO_MANY_FAILURES,
             /** The node has not fetched the key of the token yet; the credential was not checked. */
-            KEYS_UNAVAILABLE
+            KEYS_UNAVAILABLE,
+            /** The node is joining, and doesn't know yet whether the token was revoked. */
+            REVOCATIONS_UNKNOWN
         }
 
         static AuthenticationFailure badCredential(String message) {
@@ -146,9 +148,17 @@ public final class Authentication {
                     "this node is still trying to fetch the token's key from its issuer; retry in a second");
         }
 
+        static AuthenticationFailure revocationsUnknown() {
+            return new AuthenticationFailure(
+                    CredentialProblem.REVOCATIONS_UNKNOWN,
+                    "this node accepts no token until it is added to its cluster, and has learned which ones are revoked");
+        }
+
         /** Whether the credential was not checked, so that the same one may succeed later. */
         public boolean isTemporary() {
-            return reason == CredentialProblem.TOO_MANY_FAILURES || reason == CredentialProblem.KEYS_UNAVAILABLE;
+            return reason == CredentialProblem.TOO_MANY_FAILURES
+                    || reason == CredentialProblem.KEYS_UNAVAILABLE
+                    || reason == CredentialProblem.REVOCATIONS_UNKNOWN;
         }
 
         static AuthenticationFailure expired() {

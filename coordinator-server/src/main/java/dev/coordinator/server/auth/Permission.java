@@ -19,11 +19,13 @@ public enum Permission {
     /** Set and remove checkpoints as an operator. A primary writes those of its pool without this. */
     WRITE_CHECKPOINTS,
     /** State the lease of a pool with a check-in. */
-    SET_LEASE_TTL;
+    SET_LEASE_TTL,
+    /** Save backups, which contain all pools. Needs a grant for all pools. */
+    BACKUP;
 
-    /** Whether it is for an operator's requests that change something. These belong in the audit log. */
+    /** Whether it is for an operator's requests that change or export something. These belong in the audit log. */
     public boolean changesState() {
-        return this == OPERATE || this == ADMINISTER || this == WRITE_CHECKPOINTS;
+        return this == OPERATE || this == ADMINISTER || this == WRITE_CHECKPOINTS || this == BACKUP;
     }
 
     /** Name in the access file: {@code check_in}. */
@@ -43,7 +45,7 @@ public enum Permission {
                     case ADMINISTER -> other != CHECK_IN;
                     case WRITE_CHECKPOINTS -> other == READ_CHECKPOINTS || other == READ;
                     case OPERATE, READ_CHECKPOINTS -> other == READ;
-                    case CHECK_IN, READ, SET_LEASE_TTL -> false;
+                    case CHECK_IN, READ, SET_LEASE_TTL, BACKUP -> false;
                 };
     }
 }

@@ -23,7 +23,8 @@ public final class ProposedRules {
      */
     public static ProposedRules parse(Path file, String text, Time time) throws ConfigurationException {
         AccessRules rules = AccessRulesParser.read(file, FileReader.with(Map.of(file, text)), time);
-        return new ProposedRules(new AccessPolicy(rules, Map.of(), new SignatureRateLimiter(time)));
+        return new ProposedRules(
+                new AccessPolicy(rules, TokenRevocations.NONE, Map.of(), new SignatureRateLimiter(time)));
     }
 
     /** Whether these rules let the caller with this token administer the whole cluster. */

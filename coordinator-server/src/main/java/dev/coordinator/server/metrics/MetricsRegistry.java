@@ -137,6 +137,18 @@ public final class MetricsRegistry {
                 nodes::getAsLong);
     }
 
+    /** Registers the metrics of the last backup. Both suppliers must not block. */
+    public void registerLastBackup(LongSupplier savedSeconds, LongSupplier maxAgeSeconds) {
+        metrics.gauge(
+                "coordinator_backup_last_timestamp_seconds",
+                "When coordctl last told this node that it has stored a backup, in seconds since 1970; 0: never.",
+                savedSeconds::getAsLong);
+        metrics.gauge(
+                "coordinator_backup_max_age_seconds",
+                "Age at which that backup is overdue; 0: never.",
+                maxAgeSeconds::getAsLong);
+    }
+
     /** Registers the metrics of a node that is held up. Both suppliers must not block. */
     public void registerStalls(BooleanSupplier stalled, LongSupplier droppedLogLines) {
         metrics.gauge(

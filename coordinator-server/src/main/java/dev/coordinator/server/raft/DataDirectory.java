@@ -60,7 +60,16 @@ public final class DataDirectory implements Closeable {
      * @throws DataDirectoryException if the directory is not empty
      */
     public static void join(Path root, String clusterId, NodeId node, StorageId storageId) throws IOException {
-        create(root, new DirectoryIdentity(DirectoryIdentity.FORMAT, clusterId, node, storageId), fresh -> {});
+        join(root, clusterId, node, storageId, Map.of());
+    }
+
+    /** As above, with further files: the content of each by its name. */
+    public static void join(Path root, String clusterId, NodeId node, StorageId storageId, Map<String, String> files)
+            throws IOException {
+        create(
+                root,
+                new DirectoryIdentity(DirectoryIdentity.FORMAT, clusterId, node, storageId),
+                fresh -> fresh.writeFiles(files));
     }
 
     /**
@@ -77,12 +86,19 @@ public final class DataDirectory implements Closeable {
      * directory it receives.
      *
      * @param replacedClusterId the cluster whose nodes this one tells to retire
+     * @param files the content of each further file, by its name
      */
     static void bootstrap(
-            Path root, String clusterId, NodeId node, Optional<String> replacedClusterId, ContentWriter<Path> first)
+            Path root,
+            String clusterId,
+            NodeId node,
+            Optional<String> replacedClusterId,
+            Map<String, String> files,
+            ContentWriter<Path> first)
             throws IOException {
         create(root, new DirectoryIdentity(DirectoryIdentity.FORMAT, clusterId, node, StorageId.FIRST), fresh -> {
             fresh.writeFirstSnapshot(first);
+            fresh.writeFiles(files);
             if (replacedClusterId.isPresent()) {
                 DurableFiles.writeAtomically(
                         fresh.replacesFile(), (replacedClusterId.get() + "\n").getBytes(StandardCharsets.UTF_8));
@@ -106,6 +122,13 @@ public final class DataDirectory implements Closeable {
             fresh.requireNoData();
             content.writeInto(fresh);
             DurableFiles.writeAtomically(fresh.identityFile(), directoryIdentity.toBytes());
+        }
+    }
+
+    private void writeFiles(Map<String, String> files) throws IOException {
+        for (Map.Entry<String, String> file : files.entrySet()) {
+            DurableFiles.writeAtomically(
+                    root.resolve(file.getKey()), file.getValue().getBytes(StandardCharsets.UTF_8));
         }
     }
 

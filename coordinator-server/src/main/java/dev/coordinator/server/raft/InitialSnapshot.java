@@ -10,6 +10,7 @@ import dev.coordinator.server.raft.SnapshotFiles.SnapshotMetadata;
 import dev.coordinator.server.replication.ReplicatedStateMachine.SnapshotSource;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -36,17 +37,24 @@ public record InitialSnapshot(long index, SnapshotSource source) {
      * @throws DataDirectoryException if the directory is not empty
      */
     public void bootstrap(RaftNodeConfig settings) throws IOException {
-        bootstrap(settings, Optional.empty());
+        bootstrap(settings, Optional.empty(), Map.of());
     }
 
-    /** Like {@link #bootstrap(RaftNodeConfig)}, for a node that tells the nodes of a replaced cluster to retire. */
-    public void bootstrap(RaftNodeConfig settings, Optional<String> replacedClusterId) throws IOException {
+    /**
+     * Like {@link #bootstrap(RaftNodeConfig)}, for a restore.
+     *
+     * @param replacedClusterId the cluster whose nodes this one tells to retire
+     * @param files the content of each further file, by its name
+     */
+    public void bootstrap(RaftNodeConfig settings, Optional<String> replacedClusterId, Map<String, String> files)
+            throws IOException {
         JRaftProcessSetup.prepare(settings.group());
         DataDirectory.bootstrap(
                 settings.directory(),
                 settings.clusterId(),
                 settings.self(),
                 replacedClusterId,
+                files,
                 folder -> write(folder, settings));
     }
 

@@ -280,6 +280,11 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
         return !directory.storageId().equals(StorageId.FIRST) && status().lastLogIndex() == 0;
     }
 
+    /** The id of this node's data directory. */
+    public StorageId storageId() {
+        return directory.storageId();
+    }
+
     /**
      * Sets whether this node is being drained: then it stands for election only if the others have elected no leader for
      * some time. If it leads, it remains leader.

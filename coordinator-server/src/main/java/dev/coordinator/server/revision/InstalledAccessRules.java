@@ -1,22 +1,24 @@
 package dev.coordinator.server.revision;
 
-import com.google.common.hash.Hashing;
 import dev.coordinator.common.text.RevisionHistory;
 import dev.coordinator.common.text.RevisionHistory.RevisionEntry;
+import dev.coordinator.common.text.RevokedTokens;
+import dev.coordinator.server.auth.ListedCaller;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The access file of a node that was installed from a node file. Comments in its first lines name its revision, and the
@@ -25,11 +27,14 @@ import java.util.regex.Pattern;
  * @param revision 0 if the file is missing, or was written by hand
  * @param id of the revision; empty if release 1.1.0 wrote the node file or installed it
  * @param checksum of the rules as they were installed
- * @param revoked beginnings of the hashes of tokens that were removed, the oldest first
+ * @param revoked ids of the tokens that were removed, the oldest first. They reach the {@link RevocationStore}
  * @param rules the text after these comments
  */
 public record InstalledAccessRules(
         int revision, Optional<String> id, String checksum, List<String> revoked, String rules, boolean isEdited) {
+
+    /** The rules of a node without an access file. */
+    static final InstalledAccessRules NONE = new InstalledAccessRules(0, Optional.empty(), "", List.of(), "", false);
 
     /** How the operator brings a copy of the folder up to date. */
     private static final String UPDATE_THE_COPY = "Replace this copy of the folder with the one from which the cluster"
@@ -44,10 +49,6 @@ public record InstalledAccessRules(
     private static final Pattern HEADING_PATTERN = Pattern.compile(HEADING.formatted("([0-9]{1,9})", "([0-9a-f]+)"));
     private static final Pattern COMMENTS =
             Pattern.compile("(?:" + ID + "([0-9a-f]{16})\n)?(?:" + REVOKED + "([0-9a-f ]+)\n)?");
-    private static final Pattern TOKEN = Pattern.compile("sha256:([0-9a-f]{12})[0-9a-f]*");
-    private static final Pattern PRINCIPAL =
-            Pattern.compile("- name: \"([\\w.-]+)\"\n +tokens:\n +- hash: (sha256:\\w+)");
-    private static final Pattern GRANT = Pattern.compile("- \\{to: \\[\"([\\w.-]+)\"], (.*)");
     private static final int MAX_REVOKED = 1_000;
 
     public InstalledAccessRules {
@@ -55,9 +56,7 @@ public record InstalledAccessRules(
     }
 
     public static InstalledAccessRules read(Path file) throws IOException {
-        return Files.exists(file)
-                ? parse(new String(Files.readAllBytes(file), StandardCharsets.UTF_8))
-                : new InstalledAccessRules(0, Optional.empty(), "", List.of(), "", false);
+        return Files.exists(file) ? parse(new String(Files.readAllBytes(file), StandardCharsets.UTF_8)) : NONE;
     }
 
     public static InstalledAccessRules parse(String text) {
@@ -80,40 +79,34 @@ public record InstalledAccessRules(
                 isEdited);
     }
 
-    /** The text of the file that replaces this one. */
-    public String successor(int number, RevisionHistory history, String newRules) {
-        return successor(number, history.last().map(RevisionEntry::id), newRules);
+    /** The tokens that this file revokes. Root may have put one back by hand, so an edited file revokes none. */
+    public RevokedTokens revokedTokens() {
+        return isEdited ? RevokedTokens.NONE : new RevokedTokens(revoked);
     }
 
     /**
-     * The text of this file without certain tokens; empty if it has none of them. Their callers stay, each with a hash
-     * for which no token is known.
+     * The text of the file that replaces this one. It revokes the tokens that the new rules lack, unless this file was
+     * edited: the operator may want to add those again.
      *
-     * @param beginnings of their hashes
+     * @param ofFolder further tokens to revoke
      */
-    Optional<String> withoutTokens(List<String> beginnings) {
-        String newRules = withoutTokens(rules, beginnings);
-        return newRules.equals(rules) ? Optional.empty() : Optional.of(successor(revision, id, newRules));
-    }
-
-    /** Like {@link #withoutTokens(List)}, for rules without the comments of an installed file. */
-    static String withoutTokens(String rules, List<String> beginnings) {
-        Set<String> unwanted = Set.copyOf(beginnings);
-        return TOKEN.matcher(rules)
-                .replaceAll(token -> unwanted.contains(token.group(1))
-                        ? "sha256:" + Hashing.sha256().hashString("revoked " + token.group(), StandardCharsets.UTF_8)
-                        : token.group());
-    }
-
-    private String successor(int number, Optional<String> newId, String newRules) {
-        Set<String> removed = new LinkedHashSet<>(revoked);
-        removed.addAll(tokens(rules));
+    public String successor(int number, RevisionHistory history, String newRules, RevokedTokens ofFolder) {
+        Set<String> removed = new LinkedHashSet<>(ofFolder.ids());
+        removed.addAll(revoked);
+        if (!isEdited) {
+            removed.addAll(tokens(rules));
+        }
         removed.removeAll(tokens(newRules));
         List<String> latest = List.copyOf(removed).subList(Math.max(0, removed.size() - MAX_REVOKED), removed.size());
-        String rest = newId.map(each -> ID + each + "\n").orElse("")
+        String rest = history.last().map(last -> ID + last.id() + "\n").orElse("")
                 + (latest.isEmpty() ? "" : REVOKED + String.join(" ", latest) + "\n")
                 + newRules;
         return HEADING.formatted(number, RevisionHistory.checksum(rest)) + rest;
+    }
+
+    /** This file as if it had no caller, so that its successor revokes none of their tokens. */
+    InstalledAccessRules withoutCallers() {
+        return new InstalledAccessRules(revision, id, checksum, revoked, "", isEdited);
     }
 
     /** Whether this very revision is in a history. That also proves that both belong to one cluster. */
@@ -130,9 +123,6 @@ public record InstalledAccessRules(
         if (number < revision) {
             return Optional.of("is older than what this node has installed (revision " + number + ", not " + revision
                     + "). " + UPDATE_THE_COPY);
-        }
-        if (hasRevoked(newRules)) {
-            return Optional.of("would bring back a token that was revoked. " + UPDATE_THE_COPY);
         }
         if (revision == 0 || isAncestorOf(history)) {
             return Optional.empty();
@@ -166,17 +156,24 @@ public record InstalledAccessRules(
         return checksum.equals(RevisionHistory.checksum(other));
     }
 
-    /** Whether other rules have a token that was revoked here. */
-    public boolean hasRevoked(String newRules) {
-        return !Collections.disjoint(revoked, tokens(newRules));
+    /** The callers of these rules that have one of the tokens. */
+    public static List<String> callersWith(RevokedTokens tokens, String rules) {
+        return ListedCaller.allIn(rules).stream()
+                .filter(caller -> caller.tokenIds().stream().anyMatch(tokens::contains))
+                .map(ListedCaller::name)
+                .toList();
     }
 
-    /** The callers of other rules whose tokens were revoked here. */
-    public List<String> revokedCallers(String newRules) {
-        return byName(PRINCIPAL, newRules).entrySet().stream()
-                .filter(caller -> hasRevoked(caller.getValue()))
-                .map(Map.Entry::getKey)
-                .toList();
+    /** Why rules with a revoked token must not be installed. The text continues the name of their revision. */
+    public static Optional<String> objectionToTokens(RevokedTokens revokedTokens, String newRules) {
+        List<String> callers = callersWith(revokedTokens, newRules);
+        return callers.stream()
+                .findFirst()
+                .map(name -> "would bring back a token that was revoked, for " + String.join(", ", callers)
+                        + ". Replace this copy of the folder with the one from which the cluster was last changed. If that"
+                        + " one is lost, give each such caller a new token: coordctl setup DIR --remove " + name
+                        + " --app "
+                        + name + " (or --operator, --reader, --backup)");
     }
 
     private boolean isAncestorOf(RevisionHistory history) {
@@ -189,36 +186,31 @@ public record InstalledAccessRules(
 
     /** What other rules of {@code coordctl setup} change for each caller, for people. */
     public List<String> changesTo(String newRules) {
-        Map<String, String> tokens = byName(PRINCIPAL, rules);
-        Map<String, String> newTokens = byName(PRINCIPAL, newRules);
-        Map<String, String> grants = byName(GRANT, rules);
-        Map<String, String> newGrants = byName(GRANT, newRules);
+        Map<String, ListedCaller> unmatched = new TreeMap<>();
+        ListedCaller.allIn(rules).forEach(caller -> unmatched.put(caller.name(), caller));
         List<String> changes = new ArrayList<>();
-        newTokens.forEach((name, token) -> {
-            if (!tokens.containsKey(name)) {
-                changes.add("added " + name);
-                return;
+        for (ListedCaller next : ListedCaller.allIn(newRules)) {
+            ListedCaller present = unmatched.remove(next.name());
+            if (present == null) {
+                changes.add("added " + next.name());
+                continue;
             }
-            if (!token.equals(tokens.get(name))) {
-                changes.add("new token for " + name);
+            if (!present.tokenIds().containsAll(next.tokenIds())) {
+                changes.add("new token for " + next.name());
+            } else if (!next.tokenIds().equals(present.tokenIds())) {
+                changes.add("ended the old token of " + next.name());
             }
-            if (!grants.getOrDefault(name, "").equals(newGrants.get(name))) {
-                changes.add("other permissions for " + name);
+            if (!present.grants().equals(next.grants())) {
+                changes.add("other permissions for " + next.name());
             }
-        });
-        tokens.keySet().stream()
-                .filter(name -> !newTokens.containsKey(name))
-                .forEach(name -> changes.add("removed " + name));
+        }
+        unmatched.keySet().forEach(name -> changes.add("removed " + name));
         return changes;
     }
 
-    private static Map<String, String> byName(Pattern pattern, String rules) {
-        Map<String, String> found = new TreeMap<>();
-        pattern.matcher(rules).results().forEach(each -> found.put(each.group(1), each.group(2)));
-        return found;
-    }
-
-    private static List<String> tokens(String rules) {
-        return TOKEN.matcher(rules).results().map(token -> token.group(1)).toList();
+    private static Set<String> tokens(String rules) {
+        return ListedCaller.allIn(rules).stream()
+                .flatMap(caller -> caller.tokenIds().stream())
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 }

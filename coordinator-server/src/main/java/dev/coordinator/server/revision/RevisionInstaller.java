@@ -5,9 +5,11 @@ import static dev.coordinator.server.revision.RevisionRefusedException.ofRevisio
 
 import com.google.protobuf.ByteString;
 import dev.coordinator.common.text.PemFile;
+import dev.coordinator.common.text.RevokedTokens;
 import dev.coordinator.revision.v1.PendingFiles;
 import dev.coordinator.revision.v1.Revision;
 import dev.coordinator.server.auth.ProposedRules;
+import dev.coordinator.server.auth.TokenRevocations;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration;
@@ -21,15 +23,16 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Checks a signed revision, and replaces this node's files with it. For one thread, which may wait for a disk.
  *
- * <p>A revision from the operator is installed completely or not at all. Of one from another node, the access rules are
- * always installed, and the certificates as far as they work here: it may lack this node's new key, and a revoked token
- * must not stay valid because of that.
+ * <p>A revision that comes with this node's key is installed completely or not at all. Of any other, the access rules are
+ * always installed, and the certificates as far as they work here: it may lack this node's new key, and a caller must not
+ * stay locked out because of that.
  */
 public final class RevisionInstaller {
 
@@ -41,14 +44,17 @@ public final class RevisionInstaller {
     private final String clusterId;
     private final String node;
     private final HostPort address;
-    private final Runnable reload;
+    private final RevocationStore revocations;
+    private final Consumer<TokenRevocations> reload;
     private final Time time;
+    private TokenRevocations enforced;
     private boolean isFailureLogged;
     private int writes;
 
     /**
      * What the operator sends beside the revision.
      *
+     * @param privateKey empty if the operator's folder doesn't have this node
      * @param operatorToken must still administer the cluster afterwards
      */
     public record OperatorPush(
@@ -68,7 +74,12 @@ public final class RevisionInstaller {
      * @param needsAllNodes whether a node that misses it may be unable to connect to this one
      */
     public record RevisionOutcome(
-            int previous, int revision, String author, List<String> changes, boolean needsAllNodes) {
+            int previous,
+            int revision,
+            String author,
+            List<String> changes,
+            boolean needsAllNodes,
+            boolean changesCertificate) {
 
         boolean isChange() {
             return previous != revision || !changes.isEmpty();
@@ -76,11 +87,17 @@ public final class RevisionInstaller {
     }
 
     /**
-     * Creates an installer.
+     * Creates an installer. What the store knows now must be in force already.
      *
-     * @param reload puts changed files in force before it returns
+     * @param reload puts changed files and these revocations in force before it returns
      */
-    public RevisionInstaller(NodeConfiguration configuration, Runnable reload, Time time) {
+    public RevisionInstaller(
+            NodeConfiguration configuration,
+            RevocationStore revocations,
+            Consumer<TokenRevocations> reload,
+            Time time) {
+        this.revocations = revocations;
+        this.enforced = revocations.known();
         this.managed = ManagedFiles.of(configuration);
         this.clusterId = configuration.cluster().id();
         this.node = configuration.node().id();
@@ -118,13 +135,32 @@ public final class RevisionInstaller {
         if (!push.node().equals(node)) {
             throw ofNode("node " + node + " responds at this address");
         }
-        return install(push.signed(), List.of(), Optional.of(push), false);
+        return install(push.signed(), Optional.of(push), false);
     }
 
-    /** @param revoked tokens that are left out, because {@code install} has revoked them on that node since */
-    RevisionOutcome installFromNode(ByteString signed, List<String> revoked)
-            throws RevisionRefusedException, IOException {
-        return install(signed, revoked, Optional.empty(), false);
+    /** The revision may have a token that was revoked since. The {@link RevocationStore} keeps that one from working. */
+    RevisionOutcome installFromNode(ByteString signed) throws RevisionRefusedException, IOException {
+        return install(signed, Optional.empty(), false);
+    }
+
+    RevocationStore revocations() {
+        return revocations;
+    }
+
+    /** Puts new revocations in force, also if they can't be stored. */
+    void enforceRevocations() throws IOException {
+        try {
+            revocations.store();
+        } finally {
+            if (!revocations.known().equals(enforced)) {
+                putInForce();
+            }
+        }
+    }
+
+    private void putInForce() {
+        enforced = revocations.known();
+        reload.accept(enforced);
     }
 
     /** Whether this node is on a new machine, and its revision was not yet compared with that of the others. */
@@ -140,51 +176,17 @@ public final class RevisionInstaller {
      * For an unconfirmed node: installs the cluster's revision if the node's file is from a copy of the folder that has
      * missed it. Empty if it hasn't.
      */
-    Optional<RevisionOutcome> installIfMissed(ByteString signed, List<String> revoked)
-            throws RevisionRefusedException, IOException {
+    Optional<RevisionOutcome> installIfMissed(ByteString signed) throws RevisionRefusedException, IOException {
         ManagedFiles files = managed.orElseThrow();
         VerifiedRevision offered =
                 VerifiedRevision.of(signed, certificates(files.read().getCaCertificates()));
         return files.unconfirmedHistory().hasMissed(offered.history())
-                ? Optional.of(install(signed, revoked, Optional.empty(), true))
+                ? Optional.of(install(signed, Optional.empty(), true))
                 : Optional.empty();
     }
 
-    /**
-     * For an unconfirmed node: stops accepting the tokens that the cluster has revoked.
-     *
-     * @param tokens as in {@link #revokedTokens}
-     */
     @SuppressWarnings("try") // The lock is only held.
-    Optional<RevisionOutcome> revoke(List<String> tokens) throws RevisionRefusedException, IOException {
-        ManagedFiles files = managed.orElseThrow();
-        try (Closeable unused = files.lock()) {
-            files.finish();
-            PendingFiles now = files.read();
-            InstalledAccessRules rules = InstalledAccessRules.parse(now.getAccessFile());
-            Optional<String> next = rules.withoutTokens(tokens);
-            if (next.isEmpty()) {
-                return Optional.empty();
-            }
-            requireChangeable(rules, files);
-            files.begin(now.toBuilder().setAccessFile(next.get()).build());
-            files.finish();
-            writes++;
-            reload.run();
-            String callers =
-                    String.join(", ", InstalledAccessRules.parse(next.get()).revokedCallers(rules.rules()));
-            LOG.warn(
-                    "event=revision-outdated callers=\"{}\" then=\"install this node's file from the current folder,"
-                            + " with --overwrite\"",
-                    callers);
-            return Optional.of(new RevisionOutcome(
-                    rules.revision(), rules.revision(), "-", List.of("revoked the token of " + callers), false));
-        }
-    }
-
-    @SuppressWarnings("try") // The lock is only held.
-    private RevisionOutcome install(
-            ByteString signed, List<String> revoked, Optional<OperatorPush> push, boolean wasMissed)
+    private RevisionOutcome install(ByteString signed, Optional<OperatorPush> push, boolean wasMissed)
             throws RevisionRefusedException, IOException {
         ManagedFiles files = managed.orElseThrow(() -> ofNode(NOT_INSTALLED));
         if (files.rules().revision() == 0) {
@@ -195,15 +197,15 @@ public final class RevisionInstaller {
             PendingFiles now = files.read();
             InstalledAccessRules rules = InstalledAccessRules.parse(now.getAccessFile());
             VerifiedRevision revision = VerifiedRevision.of(signed, certificates(now.getCaCertificates()));
-            String newRules =
-                    InstalledAccessRules.withoutTokens(revision.content().getAccessRules(), revoked);
+            String newRules = revision.content().getAccessRules();
+            RevokedTokens ofFolder = new RevokedTokens(revision.content().getRevokedTokensList());
+            revocations.readAccessFile();
             requireAcceptable(revision, newRules, rules, files, push, wasMissed && files.isUnconfirmed());
-            String access = rules.successor(
-                    revision.number(), revision.history(), revision.content().getAccessRules());
-            PendingFiles next = withCertificates(revision.content(), now, files, push).toBuilder()
-                    .setAccessFile(InstalledAccessRules.parse(access)
-                            .withoutTokens(revoked)
-                            .orElse(access))
+            // A file that has missed a revision is no ancestor of it, so a token that only the file has is not revoked.
+            InstalledAccessRules ancestor = wasMissed ? rules.withoutCallers() : rules;
+            Optional<String> key = push.map(OperatorPush::privateKey).filter(given -> !given.isEmpty());
+            PendingFiles next = withCertificates(revision.content(), now, files, key).toBuilder()
+                    .setAccessFile(ancestor.successor(revision.number(), revision.history(), newRules, ofFolder))
                     .setSignedRevision(signed)
                     .build();
             requireChangeable(rules, files);
@@ -214,11 +216,20 @@ public final class RevisionInstaller {
                     files.finish();
                     writes++;
                 }
-                // What a single node has passed on may be older than a revocation by install.
+                // What a single node has passed on may be older than a change by install.
                 if (push.isPresent() || wasMissed) {
                     files.confirm();
                 }
-                reload.run();
+                revocations.add(ofFolder.ids());
+                try {
+                    revocations.readAccessFile();
+                    if (push.isPresent()) {
+                        revocations.adoptAccessFile();
+                    }
+                    revocations.store();
+                } finally {
+                    putInForce();
+                }
                 if (outcome.isChange()) {
                     LOG.info(
                             "event=revision-installed revision={} previous={} from={} changes=\"{}\"",
@@ -249,8 +260,11 @@ public final class RevisionInstaller {
                     "the revision is for cluster " + content.getClusterId() + ", and this is cluster " + clusterId
                             + ". If it was restored, run: coordctl setup DIR --cluster-id " + clusterId + " --push");
         }
-        Optional<String> objection = rules.objection(revision.number(), revision.history(), newRules, false);
-        if (objection.isPresent() && (!wasMissed || rules.hasRevoked(newRules))) {
+        Optional<String> objection = rules.objection(revision.number(), revision.history(), newRules, false)
+                .filter(any -> !wasMissed)
+                .or(() -> push.flatMap(
+                        any -> InstalledAccessRules.objectionToTokens(revocations.includingAccessFile(), newRules)));
+        if (objection.isPresent()) {
             throw ofRevision("revision " + revision.number() + " " + objection.get());
         }
         try {
@@ -278,13 +292,13 @@ public final class RevisionInstaller {
     }
 
     private PendingFiles withCertificates(
-            Revision revision, PendingFiles now, ManagedFiles files, Optional<OperatorPush> push)
+            Revision revision, PendingFiles now, ManagedFiles files, Optional<String> newKey)
             throws RevisionRefusedException {
         PendingFiles withCas =
                 now.toBuilder().setCaCertificates(revision.getCaCertificates()).build();
         PendingFiles complete = withCas.toBuilder()
                 .setCertificate(revision.getNodeCertificatesOrDefault(node, ""))
-                .setPrivateKey(push.map(OperatorPush::privateKey).orElse(now.getPrivateKey()))
+                .setPrivateKey(newKey.orElse(now.getPrivateKey()))
                 .build();
         // The other nodes may still have the present CAs, or certificates that these have issued.
         Optional<String> flaw = flaw(complete, complete.getCaCertificates(), files)
@@ -295,7 +309,7 @@ public final class RevisionInstaller {
         if (flaw.isEmpty()) {
             return complete;
         }
-        if (push.isPresent()) {
+        if (newKey.isPresent()) {
             throw ofRevision("the revision would lock out this node: " + flaw.get());
         }
         LOG.warn(
@@ -326,7 +340,8 @@ public final class RevisionInstaller {
             changes.add("no longer trusts the old CA");
         }
         List<X509Certificate> chain = certificates(next.getCertificate());
-        if (!chain.equals(certificates(now.getCertificate()))) {
+        boolean changesCertificate = !chain.equals(certificates(now.getCertificate()));
+        if (changesCertificate) {
             changes.add("new certificate until "
                     + chain.get(0)
                             .getNotAfter()
@@ -339,7 +354,8 @@ public final class RevisionInstaller {
                 revision.number(),
                 revision.content().getAuthor(),
                 changes,
-                dropsCa || !issuerOf(now).equals(issuerOf(next)));
+                dropsCa || !issuerOf(now).equals(issuerOf(next)),
+                changesCertificate);
     }
 
     /** The name of the issuer. {@code setup} gives a new CA another name than the old one. */
@@ -366,10 +382,5 @@ public final class RevisionInstaller {
     /** The last revision that was pushed to this node, for nodes that have an older one; empty if there is none. */
     ByteString signedRevision() throws IOException {
         return managed.isPresent() ? managed.get().signedRevision() : ByteString.EMPTY;
-    }
-
-    /** The beginnings of the hashes of the tokens that were revoked on this node. */
-    List<String> revokedTokens() throws IOException {
-        return managed.isPresent() ? managed.get().rules().revoked() : List.of();
     }
 }

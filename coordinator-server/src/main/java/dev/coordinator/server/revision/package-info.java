@@ -1,6 +1,6 @@
 /**
  * Revisions of the folder of {@code coordctl setup} on a node: which one it has, whether it accepts another, and how
- * nodes pass them on. None of this uses the log, so it works without a quorum.
+ * nodes pass them and the revoked tokens on. None of this uses the log, so it works without a quorum.
  *
  * <p>Start with {@link dev.coordinator.server.revision.RevisionInstaller}.
  *

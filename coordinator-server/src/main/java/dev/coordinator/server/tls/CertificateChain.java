@@ -259,7 +259,10 @@ record CertificateChain(
         String which = "the certificate of " + TlsMaterial.subject(certificate);
         if (hasExpired(certificate, now)) {
             throw new ConfigurationException(
-                    file, which + " expired at " + certificate.getNotAfter().toInstant());
+                    file,
+                    which + " expired at " + certificate.getNotAfter().toInstant()
+                            + ". In a cluster of `coordctl setup`, run `coordctl setup DIR --renew` unless it was renewed"
+                            + " already, and here: sudo coordinator-server install NODE.node");
         }
         if (!isValid(certificate, now)) {
             throw new ConfigurationException(

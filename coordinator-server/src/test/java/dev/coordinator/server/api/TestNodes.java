@@ -1,5 +1,7 @@
 package dev.coordinator.server.api;
 
+import dev.coordinator.server.api.backup.BackupContext;
+import dev.coordinator.server.api.backup.LastBackup;
 import dev.coordinator.server.api.cluster.ClusterContext;
 import dev.coordinator.server.api.cluster.ClusterContext.LocalNode;
 import dev.coordinator.server.api.cluster.ClusterContext.LocalNode.DiskSpace;
@@ -22,6 +24,8 @@ import dev.coordinator.server.replication.LogChecksumHistory;
 import dev.coordinator.server.replication.UpdateCallback;
 import dev.coordinator.server.replication.WriteLatency;
 import dev.coordinator.server.tls.ListenerTls.CertificateStatus;
+import dev.coordinator.v1.BackupTokens;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -50,6 +54,7 @@ public final class TestNodes implements VoterConfiguration, LocalNode {
     public List<CertificateStatus> certificates = List.of();
     final LogChecksumHistory checksum = new LogChecksumHistory();
     long committed;
+    public LastBackup lastBackup = new LastBackup(Path.of("/nonexistent"));
     public boolean draining;
     public String metrics = "";
     String report = "";
@@ -78,7 +83,8 @@ public final class TestNodes implements VoterConfiguration, LocalNode {
                         checksum,
                         why -> {},
                         log.time),
-                List::of);
+                List::of,
+                new BackupContext(BackupTokens::getDefaultInstance, lastBackup));
     }
 
     @Override

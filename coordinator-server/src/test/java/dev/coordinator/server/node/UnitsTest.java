@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,10 +19,33 @@ final class UnitsTest {
 
     private static final Path UNITS = Path.of("..", "deploy", "systemd");
 
+    /** The units that keep running. */
     static List<String> units() throws IOException {
+        return named(
+                name -> name.endsWith(".service") && !Files.exists(UNITS.resolve(name.replace(".service", ".timer"))));
+    }
+
+    static List<String> timers() throws IOException {
+        return named(name -> name.endsWith(".timer"));
+    }
+
+    private static List<String> named(Predicate<String> isWanted) throws IOException {
         try (Stream<Path> files = Files.list(UNITS)) {
-            return files.map(file -> file.getFileName().toString()).toList();
+            return files.map(file -> file.getFileName().toString())
+                    .filter(isWanted)
+                    .toList();
         }
+    }
+
+    /** By default, systemd waits for ever for a service of this type, and its timer then never fires again. */
+    @ParameterizedTest
+    @MethodSource("timers")
+    void neitherADowntimeNorAHangEndsTheRunsOfATimer(String timer) throws IOException {
+        String service = timer.replace(".timer", ".service");
+
+        assertThat(values(timer, "Persistent")).containsExactly("yes");
+        assertThat(values(service, "Type")).containsExactly("oneshot");
+        assertThat(values(service, "TimeoutStartSec")).hasSize(1);
     }
 
     /** A missing Java or a wrong clock gives status 2. */

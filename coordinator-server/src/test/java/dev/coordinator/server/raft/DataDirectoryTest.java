@@ -11,6 +11,7 @@ import dev.coordinator.server.raft.DataDirectory.DirectoryIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
@@ -177,7 +178,7 @@ final class DataDirectoryTest {
     @Test
     void failedFirstSnapshotLeavesNoNodeAndCanBeRetried() throws IOException {
         assertThatExceptionOfType(IOException.class)
-                .isThrownBy(() -> DataDirectory.bootstrap(root, "c1", NODE, Optional.empty(), snapshots -> {
+                .isThrownBy(() -> DataDirectory.bootstrap(root, "c1", NODE, Optional.empty(), Map.of(), snapshots -> {
                     Files.writeString(snapshots.resolve("half"), "h");
                     throw new IOException("disk full");
                 }))
@@ -185,7 +186,12 @@ final class DataDirectoryTest {
         assertRejected(() -> DataDirectory.open(root, "c1", NODE), DirectoryProblem.EMPTY, "there is no data");
 
         DataDirectory.bootstrap(
-                root, "c1", NODE, Optional.empty(), snapshots -> Files.writeString(snapshots.resolve("whole"), "w"));
+                root,
+                "c1",
+                NODE,
+                Optional.empty(),
+                Map.of(),
+                snapshots -> Files.writeString(snapshots.resolve("whole"), "w"));
 
         try (DataDirectory held = DataDirectory.open(root, "c1", NODE)) {
             assertThat(held.snapshots()).isDirectoryContaining("glob:**whole");

@@ -3,11 +3,17 @@ package dev.coordinator.server.revision;
 import static dev.coordinator.server.revision.RevisionFixture.OPERATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.common.text.RevokedTokens;
 import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
 import dev.coordinator.server.auth.AccessControl;
 import dev.coordinator.server.auth.AccessControl.AuthenticationResult;
 import dev.coordinator.server.auth.Authentication.CallerCredentials;
+import dev.coordinator.server.cluster.ClusterMember;
+import dev.coordinator.server.cluster.ClusterMember.MemberState;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.Roster;
+import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.metrics.MetricsRegistry;
 import dev.coordinator.server.replication.PeerTransport;
@@ -20,10 +26,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,6 +49,7 @@ final class RevisionExchangeTest {
     private final TestAuthority authority = new TestAuthority("prod");
     private final Map<NodeId, ExchangingNode> nodes = new TreeMap<>();
     private final List<String> audited = new ArrayList<>();
+    private final Set<String> notYetAdded = new HashSet<>();
     private int requests;
 
     private final class ExchangingNode implements PeerTransport {
@@ -54,16 +63,32 @@ final class RevisionExchangeTest {
         PeerRequestHandler handler = (request, response) -> {};
         boolean isCutOff;
 
+        final StorageId storageId;
+
         ExchangingNode(String name) throws IOException {
+            this(name, StorageId.FIRST);
+        }
+
+        ExchangingNode(String name, StorageId storageId) throws IOException {
+            this.storageId = storageId;
             this.name = name;
             files = folder.resolve(name);
             NodeConfiguration configuration = RevisionFixture.install(files, name, authority);
             managed = ManagedFiles.of(configuration).orElseThrow();
             access = AccessControl.open(files.resolve("access.yaml"), new MetricsRegistry("test").access(), time);
-            installer = new RevisionInstaller(configuration, this::reload, time);
+            if (!storageId.equals(StorageId.FIRST)) {
+                for (Map.Entry<String, String> file :
+                        RevocationStore.filesToJoin().entrySet()) {
+                    Files.writeString(files.resolve("data").resolve(file.getKey()), file.getValue());
+                }
+            }
+            RevocationStore revocations = RevocationStore.open(configuration);
+            access.reload(revocations.known());
+            installer = new RevisionInstaller(configuration, revocations, access::reload, time);
             exchange = new RevisionExchange(
                     new NodeId(name),
-                    nodes::keySet,
+                    storageId,
+                    () -> rosterOf(name),
                     access::inForce,
                     installer,
                     (from, outcome) -> audited.add(name + " " + outcome.revision()),
@@ -83,7 +108,8 @@ final class RevisionExchangeTest {
             String rules = RevisionFixture.rules(tokens[tokens.length - 1]);
             Files.writeString(
                     file,
-                    InstalledAccessRules.read(file).successor(tokens.length, RevisionFixture.history(tokens), rules));
+                    InstalledAccessRules.read(file)
+                            .successor(tokens.length, RevisionFixture.history(tokens), rules, RevokedTokens.NONE));
             reload();
         }
 
@@ -134,6 +160,18 @@ final class RevisionExchangeTest {
 
     private ExchangingNode node(String name) {
         return Objects.requireNonNull(nodes.get(new NodeId(name)));
+    }
+
+    private Roster rosterOf(String viewer) {
+        List<ClusterMember> members = new ArrayList<>();
+        for (ExchangingNode node : nodes.values()) {
+            HostPort api = new HostPort(node.name, 7400);
+            if (viewer.equals(node.name) || !notYetAdded.contains(node.name)) {
+                members.add(new ClusterMember(
+                        new NodeId(node.name), node.storageId, api, new HostPort(node.name, 7401), MemberState.MEMBER));
+            }
+        }
+        return new Roster(1, members);
     }
 
     private void run(int seconds) {
@@ -212,8 +250,8 @@ final class RevisionExchangeTest {
         assertThat(added.accepts("first")).isFalse();
         assertThat(added.accepts(OPERATOR)).isTrue();
         assertThat(added.exchange.differingNodes()).isEqualTo(3);
-        assertThat(added.managed.rules().hasRevoked(RevisionFixture.rules("first")))
-                .isTrue();
+        assertThat(RevocationStore.read(added.files.resolve("data")).tokens().ids())
+                .hasSize(1);
 
         node("n1").push("first", "first", "second", "second");
         run(5);
@@ -246,28 +284,49 @@ final class RevisionExchangeTest {
     }
 
     @Test
-    void aForgottenNodeDoesNotEndTheComparisonOfANewOne() throws Exception {
-        node("n2").install("first", "second");
-        run(2);
-        node("n2").isCutOff = true;
-        node("n3").managed.markUnconfirmed(RevisionFixture.history("first"));
+    void aTokenThatInstallHasRevokedEndsEverywhereWhenMostNodesHaveThoseRules() throws Exception {
+        node("n1").install("first", "second");
         run(70);
+        assertThat(node("n3").accepts("first")).isTrue();
 
-        node("n2").isCutOff = false;
-        run(3);
+        node("n2").install("first", "second");
+        run(4);
 
-        assertThat(node("n3").accepts("first")).isFalse();
+        assertThat(nodes.values()).noneMatch(node -> node.accepts("first")).allMatch(node -> node.accepts(OPERATOR));
         assertThat(audited).containsExactly("n3 1");
     }
 
     @Test
-    void aNewNodeKeepsATokenThatOnlyASingleNodeHasRevoked() throws Exception {
-        node("n1").install("first", "other");
-        ExchangingNode added = addNode("first");
-
+    void aJoiningNodeAcceptsNoTokenUntilANodeThatKnowsItHasResponded() throws Exception {
+        for (ExchangingNode node : nodes.values()) {
+            node.install("first", "second");
+        }
+        ExchangingNode joining = new ExchangingNode("n4", new StorageId(2));
+        notYetAdded.add("n4");
+        nodes.put(new NodeId("n4"), joining);
         run(5);
+        assertThat(joining.accepts(OPERATOR)).isFalse();
 
-        assertThat(added.accepts("first")).isTrue();
+        notYetAdded.clear();
+        run(1);
+
+        assertThat(joining.accepts(OPERATOR)).isTrue();
+        assertThat(joining.accepts("first")).isFalse();
+        assertThat(RevocationStore.read(joining.files.resolve("data")).isComplete())
+                .isTrue();
+    }
+
+    @Test
+    void aNodeThatReturnsHasTheRevisionBeforeItServes() throws Exception {
+        node("n1").push("first", "second");
+        run(2);
+        ExchangingNode returning = new ExchangingNode("n4");
+        nodes.put(new NodeId("n4"), returning);
+
+        returning.exchange.catchUp();
+
+        assertThat(returning.accepts("first")).isFalse();
+        assertThat(returning.accepts("second")).isTrue();
     }
 
     @Test

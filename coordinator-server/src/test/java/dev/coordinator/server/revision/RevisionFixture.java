@@ -4,6 +4,7 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import dev.coordinator.common.text.RevisionHistory;
 import dev.coordinator.common.text.RevisionHistory.RevisionEntry;
+import dev.coordinator.common.text.RevokedTokens;
 import dev.coordinator.revision.v1.Revision;
 import dev.coordinator.revision.v1.SignedRevision;
 import dev.coordinator.server.config.ConfigurationLoader;
@@ -61,7 +62,9 @@ final class RevisionFixture {
         authority.writeTo(folder, "ca.crt");
         authority.node(node).writeTo(folder, "node");
         Path access = folder.resolve("access.yaml");
-        Files.writeString(access, InstalledAccessRules.read(access).successor(1, history("first"), rules("first")));
+        Files.writeString(
+                access,
+                InstalledAccessRules.read(access).successor(1, history("first"), rules("first"), RevokedTokens.NONE));
         Path configuration = Files.writeString(
                 folder.resolve("coordinator.yaml"), """
                 node: {id: NODE, data_dir: "DIR/data"}

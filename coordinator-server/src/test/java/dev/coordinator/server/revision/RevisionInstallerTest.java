@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Locale;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,8 +46,12 @@ final class RevisionInstallerTest {
     void install() throws IOException {
         configuration = RevisionFixture.install(node, "n1", authority);
         files = ManagedFiles.of(configuration).orElseThrow();
-        installer = new RevisionInstaller(configuration, () -> {}, new ManualTime());
+        installer = newInstaller();
         key = Files.readString(node.resolve("node.key"));
+    }
+
+    private RevisionInstaller newInstaller() throws IOException {
+        return new RevisionInstaller(configuration, RevocationStore.open(configuration), known -> {}, new ManualTime());
     }
 
     private Revision.Builder revision(String... tokens) throws IOException {
@@ -90,6 +95,45 @@ final class RevisionInstallerTest {
 
         assertThat(files.rules().rules()).isEqualTo(rules("third"));
         assertThat(files.rules().isEdited()).isFalse();
+    }
+
+    @Test
+    void revocationsAreInTheDataDirectoryWhenAPushIsConfirmed() throws Exception {
+        String neverInstalled = "0123456789ab";
+
+        push(revision("first", "second").addRevokedTokens(neverInstalled));
+
+        assertThat(RevocationStore.read(node.resolve("data")).tokens().ids())
+                .containsExactlyInAnyOrder(
+                        neverInstalled, RevisionFixture.hash("first").substring(0, 12));
+        assertThat(installer.revocations().forBackup().getCallersMap())
+                .containsEntry(RevisionFixture.hash("second").substring(0, 12), "orders")
+                .hasSize(2);
+    }
+
+    @Test
+    void aNodeDoesNotStartWithDamagedRevocations() throws Exception {
+        push(revision("first", "second"));
+        Path file = node.resolve("data/revoked-tokens");
+        Files.writeString(file, Files.readString(file).substring(13));
+
+        assertThatThrownBy(this::newInstaller).hasMessageContaining("is damaged. Copy it from another node");
+    }
+
+    @Test
+    void callersAreFoundHoweverTheRulesAreWritten() throws Exception {
+        String flowStyle =
+                """
+                principals:
+                  - {tokens: [{hash: 'SHA256:%s'}], name: admin}   # hash: sha256:%s
+                grants: [{may: [administer], pools: ['*'], to: [admin]}]
+                """.formatted(RevisionFixture.hash(OPERATOR).toUpperCase(Locale.ROOT), RevisionFixture.hash("first"));
+
+        assertThat(push(revision("first", "second").setAccessRules(flowStyle)).changes())
+                .containsExactly("removed orders");
+
+        assertThat(files.rules().revoked())
+                .containsExactly(RevisionFixture.hash("first").substring(0, 12));
     }
 
     @Test
@@ -171,7 +215,7 @@ final class RevisionInstallerTest {
         PendingFiles before = files.read();
         Revision.Builder renewed = withCertificate(revision("first", "second"), authority.node("n1"));
 
-        installer.installFromNode(signed(renewed, authority), List.of());
+        installer.installFromNode(signed(renewed, authority));
 
         assertThat(files.rules().rules()).isEqualTo(rules("second"));
         assertThat(files.read().getCertificate()).isEqualTo(before.getCertificate());
@@ -223,7 +267,7 @@ final class RevisionInstallerTest {
             }
             assertThat(files.rules().revision()).isEqualTo(2);
 
-            new RevisionInstaller(configuration, () -> {}, new ManualTime()).finishInterrupted();
+            newInstaller().finishInterrupted();
 
             assertThat(files.read()).isEqualTo(next);
             assertThat(files.hasPending()).isFalse();

@@ -5,6 +5,7 @@ import static dev.coordinator.server.fuzz.FuzzTarget.require;
 import com.google.protobuf.ByteString;
 import dev.coordinator.common.text.PemFile;
 import dev.coordinator.common.text.RevisionHistory;
+import dev.coordinator.common.text.RevokedTokens;
 import dev.coordinator.revision.v1.Revision;
 import dev.coordinator.revision.v1.SignedRevision;
 import dev.coordinator.server.fuzz.FuzzTarget;
@@ -41,8 +42,11 @@ public final class RevisionsTarget implements FuzzTarget {
             require(RevisionHistory.parse(history.text()).equals(history), "a history changes when it is written");
             var unusedObjection = installed.objection(revision.number(), history, rules, false);
             var unusedChanges = installed.changesTo(rules);
-            InstalledAccessRules next =
-                    InstalledAccessRules.parse(installed.successor(revision.number(), history, rules));
+            InstalledAccessRules next = InstalledAccessRules.parse(installed.successor(
+                    revision.number(),
+                    history,
+                    rules,
+                    new RevokedTokens(revision.content().getRevokedTokensList())));
             require(next.isIn(history) && !next.isEdited(), "a node doesn't recognize the revision that it wrote");
             return true;
         } catch (RevisionRefusedException refused) {

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.cli.CliRunner;
+import dev.coordinator.cli.certs.AccessTokens;
 import dev.coordinator.client.ConnectionFile;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.internal.GrpcChannels;
+import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.node.CommandRun;
+import dev.coordinator.server.revision.RevocationStore;
 import dev.coordinator.system.harness.ServerProcess;
 import dev.coordinator.testing.FreePorts;
 import dev.coordinator.time.Time;
@@ -92,7 +95,8 @@ class SetupPushIT {
         assertThat(NODES).noneMatch(node -> admits(node, "stale/orders"));
         assertThat(succeeds(setup("prod", "--push")).out()).doesNotContain("new certificate");
         await("the audit log has the push")
-                .untilAsserted(() -> assertThat(running.get("n1").output()).contains("call=PushRevision"));
+                .untilAsserted(() -> assertThat(running.get("n1").output())
+                        .containsPattern("call=PushRevision.*new token for orders"));
         assertThat(running.get("n1").output()).doesNotContain("PRIVATE KEY", "coord_");
     }
 
@@ -113,7 +117,10 @@ class SetupPushIT {
         addresses.put("n4", api);
         install("second", "n4", "--data=" + folder.resolve("n4/data"));
         start("n4");
-        await("n4 has the stale rules").until(() -> admits("n4", "second/billing"));
+        await("n4 waits to be added")
+                .untilAsserted(() -> assertThat(call("second/billing", "--endpoints=" + api, "pools")
+                                .err())
+                        .contains("accepts no token until it is added"));
         int colon = api.lastIndexOf(':') + 1;
         String raft = api.substring(0, colon) + (Integer.parseInt(api.substring(colon)) + 1);
 
@@ -187,7 +194,10 @@ class SetupPushIT {
     /** The nodes of a rebuilt folder can only join, but those of a restored cluster must all have the backup. */
     private void restoreOnlyWithTheBackup() throws Exception {
         Path backup = folder.resolve("monday.backup");
-        succeeds(call("rebuilt/admin", "backup", "save", backup.toString()));
+        succeeds(setup("rebuilt", "--backup=nightly", "--push"));
+        succeeds(call("rebuilt/nightly", "backup", "save", backup.toString(), "--max-age=1ms"));
+        assertThat(call("rebuilt/nightly", "pools").err()).contains("read");
+        assertThat(call("rebuilt/admin", "doctor").out()).contains("the last backup was saved", "one is due every");
         stop();
         succeeds(setup("rebuilt", "--restore=" + backup));
         Files.delete(folder.resolve("n1/coordinator.yaml"));
@@ -196,6 +206,13 @@ class SetupPushIT {
         assertThat(tryInstall("rebuilt", "n1", data).err()).contains("Add --restore BACKUP");
         install("rebuilt", "n2", "--restore=" + backup);
         install("rebuilt", "n2", "--restore=" + backup);
+        String leaked = ConnectionFile.read(folder.resolve("stale/orders.connection"))
+                .token()
+                .get();
+        Path restored = ConfigurationLoader.load(folder.resolve("n2/coordinator.yaml"), Map.of(), List.of())
+                .node()
+                .dataDir();
+        assertThat(RevocationStore.read(restored).tokens().ids()).contains(AccessTokens.id(leaked));
         assertThat(tryInstall("rebuilt", "n2", "--restore=" + backup + ".other").status())
                 .isNotZero();
     }

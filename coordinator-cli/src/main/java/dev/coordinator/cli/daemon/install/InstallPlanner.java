@@ -266,7 +266,8 @@ final class InstallPlanner {
         }
         List<String> stop = new ArrayList<>(inspected.plan().engineStop());
         if (stop.isEmpty()) {
-            stop.addAll(List.of("systemctl", "stop", "--", inspected.plan().gate().unit()));
+            stop.addAll(
+                    List.of("systemctl", "stop", "--", inspected.plan().gate().unit()));
             stop.addAll(inspected.plan().sockets());
         }
         plan.run("Stop " + inspected.service().subject() + ", which runs without a lease", stop.toArray(String[]::new));

@@ -38,6 +38,7 @@ enum ContainerEngine {
             case PODMAN ->
                 List.of("systemd-run", "--scope", "--quiet", "--collect", "--description=Monitor of " + container);
         };
-        return Stream.concat(unit.stream(), command("start", container).stream()).toList();
+        return Stream.concat(unit.stream(), command("start", container).stream())
+                .toList();
     }
 }

@@ -167,7 +167,11 @@ final class ServiceInspectionTest {
 
         web.start(web.inspect());
 
-        assertThat(host.changes()).last().asString().startsWith("systemd-run --scope").endsWith("podman start web");
+        assertThat(host.changes())
+                .last()
+                .asString()
+                .startsWith("systemd-run --scope")
+                .endsWith("podman start web");
     }
 
     @Test

@@ -27,6 +27,7 @@ import dev.coordinator.server.auth.RequiredPermission;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.PushRevisionRequest;
+import dev.coordinator.v1.PushRevisionResponse;
 import dev.coordinator.v1.UpdateCheckpointsRequest;
 import io.grpc.BindableService;
 import io.grpc.Context;
@@ -415,6 +416,7 @@ public final class AuthInterceptor {
         private final String methodName;
         private Optional<RequiredPermission> required = Optional.empty();
         private String request = "";
+        private String changes = "";
         private volatile Object lastPermissionsVersion = this;
         private boolean audited;
 
@@ -488,11 +490,21 @@ public final class AuthInterceptor {
                     : whole.substring(0, MAX_CHARACTERS_OF_REQUEST) + "…";
         }
 
+        /** The request of a push shows only the number of its revision, so the audit log takes the changes from here. */
+        @Override
+        public void sendMessage(R response) {
+            if (response instanceof PushRevisionResponse pushed) {
+                changes = String.join(", ", pushed.getChangesList());
+            }
+            super.sendMessage(response);
+        }
+
         @Override
         protected void closing(io.grpc.Status status) {
             if (!audited && required.filter(AuthorizedCall::isAudited).isPresent()) {
                 audited = true;
-                authInterceptor.auditOperation(caller, methodName, required.get(), request, status);
+                io.grpc.Status outcome = status.isOk() ? status.withDescription(changes) : status;
+                authInterceptor.auditOperation(caller, methodName, required.get(), request, outcome);
             }
         }
 

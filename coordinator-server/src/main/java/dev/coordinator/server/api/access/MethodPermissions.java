@@ -145,8 +145,11 @@ final class MethodPermissions {
                 ClusterOperationsServiceGrpc.getRotateSigningKeysMethod(),
                 ClusterUpgradeServiceGrpc.getFinalizeUpgradeMethod(),
                 PolicyServiceGrpc.getCapLeaseTtlMethod(),
-                SetupServiceGrpc.getPushRevisionMethod(),
-                BackupServiceGrpc.getSaveBackupMethod());
+                SetupServiceGrpc.getPushRevisionMethod());
+        always(
+                RequiredPermission.ofAllPools(Permission.BACKUP),
+                BackupServiceGrpc.getSaveBackupMethod(),
+                BackupServiceGrpc.getConfirmBackupMethod());
     }
 
     /** Methods that require a permission for the pool in the field {@code pool} of their request. */

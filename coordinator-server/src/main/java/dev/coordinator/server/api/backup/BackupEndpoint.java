@@ -9,15 +9,19 @@ import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.server.api.backup.Backup.BackupMetadata;
 import dev.coordinator.server.api.call.ApiErrors;
 import dev.coordinator.server.api.call.ApiServerConfig;
+import dev.coordinator.server.api.call.CallExecutors;
 import dev.coordinator.server.api.call.FieldViolations;
 import dev.coordinator.server.api.call.QueryExecutor;
 import dev.coordinator.server.api.call.QueryExecutor.ReadConsistency;
+import dev.coordinator.server.api.call.Responder;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.BackupRecord;
 import dev.coordinator.v1.BackupServiceGrpc;
+import dev.coordinator.v1.ConfirmBackupRequest;
+import dev.coordinator.v1.ConfirmBackupResponse;
 import dev.coordinator.v1.SaveBackupRequest;
 import dev.coordinator.v1.SaveBackupResponse;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -25,6 +29,7 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -45,11 +50,14 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
     private static final Logger LOG = LoggerFactory.getLogger(BackupEndpoint.class);
     private static final int MAX_AT_ONCE = 2;
     private static final int IDLE_SECONDS = 10;
+    private static final long LONGEST_MAX_AGE_MILLIS = TimeUnit.DAYS.toMillis(3650);
     private static final long CLIENT_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final ApiServerConfig settings;
     private final QueryExecutor queries;
     private final Supplier<LogStatus> log;
+    private final BackupContext context;
+    private final CallExecutors executors;
     private final LimitMeter meter;
     private final Semaphore slots = new Semaphore(MAX_AT_ONCE);
     private final Set<BackupResponseStream> open = ConcurrentHashMap.newKeySet();
@@ -57,7 +65,15 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
     private final Time time;
 
     public BackupEndpoint(
-            ApiServerConfig settings, QueryExecutor queries, Supplier<LogStatus> log, LimitMeter meter, Time time) {
+            ApiServerConfig settings,
+            QueryExecutor queries,
+            Supplier<LogStatus> log,
+            BackupContext context,
+            CallExecutors executors,
+            LimitMeter meter,
+            Time time) {
+        this.executors = executors;
+        this.context = context;
         this.time = time;
         this.settings = settings;
         this.queries = queries;
@@ -88,6 +104,41 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
             save(consistency, stream);
         } else {
             stream.fail(ApiErrors.invalidFields(violations));
+        }
+    }
+
+    @Override
+    public void confirmBackup(ConfirmBackupRequest request, StreamObserver<ConfirmBackupResponse> observer) {
+        Responder<ConfirmBackupResponse> responder = Responder.to(observer, executors);
+        if (Long.compareUnsigned(request.getMaxAgeMs(), LONGEST_MAX_AGE_MILLIS) > 0) {
+            FieldViolations violations = new FieldViolations();
+            violations.add(
+                    "max_age_ms", "at most " + LONGEST_MAX_AGE_MILLIS, Long.toUnsignedString(request.getMaxAgeMs()));
+            responder.fail(ApiErrors.invalidFields(violations));
+        } else if (slots.tryAcquire()) {
+            confirm(request.hasMaxAgeMs() ? OptionalLong.of(request.getMaxAgeMs()) : OptionalLong.empty(), responder);
+        } else {
+            responder.fail(ApiErrors.limitReached("backups", "backups at one node at a time", MAX_AT_ONCE));
+        }
+    }
+
+    /** Needs a slot, because it waits for the disk on a thread of the backups. */
+    private void confirm(OptionalLong maxAgeMillis, Responder<ConfirmBackupResponse> responder) {
+        try {
+            writers.execute(() -> {
+                try {
+                    context.last().confirm(time.millis(), maxAgeMillis);
+                    responder.send(ConfirmBackupResponse::getDefaultInstance);
+                } catch (IOException failed) {
+                    LOG.error("event=backup-not-recorded why=\"{}\"", failed.toString());
+                    responder.fail(ApiErrors.internalError());
+                } finally {
+                    slots.release();
+                }
+            });
+        } catch (RejectedExecutionException stopping) {
+            slots.release();
+            responder.fail(ApiErrors.nodeStopping());
         }
     }
 
@@ -141,7 +192,10 @@ public final class BackupEndpoint extends BackupServiceGrpc.BackupServiceImplBas
         try {
             StateReader.StateCopy copy = queries.copyState();
             logIndex = copy.logIndex();
-            Backup backup = new Backup(metadata(consistency, logIndex), copy.snapshot());
+            Backup backup = new Backup(
+                    metadata(consistency, logIndex),
+                    copy.snapshot(),
+                    context.tokens().get());
             BackupRecordWriter.write(backup, stream);
             stream.complete();
             LOG.info(

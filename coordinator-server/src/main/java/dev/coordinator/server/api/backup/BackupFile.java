@@ -14,6 +14,7 @@ import dev.coordinator.server.replication.codec.SnapshotCodec;
 import dev.coordinator.v1.BackupEnd;
 import dev.coordinator.v1.BackupHeader;
 import dev.coordinator.v1.BackupRecord;
+import dev.coordinator.v1.BackupTokens;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -109,6 +110,7 @@ public final class BackupFile {
         private long offset;
         private long bytes;
         private boolean ended;
+        private BackupTokens tokens = BackupTokens.getDefaultInstance();
 
         BackupReader(String name, InputStream in) {
             this.name = name;
@@ -122,7 +124,7 @@ public final class BackupFile {
             if (in.read() >= 0) {
                 throw new BackupException(name + " has data after its end; it is damaged");
             }
-            Backup backup = new Backup(metadata(header), snapshot);
+            Backup backup = new Backup(metadata(header), snapshot, tokens);
             if (!BackupRecordWriter.header(backup).equals(header)) {
                 throw new BackupException(name + " is inconsistent: its header does not match its state");
             }
@@ -222,6 +224,7 @@ public final class BackupFile {
             if (!whole) {
                 throw new BackupException(name + " is damaged: its overall checksum does not match; use another copy");
             }
+            tokens = end.getTokens();
             ended = true;
         }
 

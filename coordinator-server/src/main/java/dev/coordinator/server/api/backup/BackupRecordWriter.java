@@ -11,6 +11,7 @@ import dev.coordinator.v1.BackupHeader;
 import dev.coordinator.v1.BackupPart;
 import dev.coordinator.v1.BackupRecord;
 import dev.coordinator.v1.BackupSource;
+import dev.coordinator.v1.BackupTokens;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -43,7 +44,12 @@ public final class BackupRecordWriter {
         OutputStream whole = new BufferedOutputStream(parts, MAX_PART_BYTES);
         SnapshotCodec.write(backup.snapshot(), whole, pools -> parts.poolsWritten = pools);
         whole.flush();
-        sink.accept(BackupRecord.newBuilder().setEnd(parts.end()).build(), parts.poolsWritten);
+        // Not in the header, in which earlier releases reject an unknown field.
+        BackupEnd.Builder end = parts.end().toBuilder();
+        if (!backup.tokens().equals(BackupTokens.getDefaultInstance())) {
+            end.setTokens(backup.tokens());
+        }
+        sink.accept(BackupRecord.newBuilder().setEnd(end).build(), parts.poolsWritten);
     }
 
     static BackupHeader header(Backup backup) {

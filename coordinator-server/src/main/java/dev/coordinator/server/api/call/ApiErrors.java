@@ -124,7 +124,7 @@ public final class ApiErrors {
         String reason = authenticationFailure.reason().name();
         Code code = switch (authenticationFailure.reason()) {
             case TOO_MANY_FAILURES -> Code.RESOURCE_EXHAUSTED;
-            case KEYS_UNAVAILABLE -> Code.UNAVAILABLE;
+            case KEYS_UNAVAILABLE, REVOCATIONS_UNKNOWN -> Code.UNAVAILABLE;
             case NO_CREDENTIAL, BAD_CREDENTIAL, CREDENTIAL_EXPIRED -> Code.UNAUTHENTICATED;
         };
         Status.Builder error = error(code, authenticationFailure.message(), reason, Map.of());

@@ -1,5 +1,6 @@
 package dev.coordinator.server.api.cluster;
 
+import dev.coordinator.server.api.backup.BackupContext;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.membership.ClusterMembershipService;
@@ -32,7 +33,8 @@ public record ClusterContext(
         Supplier<Optional<ChangeProgress>> changeProgress,
         LocalNode self,
         PeerStatusTracker peerStatusTracker,
-        Supplier<List<WebhookStatus>> webhooks) {
+        Supplier<List<WebhookStatus>> webhooks,
+        BackupContext backups) {
 
     /** This node, as the API sees it. Safe for use by any thread; never blocks. */
     public interface LocalNode {

@@ -181,6 +181,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
                 .setNewestRulesVersion(RulesVersion.latestNumber());
         response.addAllCertificates(
                 ClusterProtoMapper.certificatesToProto(nodes.self().certificates()));
+        nodes.backups().last().get().ifPresent(response::setLastBackup);
         security.access().ifPresent(rules -> response.setAccess(access(rules)));
         response.addAllNodes(ClusterProtoMapper.toProto(nodes, links, behind))
                 .setRosterVersion(nodes.rosterHolder().version());

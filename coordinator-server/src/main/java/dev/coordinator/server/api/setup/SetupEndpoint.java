@@ -3,12 +3,16 @@ package dev.coordinator.server.api.setup;
 import dev.coordinator.server.api.call.ApiErrors;
 import dev.coordinator.server.api.call.CallExecutors;
 import dev.coordinator.server.api.call.Responder;
+import dev.coordinator.server.cluster.ClusterMember;
+import dev.coordinator.server.cluster.Roster;
+import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.revision.RevisionInstaller;
 import dev.coordinator.server.revision.RevisionInstaller.OperatorPush;
 import dev.coordinator.server.revision.RevisionInstaller.RevisionOutcome;
 import dev.coordinator.server.revision.RevisionRefusedException;
 import dev.coordinator.v1.PushRevisionRequest;
 import dev.coordinator.v1.PushRevisionResponse;
+import dev.coordinator.v1.PushTarget;
 import dev.coordinator.v1.SetupServiceGrpc;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -16,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,8 +33,37 @@ public final class SetupEndpoint extends SetupServiceGrpc.SetupServiceImplBase {
     private final CallExecutors executors;
     private final Semaphore oneAtATime = new Semaphore(1);
 
-    /** The installer, and the one thread that may use it. */
-    public record RevisionTarget(RevisionInstaller installer, Executor files) {}
+    /** The installer, the one thread that may use it, and the node's place in its cluster. */
+    public record RevisionTarget(
+            RevisionInstaller installer, Executor files, StorageId storageId, Supplier<Roster> roster) {
+
+        /** Installs a revision, on the thread of {@link #files}. */
+        public PushRevisionResponse install(PushRevisionRequest request) throws RevisionRefusedException, IOException {
+            RevisionOutcome outcome = installer.installFromOperator(new OperatorPush(
+                    request.getNodeId(),
+                    request.getRevision(),
+                    request.getSignedRevision(),
+                    request.getPrivateKey(),
+                    request.getOperatorToken(),
+                    request.getDryRun()));
+            // Only now: a node that joins later gets this revision's revocations from this one.
+            Roster members = roster.get();
+            PushRevisionResponse.Builder response = PushRevisionResponse.newBuilder()
+                    .setPreviousRevision(outcome.previous())
+                    .addAllChanges(outcome.changes())
+                    .setNeedsAllNodes(outcome.needsAllNodes())
+                    .setChangesCertificate(outcome.changesCertificate())
+                    .setStorageId(storageId.number())
+                    .setRosterVersion(members.version());
+            for (ClusterMember member : members.members().values()) {
+                response.addMembers(PushTarget.newBuilder()
+                        .setNodeId(member.id().value())
+                        .setApiAddress(member.api().toString())
+                        .setStorageId(member.storageId().number()));
+            }
+            return response.build();
+        }
+    }
 
     /** The target is empty for a server that has no files. */
     public SetupEndpoint(Optional<RevisionTarget> target, CallExecutors executors) {
@@ -50,7 +84,7 @@ public final class SetupEndpoint extends SetupServiceGrpc.SetupServiceImplBase {
         }
         try {
             target.get().files().execute(() -> {
-                Runnable response = install(target.get().installer(), request, responder);
+                Runnable response = install(target.get(), request, responder);
                 oneAtATime.release();
                 response.run();
             });
@@ -62,20 +96,10 @@ public final class SetupEndpoint extends SetupServiceGrpc.SetupServiceImplBase {
 
     /** Returns what sends the response, so that the caller's next request finds the node free. */
     private static Runnable install(
-            RevisionInstaller installer, PushRevisionRequest request, Responder<PushRevisionResponse> responder) {
+            RevisionTarget target, PushRevisionRequest request, Responder<PushRevisionResponse> responder) {
         try {
-            RevisionOutcome outcome = installer.installFromOperator(new OperatorPush(
-                    request.getNodeId(),
-                    request.getRevision(),
-                    request.getSignedRevision(),
-                    request.getPrivateKey(),
-                    request.getOperatorToken(),
-                    request.getDryRun()));
-            return () -> responder.send(() -> PushRevisionResponse.newBuilder()
-                    .setPreviousRevision(outcome.previous())
-                    .addAllChanges(outcome.changes())
-                    .setNeedsAllNodes(outcome.needsAllNodes())
-                    .build());
+            PushRevisionResponse response = target.install(request);
+            return () -> responder.send(() -> response);
         } catch (RevisionRefusedException refused) {
             String why = String.valueOf(refused.getMessage());
             return () -> responder.fail(

@@ -2,6 +2,8 @@ package dev.coordinator.server.node.runtime;
 
 import dev.coordinator.server.api.ApiServer;
 import dev.coordinator.server.api.access.ApiSecurity;
+import dev.coordinator.server.api.backup.BackupContext;
+import dev.coordinator.server.api.backup.LastBackup;
 import dev.coordinator.server.api.call.ApiServerConfig;
 import dev.coordinator.server.api.call.DefaultLease;
 import dev.coordinator.server.api.call.StateAccess;
@@ -33,6 +35,7 @@ import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.Ticker;
 import dev.coordinator.server.revision.RevisionExchange;
 import dev.coordinator.server.revision.RevisionInstaller;
+import dev.coordinator.server.revision.RevocationStore;
 import dev.coordinator.server.signing.KeyRing;
 import dev.coordinator.server.signing.PublicKeyHolder;
 import dev.coordinator.server.signing.SigningKeyStore;
@@ -116,7 +119,7 @@ public final class CoordinatorNode implements AutoCloseable {
         }
 
         CoordinatorNode start(DefaultLease defaultLease) throws IOException {
-            RevisionFactory.finishInterrupted(configuration, time);
+            RevocationStore revocations = RevisionFactory.openFiles(configuration, time);
             NodeTlsContexts tls = NodeTlsContexts.open(configuration, time);
             ApiServerConfig apiServerConfig =
                     ConfigurationMapper.apiServerConfig(configuration, tls.api(), defaultLease);
@@ -152,9 +155,11 @@ public final class CoordinatorNode implements AutoCloseable {
                     time);
             LocalNodeStatus.warnIfMoved(rosterHolder, apiServerConfig.self());
             try {
-                RevisionInstaller installer = RevisionFactory.installer(configuration, tls, apiSecurity, time);
+                RevisionInstaller installer =
+                        RevisionFactory.installer(configuration, revocations, tls, apiSecurity, time);
                 RevisionExchange revisions = RevisionFactory.exchange(
                         apiServerConfig.self(),
+                        log.storageId(),
                         rosterHolder,
                         installer,
                         apiSecurity,
@@ -202,6 +207,8 @@ public final class CoordinatorNode implements AutoCloseable {
                         tls,
                         threads.membership());
                 SigningContext signingContext = signing(keys, commandPipeline, metricsRegistry);
+                LastBackup lastBackup = new LastBackup(configuration.node().dataDir());
+                metricsRegistry.registerLastBackup(lastBackup::savedSeconds, lastBackup::maxAgeSeconds);
                 ClusterContext nodes = new ClusterContext(
                         configuration.cluster().name().orElse(""),
                         rosterHolder,
@@ -209,11 +216,14 @@ public final class CoordinatorNode implements AutoCloseable {
                         membershipReconciler::progress,
                         self,
                         peerStatusTracker,
-                        webhooks::statuses);
+                        webhooks::statuses,
+                        new BackupContext(revocations::forBackup, lastBackup));
+                revisions.catchUp();
                 startDns(apiSecurity, reads, rosterHolder, metricsRegistry);
                 ApiServer api = ApiServer.start(
                         apiServerConfig,
-                        apiSecurity.takingRevisions(new RevisionTarget(installer, threads.files())),
+                        apiSecurity.takingRevisions(
+                                new RevisionTarget(installer, threads.files(), log.storageId(), rosterHolder::current)),
                         new StateAccess(nodeMetrics.measure(commandPipeline), reads, log::status, signingContext),
                         nodes,
                         changePublisher,

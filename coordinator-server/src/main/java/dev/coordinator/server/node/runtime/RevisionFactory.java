@@ -6,12 +6,15 @@ import dev.coordinator.server.auth.AccessControl;
 import dev.coordinator.server.auth.AccessControl.RulesInForce;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHolder;
+import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.replication.PeerTransport;
 import dev.coordinator.server.revision.RevisionExchange;
 import dev.coordinator.server.revision.RevisionInstaller;
 import dev.coordinator.server.revision.RevisionInstaller.RevisionOutcome;
+import dev.coordinator.server.revision.RevocationStore;
 import dev.coordinator.time.Time;
+import java.io.IOException;
 import java.util.concurrent.Executor;
 
 /** Creates the parts by which a node takes revisions of {@code coordctl setup}. */
@@ -19,29 +22,36 @@ final class RevisionFactory {
 
     private RevisionFactory() {}
 
-    /** Completes the files of a revision that a crash has interrupted, before the node reads them. */
-    static void finishInterrupted(NodeConfiguration configuration, Time time) {
-        new RevisionInstaller(configuration, () -> {}, time).finishInterrupted();
+    /** Completes the files of a revision that a crash has interrupted. Call it before the node reads them. */
+    static RevocationStore openFiles(NodeConfiguration configuration, Time time) throws IOException {
+        RevocationStore revocations = RevocationStore.open(configuration);
+        new RevisionInstaller(configuration, revocations, known -> {}, time).finishInterrupted();
+        return revocations;
     }
 
+    /** Puts the revocations in force, and returns the installer that keeps them so. */
     static RevisionInstaller installer(
-            NodeConfiguration configuration, NodeTlsContexts tls, ApiSecurity security, Time time) {
-        Runnable check = () -> {
-            tls.reloadIfChanged();
-            security.access().ifPresent(AccessControl::tick);
-        };
-        // A change takes effect when two successive checks have found it.
+            NodeConfiguration configuration,
+            RevocationStore revocations,
+            NodeTlsContexts tls,
+            ApiSecurity security,
+            Time time) {
+        security.access().ifPresent(access -> access.reload(revocations.known()));
         return new RevisionInstaller(
                 configuration,
-                () -> {
-                    check.run();
-                    check.run();
+                revocations,
+                known -> {
+                    // A change takes effect when two successive checks have found it.
+                    tls.reloadIfChanged();
+                    tls.reloadIfChanged();
+                    security.access().ifPresent(access -> access.reload(known));
                 },
                 time);
     }
 
     static RevisionExchange exchange(
             NodeId self,
+            StorageId storageId,
             RosterHolder roster,
             RevisionInstaller installer,
             ApiSecurity security,
@@ -50,7 +60,8 @@ final class RevisionFactory {
             Time time) {
         return new RevisionExchange(
                 self,
-                () -> roster.current().members().keySet(),
+                storageId,
+                roster::current,
                 () -> security.access().map(AccessControl::inForce).orElse(RulesInForce.NONE),
                 installer,
                 (from, outcome) -> security.audit().record(auditEntry(from, outcome)),

@@ -96,14 +96,27 @@ final class ConfigurationFolder {
 
     /** Reads a configuration as the node would, without replacing the present one. */
     NodeConfiguration load(ConfigurationText text, Map<String, String> environment) throws IOException {
-        createFolder(folder);
-        Path draft = configFile.resolveSibling(configFile.getFileName() + ".new");
+        // On a new machine, no relative path can name a file yet.
+        boolean hasFolder = Files.isDirectory(folder);
+        Path place = hasFolder ? folder : Files.createTempDirectory("coordinator-configure");
+        Path draft = place.resolve(configFile.getFileName() + ".new");
         try {
             DurableFiles.writeAtomically(draft, text.yaml().getBytes(StandardCharsets.UTF_8), "rw-------");
             return ConfigurationLoader.load(draft, environment, List.of());
         } finally {
-            Files.deleteIfExists(draft);
+            DurableFiles.deleteRecursively(hasFolder ? draft : place);
         }
+    }
+
+    /** The certificates and access rules that were added, and that {@link #writeCopies} would change or create. */
+    List<Path> outdatedCopies() throws IOException {
+        List<Path> outdated = new ArrayList<>();
+        for (PendingFile each : pending) {
+            if (!Files.exists(each.file()) || differs(each.file(), each.content())) {
+                outdated.add(each.file());
+            }
+        }
+        return outdated;
     }
 
     /**
@@ -113,6 +126,7 @@ final class ConfigurationFolder {
      */
     void write(ConfigurationText text, boolean replaces, NodeUser user, PrintWriter out) throws IOException {
         writeCopies(user, out);
+        createFolder(folder);
         Path file = target(configFile);
         byte[] content = text.yaml().getBytes(StandardCharsets.UTF_8);
         if (!replaces) {

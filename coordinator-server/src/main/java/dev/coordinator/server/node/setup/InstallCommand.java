@@ -33,6 +33,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -119,14 +120,42 @@ public final class InstallCommand implements Callable<Integer> {
             description = "Data directory of a new node. Default: /var/lib/coordinator/ID.")
     private @Nullable Path data;
 
+    @CommandLine.Option(
+            names = "--dry-run",
+            description = "Make the checks and say what would change, but change nothing.")
+    private boolean isDryRun;
+
+    @CommandLine.Option(
+            names = {"-o", "--output"},
+            paramLabel = "FORMAT",
+            description = "text or json. With json, the text goes to standard error.")
+    private String output = "text";
+
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
     @Override
-    @SuppressWarnings("try") // The lock is only held.
     public Integer call() throws Exception {
         LoggingSetup.applyToCommand();
-        PrintWriter out = spec.commandLine().getOut();
+        if (!List.of("text", "json").contains(output)) {
+            throw usage("--output must be text or json, not '" + output + "'.");
+        }
+        PrintWriter result = spec.commandLine().getOut();
+        if (output.equals("json")) {
+            spec.commandLine().setOut(spec.commandLine().getErr());
+        }
+        InstallReport report = installAndStart(spec.commandLine().getOut());
+        if (output.equals("json")) {
+            result.println(report.json());
+        } else if (isDryRun) {
+            report.linesOfDryRun().forEach(result::println);
+        }
+        result.flush();
+        return ServerExitStatus.OK;
+    }
+
+    @SuppressWarnings("try") // The lock is only held.
+    private InstallReport installAndStart(PrintWriter out) throws Exception {
         NodeFile file = read();
         config = config.toAbsolutePath();
         Optional<SystemService> service = config.equals(NodeConfigurator.DEFAULT_CONFIG_FILE)
@@ -136,7 +165,7 @@ public final class InstallCommand implements Callable<Integer> {
         requireConsistentOptions(file);
         boolean isConfigured = Files.exists(config) && !NodeConfigurator.isAsInstalled(config);
         Optional<ManagedFiles> files = isConfigured ? Optional.of(requireSameNode(file)) : Optional.empty();
-        NextStep next;
+        InstalledFiles installed;
         try (Closeable unused = files.isPresent() ? files.get().lockIfEverLocked() : () -> {}) {
             InstalledAccessRules rules =
                     files.isPresent() ? files.get().rules() : InstalledAccessRules.read(config.resolveSibling(ACCESS));
@@ -147,23 +176,26 @@ public final class InstallCommand implements Callable<Integer> {
             } else if (backup == null) {
                 checks.requireSuccessorOfData(NodeConfigurator.newDataDirectory(file.node(), data));
             }
-            next = install(file, settings, rules, isConfigured, service);
-            ManagedFiles written = managedFiles();
-            written.discardPending(overwrite);
-            if (isConfigured && overwrite) {
-                written.confirm();
-            } else if (isConfigured ? written.isUnconfirmed() : backup == null) {
-                written.markUnconfirmed(file.history());
+            installed = install(file, settings, rules, isConfigured, service);
+            if (!isDryRun) {
+                recordInData(file, isConfigured);
             }
             checks.warnings().forEach(spec.commandLine().getErr()::println);
         }
         settings.notes().forEach(out::println);
-        NodeConfiguration loaded = load();
-        if (readdresses) {
+        NextStep next = installed.next();
+        NodeConfiguration loaded = isDryRun ? installed.draft() : load();
+        if (readdresses && !isDryRun) {
             ReaddressCommand.readdress(loaded, spec);
         }
         boolean isRunning = next != NextStep.START_AND_ADD && isRunning(loaded);
-        if (next == NextStep.RELOAD && isRunning) {
+        boolean reloads = next == NextStep.RELOAD && isRunning;
+        InstallReport report = new InstallReport(
+                file, isDryRun, installed.written(), installed.callers(), !reloads && service.isPresent());
+        if (isDryRun) {
+            return report;
+        }
+        if (reloads) {
             out.println("The node is running, and reloads changed files within a few seconds.");
         } else if (service.isPresent()) {
             service.get().start();
@@ -175,8 +207,27 @@ public final class InstallCommand implements Callable<Integer> {
                     + (join ? JoinCommand.replaceCommand(loaded) : JoinCommand.addCommand(loaded)));
         }
         out.println(source + " contains the node's private key, and is no longer needed here. Delete it.");
-        return ServerExitStatus.OK;
+        return report;
     }
+
+    /** Tells the node how far it may trust the revision that it now has. */
+    private void recordInData(NodeFile file, boolean wasConfigured) throws IOException {
+        ManagedFiles written = managedFiles();
+        written.discardPending(overwrite);
+        if (wasConfigured && overwrite) {
+            written.confirm();
+        } else if (wasConfigured ? written.isUnconfirmed() : backup == null) {
+            written.markUnconfirmed(file.history());
+        }
+    }
+
+    /**
+     * The result of writing the node's files, or of a dry run.
+     *
+     * @param draft the new configuration, but with the temporary names of its files
+     * @param callers how they change, for people
+     */
+    private record InstalledFiles(NextStep next, NodeConfiguration draft, List<Path> written, List<String> callers) {}
 
     /** What the node needs after its files are written. */
     private enum NextStep {
@@ -185,7 +236,7 @@ public final class InstallCommand implements Callable<Integer> {
         START_AND_ADD
     }
 
-    private NextStep install(
+    private InstalledFiles install(
             NodeFile file,
             NodeFileSettings settings,
             InstalledAccessRules rules,
@@ -199,7 +250,7 @@ public final class InstallCommand implements Callable<Integer> {
         } else if (needsData && ConfigurationText.of(config).find("api.listen").isEmpty()) {
             settings.requireOwnAddress();
         }
-        if (service.isPresent()) {
+        if (service.isPresent() && !isDryRun) {
             service.get().prepare();
         }
         Path unpacked = Files.createTempDirectory("coordinator-install");
@@ -355,7 +406,9 @@ public final class InstallCommand implements Callable<Integer> {
         write(folder.resolve("ca.crt"), file.caCertificate());
         write(folder.resolve(file.node() + ".crt"), file.certificate());
         write(folder.resolve(file.node() + ".key"), file.key());
-        write(folder.resolve(ACCESS), installed.successor(file.revision(), file.history(), file.access()));
+        write(
+                folder.resolve(ACCESS),
+                installed.successor(file.revision(), file.history(), file.access(), file.revoked()));
     }
 
     private static void write(Path file, String text) throws IOException {
@@ -363,7 +416,7 @@ public final class InstallCommand implements Callable<Integer> {
     }
 
     /** Makes the same checks as {@code configure}. A node that has lost its data keeps its cluster's id. */
-    private NextStep configure(
+    private InstalledFiles configure(
             NodeFile file, NodeFileSettings settings, InstalledAccessRules rules, Path unpacked, boolean isConfigured)
             throws IOException, InterruptedException {
         boolean hasMovedData =
@@ -373,9 +426,11 @@ public final class InstallCommand implements Callable<Integer> {
         boolean keepsId = isConfigured
                 && backup == null
                 && restoreTime(file.clusterId()) <= restoreTime(load().cluster().id());
-        boolean hasNewData = new NodeConfigurator(file.node(), List.of(nodes.split(",")), config, spec)
+        boolean replacesRules = !isConfigured || replacesAccessRules(rules, unpacked);
+        NodeConfigurator.Configured configured = new NodeConfigurator(
+                        file.node(), List.of(nodes.split(",")), config, spec)
                 .tls(unpacked)
-                .access(!isConfigured || replacesAccessRules(rules, unpacked) ? unpacked.resolve(ACCESS) : null)
+                .access(replacesRules ? unpacked.resolve(ACCESS) : null)
                 .httpPort(file.httpPort())
                 .clusterId(keepsId ? null : file.clusterId())
                 .join(joins)
@@ -383,9 +438,13 @@ public final class InstallCommand implements Callable<Integer> {
                 .data(isConfigured && backup != null ? restoredDataDirectory(file) : data)
                 .overwrite(isConfigured || overwrite)
                 .settings(settings::applyToNew)
-                .configure()
-                .hasNewData();
-        return joins && hasNewData ? NextStep.START_AND_ADD : NextStep.START;
+                .dryRun(isDryRun)
+                .configure();
+        return new InstalledFiles(
+                joins && configured.hasNewData() ? NextStep.START_AND_ADD : NextStep.START,
+                configured.configuration(),
+                configured.written(),
+                replacesRules ? rules.changesTo(file.access()) : List.of());
     }
 
     /** The data of the old cluster stays where it is. */
@@ -397,7 +456,7 @@ public final class InstallCommand implements Callable<Integer> {
     }
 
     /** Replaces certificates and access rules. The configuration changes only for a new address or site. */
-    private NextStep update(NodeFile file, NodeFileSettings settings, InstalledAccessRules rules, Path unpacked)
+    private InstalledFiles update(NodeFile file, NodeFileSettings settings, InstalledAccessRules rules, Path unpacked)
             throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         NodeConfiguration installed = load();
@@ -421,18 +480,29 @@ public final class InstallCommand implements Callable<Integer> {
         if (replacesRules && usesInstalledRules(text)) {
             draft.set("api.access", unpacked.resolve(ACCESS));
         }
-        requireUsable(file, files.load(draft, ServerInvocation.environmentOf(spec)));
-        NodeUser user = NodeUser.ofDataDirectory(directory);
-        if (text.yaml().equals(before)) {
-            files.writeCopies(user, out);
-        } else {
-            files.write(text, true, user, out);
-            out.println("Changed " + config);
+        NodeConfiguration checked = files.load(draft, ServerInvocation.environmentOf(spec));
+        requireUsable(file, checked);
+        boolean changesConfiguration = !text.yaml().equals(before);
+        List<Path> written = new ArrayList<>(files.outdatedCopies());
+        if (changesConfiguration) {
+            written.add(config);
         }
         List<String> changes = replacesRules ? rules.changesTo(file.access()) : List.of();
+        InstalledFiles result =
+                new InstalledFiles(needsRestart ? NextStep.START : NextStep.RELOAD, checked, written, changes);
+        if (isDryRun) {
+            return result;
+        }
+        NodeUser user = NodeUser.ofDataDirectory(directory);
+        if (changesConfiguration) {
+            files.write(text, true, user, out);
+            out.println("Changed " + config);
+        } else {
+            files.writeCopies(user, out);
+        }
         out.println("Node " + file.node() + " has the files of revision " + file.revision()
                 + (changes.isEmpty() ? "." : ": " + String.join(", ", changes) + "."));
-        return needsRestart ? NextStep.START : NextStep.RELOAD;
+        return result;
     }
 
     private boolean usesInstalledRules(ConfigurationText text) {
@@ -483,7 +553,9 @@ public final class InstallCommand implements Callable<Integer> {
             return true;
         }
         Path offered = config.resolveSibling(ACCESS + ".from-setup");
-        write(offered, Files.readString(unpacked.resolve(ACCESS)));
+        if (!isDryRun) {
+            write(offered, Files.readString(unpacked.resolve(ACCESS)));
+        }
         spec.commandLine()
                 .getErr()
                 .println(

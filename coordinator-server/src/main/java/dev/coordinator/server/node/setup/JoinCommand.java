@@ -7,6 +7,7 @@ import dev.coordinator.server.node.command.ConfigurationOptions;
 import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.node.command.ServerVersion;
 import dev.coordinator.server.raft.DataDirectory;
+import dev.coordinator.server.revision.RevocationStore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
@@ -53,7 +54,11 @@ public final class JoinCommand implements Callable<Integer> {
         String node = loaded.node().id();
         NodeUser user = NodeUser.ofDataDirectory(loaded.node().dataDir());
         DataDirectory.join(
-                loaded.node().dataDir(), loaded.cluster().id(), new NodeId(node), StorageId.random(new SecureRandom()));
+                loaded.node().dataDir(),
+                loaded.cluster().id(),
+                new NodeId(node),
+                StorageId.random(new SecureRandom()),
+                RevocationStore.filesToJoin());
         out.printf(
                 "Created the data directory of node %s, to join cluster %s: %s%n",
                 node, loaded.cluster().id(), loaded.node().dataDir());

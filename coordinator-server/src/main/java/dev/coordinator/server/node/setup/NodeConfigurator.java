@@ -76,7 +76,10 @@ final class NodeConfigurator {
 
     private Consumer<ConfigurationText> settings = text -> {};
 
-    record Configured(NodeConfiguration configuration, boolean hasNewData) {}
+    private boolean isDryRun;
+
+    /** @param written the files and the data directory that have changed, or would in a dry run */
+    record Configured(NodeConfiguration configuration, boolean hasNewData, List<Path> written) {}
 
     /**
      * @param cluster all nodes, each as {@code ID=HOST} or {@code ID=HOST:PORT}
@@ -146,6 +149,11 @@ final class NodeConfigurator {
         return this;
     }
 
+    NodeConfigurator dryRun(boolean onlyChecks) {
+        isDryRun = onlyChecks;
+        return this;
+    }
+
     /** Changes nothing if a check fails. */
     Configured configure() throws IOException, InterruptedException {
         requireConsistentOptions();
@@ -156,6 +164,7 @@ final class NodeConfigurator {
             throw usage(configFile + " exists. To replace it, use --overwrite.");
         }
         ConfigurationText text = replaces ? ConfigurationText.of(configFile) : new ConfigurationText();
+        String before = text.yaml();
         Path directory = dataDirectory(text);
         NodeUser user = NodeUser.ofDataDirectory(directory);
         Optional<Path> given = Optional.ofNullable(tls).map(Path::toAbsolutePath);
@@ -183,6 +192,16 @@ final class NodeConfigurator {
 
         certificates.ifPresent(folder -> setTls(text, folder, node));
         rules.ifPresent(copy -> setAccess(text, copy));
+        List<Path> written = new ArrayList<>(files.outdatedCopies());
+        if (!replaces || !text.yaml().equals(before)) {
+            written.add(configFile);
+        }
+        if (isNew) {
+            written.add(directory);
+        }
+        if (isDryRun) {
+            return new Configured(loaded, isNew, written);
+        }
         files.write(text, replaces, user, out);
         if (!replaces
                 && DataDirectory.hasData(INSTALLED_DATA)
@@ -198,7 +217,7 @@ final class NodeConfigurator {
             out.println("This node has a new address, which the cluster must learn: coordctl cluster move, or if most"
                     + " nodes move, coordinator-server readdress --config " + configFile);
         }
-        return new Configured(loaded, isNew);
+        return new Configured(loaded, isNew, written);
     }
 
     private void requireConsistentOptions() throws CommandException {
@@ -436,10 +455,13 @@ final class NodeConfigurator {
         boolean exists = identity.filter(found -> !join || !found.storageId().equals(StorageId.FIRST))
                 .isPresent();
         BootstrapCommand.NewClusterCheck check = new BootstrapCommand.NewClusterCheck();
-        if (backup != null && exists) {
+        if (backup != null && (exists || isDryRun)) {
             // Fails unless the cluster id was made for this backup, so that a second restore doesn't seem to succeed.
             Restore unused =
                     Restore.resume(loaded.cluster().id(), BackupFile.read(backup), restoreOptions, time.millis());
+        }
+        if (isDryRun) {
+            return !exists;
         }
         if (backup != null && !exists) {
             RestoreCommand.createData(loaded, backup, restoreOptions, check, confirmation, out, time);

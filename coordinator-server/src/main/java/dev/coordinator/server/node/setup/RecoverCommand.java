@@ -17,6 +17,7 @@ import dev.coordinator.server.node.runtime.ConfigurationMapper;
 import dev.coordinator.server.node.setup.RecoveredRoster.BackupSummaryText;
 import dev.coordinator.server.raft.OfflineLogReader;
 import dev.coordinator.server.replication.LogReplayer;
+import dev.coordinator.server.revision.RevocationStore;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -201,7 +202,12 @@ public final class RecoverCommand implements Callable<Integer> {
                 logReplayer.nodes(),
                 ConfigurationMapper.roster(loaded),
                 logEnd.voters());
-        return new Survivor(new Backup(backupMetadata, logReplayer.snapshot()), nodes);
+        return new Survivor(
+                new Backup(
+                        backupMetadata,
+                        logReplayer.snapshot(),
+                        RevocationStore.open(loaded).forBackup()),
+                nodes);
     }
 
     private void printState(PrintWriter out, NodeConfiguration loaded, Survivor survivor) {
@@ -248,7 +254,10 @@ public final class RecoverCommand implements Callable<Integer> {
 
     private void printNextSteps(PrintWriter out) {
         out.println("Written: " + file);
-        out.println("The data directory is retired. Start a new cluster:");
+        out.println("The data directory is retired. Start a new cluster. If this one was installed");
+        out.println("with `coordctl setup`, copy the backup to the machine with its folder. There,");
+        out.println("this prints the steps: coordctl setup DIR --restore " + file.getFileName());
+        out.println("For a cluster that you have configured yourself:");
         out.println("  1. Once: coordinator-server new-cluster-id --restore " + file);
         out.println("  2. In every node's configuration: this cluster.id, the cluster.nodes, and an");
         out.println("     empty node.data_dir.");

@@ -19,6 +19,7 @@ import dev.coordinator.server.node.setup.RecoveredRoster.BackupSummaryText;
 import dev.coordinator.server.node.setup.Restore.RestoreOptions;
 import dev.coordinator.server.raft.InitialSnapshot;
 import dev.coordinator.server.replication.codec.SnapshotCodec;
+import dev.coordinator.server.revision.RevocationStore;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -103,7 +104,10 @@ public final class RestoreCommand implements Callable<Integer> {
         check.requireNew(loaded, index, time);
         NodeUser user = NodeUser.ofDataDirectory(loaded.node().dataDir());
         new InitialSnapshot(index, to -> SnapshotCodec.write(state, to))
-                .bootstrap(ConfigurationMapper.raft(loaded), restore.replacedClusterId());
+                .bootstrap(
+                        ConfigurationMapper.raft(loaded),
+                        restore.replacedClusterId(),
+                        RevocationStore.filesToRestore(restore.stored().backup().tokens()));
         printResult(out, loaded, restore, state);
         user.ownNewDataDirectory(loaded.node().dataDir(), out);
     }

@@ -3,10 +3,12 @@ package dev.coordinator.server.node.setup;
 import dev.coordinator.common.text.NodeFile;
 import dev.coordinator.common.text.PemFile;
 import dev.coordinator.common.text.RevisionHistory;
+import dev.coordinator.common.text.RevokedTokens;
 import dev.coordinator.server.node.command.CommandException;
 import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.revision.InstalledAccessRules;
 import dev.coordinator.server.revision.ManagedFiles;
+import dev.coordinator.server.revision.RevocationStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +55,8 @@ final class SuccessorChecks {
         if (!rules.isIn(file.history()) && Collections.disjoint(cas, newCas)) {
             throw refusal(source + " belongs to another cluster than this node: their CAs differ");
         }
-        requireNoRevokedToken(rules);
+        requireNoRevokedToken(
+                RevocationStore.read(files.dataDirectory()).tokens().with(rules.revoked()));
         requireDescent(rules);
         if (!overwrite && !restores && !Set.copyOf(cas).equals(Set.copyOf(newCas))) {
             requireNoSkippedCaStep(files.tls().certificate().path(), cas, newCas);
@@ -68,27 +71,22 @@ final class SuccessorChecks {
 
     /** For a new machine. The data directory of a node that has moved has the last revision that was pushed to it. */
     void requireSuccessorOfData(Path dataDirectory) throws IOException {
+        requireNoRevokedToken(RevocationStore.read(dataDirectory).tokens());
         RevisionHistory pushed = ManagedFiles.pushedHistory(dataDirectory);
         if (!overwrite && file.history().hasMissed(pushed)) {
             throw refusal(source + " doesn't descend from revision " + pushed.number() + ", which the data in "
                     + dataDirectory
                     + " has. Repeat your change in the copy of the folder from which the cluster was last"
-                    + " changed. With --overwrite, it is installed anyway, and may bring back a revoked token");
+                    + " changed. With --overwrite, it is installed anyway");
         }
     }
 
-    private void requireNoRevokedToken(InstalledAccessRules rules) throws CommandException {
-        if (!rules.hasRevoked(file.access())) {
-            return;
+    /** The node would refuse such a token anyway, and the operator should know before its caller is locked out. */
+    private void requireNoRevokedToken(RevokedTokens revoked) throws CommandException {
+        Optional<String> objection = InstalledAccessRules.objectionToTokens(revoked, file.access());
+        if (objection.isPresent()) {
+            throw refusal(source + " " + objection.get() + ". Then copy the file again");
         }
-        List<String> callers = rules.revokedCallers(file.access());
-        String name = callers.isEmpty() ? "NAME" : callers.get(0);
-        throw refusal(source + " would bring back a token that was revoked"
-                + (callers.isEmpty() ? "" : ", for " + String.join(", ", callers))
-                + ". Replace this copy of the folder with the one from which the cluster was last changed. If that one is"
-                + " lost, give each such caller a new token, and copy the file again: coordctl setup DIR --remove "
-                + name
-                + " --app " + name + " (or --operator, --reader)");
     }
 
     private void requireDescent(InstalledAccessRules rules) throws CommandException {
@@ -96,7 +94,10 @@ final class SuccessorChecks {
         if (objection.isPresent() && !overwrite) {
             List<String> changes = rules.changesTo(file.access());
             throw refusal(source + " " + objection.get() + ". With --overwrite, it is installed anyway"
-                    + (changes.isEmpty() ? "" : " (" + String.join(", ", changes) + ")"));
+                    + (changes.isEmpty()
+                            ? ""
+                            : " (" + String.join(", ", changes)
+                                    + "). A token that the file lacks is then revoked for good"));
         }
         if (rules.isComparedByNumber(file.history(), file.access())) {
             warnings.add(

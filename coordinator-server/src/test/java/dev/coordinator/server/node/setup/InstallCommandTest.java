@@ -2,9 +2,12 @@ package dev.coordinator.server.node.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.common.text.NodeFile;
 import dev.coordinator.common.text.RevisionHistory;
+import dev.coordinator.common.text.RevokedTokens;
 import dev.coordinator.revision.v1.Revision;
 import dev.coordinator.revision.v1.SignedRevision;
 import dev.coordinator.server.cluster.HostPort;
@@ -12,9 +15,12 @@ import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.ConfigurationText;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.node.CommandRun;
+import dev.coordinator.server.revision.InstalledAccessRules;
+import dev.coordinator.server.revision.RevocationStore;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.testing.FreePorts;
 import dev.coordinator.testing.ManualTime;
+import dev.coordinator.v1.BackupTokens;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -72,6 +78,7 @@ final class InstallCommandTest {
                 Files.readString(scratch.resolve(node + ".key")),
                 access,
                 RevisionHistory.NONE,
+                RevokedTokens.NONE,
                 NodeFile.NodeLayout.NONE);
     }
 
@@ -175,6 +182,61 @@ final class InstallCommandTest {
 
         assertThat(etc("access.yaml")).content().contains("app-2");
         assertThat(etc("access.yaml.old")).content().contains("open:");
+    }
+
+    @Test
+    void aTokenThatWasAddedByHandIsNotRevokedWhenTheEditsAreDiscarded() throws IOException {
+        installed(revision(1));
+        String byHand = "  - {name: colleague, tokens: [{hash: \"sha256:" + "2b".repeat(32) + "\"}]}\ngrants:";
+        Files.writeString(
+                etc("access.yaml"), Files.readString(etc("access.yaml")).replace("grants:", byHand));
+
+        installed(revision(2), "--overwrite");
+
+        assertThat(InstalledAccessRules.read(etc("access.yaml")).revokedTokens())
+                .isEqualTo(RevokedTokens.NONE);
+    }
+
+    private JsonObject report(NodeFile file, String... options) throws IOException {
+        String[] all =
+                Stream.concat(Stream.of("-o", "json"), Stream.of(options)).toArray(String[]::new);
+        return JsonParser.parseString(installed(file, all).out()).getAsJsonObject();
+    }
+
+    @Test
+    void aDryRunChangesNothingAndReportsWhatTheRealOneDoes() throws IOException {
+        for (NodeFile file : List.of(revision(1), revision(2))) {
+            Map<Path, String> before = allFiles();
+
+            JsonObject expected = report(file, "--dry-run");
+
+            assertThat(allFiles()).isEqualTo(before);
+            assertThat(Files.exists(etc(""))).isEqualTo(!before.isEmpty());
+            assertThat(installed(file, "--dry-run").out()).contains("Would write " + etc("access.yaml"));
+            assertThat(expected.get("changed").getAsBoolean()).isTrue();
+            assertThat(expected.get("changes").toString()).contains("added app-" + file.revision());
+            expected.addProperty("dryRun", false);
+            assertThat(report(file)).isEqualTo(expected);
+            assertThat(report(file).get("changed").getAsBoolean()).isFalse();
+            assertThat(installed(file, "--dry-run").out()).contains("is up to date");
+        }
+        assertRefused(revision(1).text(), 3, "is older", "--dry-run");
+        assertRefused(revision(3).text(), 2, "must be text or json", "-o", "yaml");
+    }
+
+    @Test
+    void aTokenThatOnlyTheDataKnowsAsRevokedIsRefusedToo() throws IOException {
+        installed(revision(1));
+        BackupTokens tokens =
+                BackupTokens.newBuilder().addRevoked("0f".repeat(6)).build();
+        for (Map.Entry<String, String> file :
+                RevocationStore.filesToRestore(tokens).entrySet()) {
+            Files.writeString(machine.resolve("data").resolve(file.getKey()), file.getValue());
+        }
+
+        assertRefused(revision(2).text(), 3, "revoked, for app-2", "--overwrite");
+        DurableFiles.deleteRecursively(machine.resolve("etc"));
+        assertRefused(revision(2).text(), 3, "revoked, for app-2", "--overwrite");
     }
 
     @Test
@@ -445,6 +507,7 @@ final class InstallCommandTest {
         assertRefused(file.text(), 3, "use --join");
 
         assertThat(installed(file, "--join").out()).contains("coordctl cluster replace n1 n1 --api 127.0.0.1:" + port);
+        assertThat(RevocationStore.read(machine.resolve("data")).isComplete()).isFalse();
         installed(file);
     }
 }

@@ -1,0 +1,94 @@
+package dev.coordinator.cli.backup;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Folder that keeps the last backups of a cluster. Each name has the time and the cluster's id. So the backups of a cluster
+ * that was created again by mistake never push out those of the real one.
+ */
+final class BackupFolder {
+
+    private static final String SUFFIX = ".backup";
+    private static final String UNFINISHED = "unfinished" + SUFFIX;
+    private static final String TIME_PATTERN = "[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{6}Z";
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    /** No command still writes a file that has not changed for so long. */
+    private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
+
+    private final Path path;
+
+    /** Creates the folder if it is missing, for its owner only. */
+    BackupFolder(Path path) throws IOException {
+        if (Files.exists(path) && !Files.isDirectory(path)) {
+            throw new FileSystemException(path.toString(), null, "is no folder, which --keep needs");
+        }
+        if (!Files.exists(path)) {
+            Files.createDirectories(
+                    path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        }
+        this.path = path;
+    }
+
+    /** The name after which a file is named while it is written. */
+    Path unfinished() {
+        return path.resolve(UNFINISHED);
+    }
+
+    Path fileFor(String clusterId, Instant time) {
+        return path.resolve(TIME.format(time) + ending(clusterId));
+    }
+
+    private static String ending(String clusterId) {
+        return "-" + clusterId.replaceAll("[^A-Za-z0-9._-]", "_") + SUFFIX;
+    }
+
+    /**
+     * Deletes the oldest backups of this cluster, and what killed commands have left. Touches no other file.
+     *
+     * @param saved stays, even if the clock was set back
+     * @param keep the number of backups that remain, with {@code saved}
+     * @return the backups that were deleted
+     */
+    List<Path> prune(String clusterId, Path saved, int keep, Instant now) throws IOException {
+        for (Path partial : filesLike(Pattern.quote(UNFINISHED) + "\\.[0-9]+\\.partial")) {
+            if (Files.getLastModifiedTime(partial).toInstant().isBefore(now.minus(ABANDONED_AFTER))) {
+                Files.deleteIfExists(partial);
+            }
+        }
+        List<Path> others = filesLike(TIME_PATTERN + Pattern.quote(ending(clusterId)));
+        others.remove(saved);
+        List<Path> oldest = others.subList(0, Math.max(0, others.size() - (keep - 1)));
+        for (Path file : oldest) {
+            Files.deleteIfExists(file);
+        }
+        return List.copyOf(oldest);
+    }
+
+    /** In the order of their names. */
+    private List<Path> filesLike(String name) throws IOException {
+        Pattern pattern = Pattern.compile(name);
+        try (Stream<Path> files = Files.list(path)) {
+            return files.filter(file ->
+                            pattern.matcher(String.valueOf(file.getFileName())).matches())
+                    .filter(Files::isRegularFile)
+                    .sorted()
+                    .collect(Collectors.toCollection(ArrayList::new));
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package dev.coordinator.cli.doctor;
+
+import dev.coordinator.common.text.DurationText;
+import dev.coordinator.v1.StatusResponse;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Check of the age of the last backup. It is silent in a cluster that has never saved one. */
+final class BackupChecks {
+
+    private BackupChecks() {}
+
+    /** A node that is new or was down has missed backups, so the newest one counts, and the limit that any node knows. */
+    static Stream<Finding> age(InspectionData data) {
+        List<StatusResponse> nodes =
+                data.respondingMembers().filter(StatusResponse::hasLastBackup).toList();
+        long maxAge = nodes.stream()
+                .mapToLong(node -> node.getLastBackup().getMaxAgeMs())
+                .max()
+                .orElse(0);
+        return nodes.stream()
+                .map(BackupChecks::ageMillis)
+                .min(Comparator.naturalOrder())
+                .map(age -> judge(age, maxAge))
+                .stream();
+    }
+
+    /** By the node's own clock. */
+    private static long ageMillis(StatusResponse node) {
+        return Math.max(0, node.getWallTimeMs() - node.getLastBackup().getSavedMs());
+    }
+
+    private static Finding judge(long ageMillis, long maxAge) {
+        String age = "the last backup was saved " + DurationText.rough(ageMillis) + " ago";
+        return maxAge > 0 && ageMillis > maxAge
+                ? Finding.warning(
+                        Finding.CLUSTER,
+                        age + ", and one is due every " + DurationText.rough(maxAge),
+                        "on the machine that saves them: journalctl --unit 'coordctl-backup@*'; if backups have ended on"
+                                + " purpose, save a last one with --max-age 0s")
+                : Finding.ok(Finding.CLUSTER, age);
+    }
+}
