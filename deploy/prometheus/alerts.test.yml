@@ -880,6 +880,30 @@ tests:
         exp_samples:
           - {labels: '{alertname="CoordinatorAccessRulesDiffer"}', value: 1}
 
+  # Backups that are due every hour end after 30 minutes; n2 was down for the last one. Another cluster has never saved one.
+  - interval: 1m
+    input_series:
+      - series: 'coordinator_backup_last_timestamp_seconds{job="coordinator", instance="n1"}'
+        values: '60x29 1800x90'
+      - series: 'coordinator_backup_last_timestamp_seconds{job="coordinator", instance="n2"}'
+        values: '60x120'
+      - series: 'coordinator_backup_max_age_seconds{job="coordinator", instance="n1"}'
+        values: '3600x120'
+      - series: 'coordinator_backup_max_age_seconds{job="coordinator", instance="n2"}'
+        values: '3600x120'
+      - series: 'coordinator_backup_last_timestamp_seconds{job="coordinator-test", instance="t1"}'
+        values: '0x120'
+      - series: 'coordinator_backup_max_age_seconds{job="coordinator-test", instance="t1"}'
+        values: '0x120'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 100m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 110m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorBackupOverdue"}', value: 1}
+
   # A certificate of 24 hours: no alert until its renewal is late.
   - interval: 1m
     input_series:

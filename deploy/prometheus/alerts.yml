@@ -410,6 +410,19 @@ groups:
             A revoked token may still work on some nodes, or a new one may fail there. coordctl doctor names the nodes and
             the remedy.
 
+      # A node that is new or was down has missed backups.
+      - alert: CoordinatorBackupOverdue
+        expr: >-
+          time() - max by (job) (coordinator_backup_last_timestamp_seconds)
+          > (max by (job) (coordinator_backup_max_age_seconds) > 0)
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The last backup of {{ $labels.job }} was saved {{ $value | humanizeDuration }} ago"
+          description: >-
+            A restore would lose all decisions since then. On the machine that saves them, see journalctl --unit
+            'coordctl-backup@*'.
+
       - alert: CoordinatorIssuerFailing
         expr: coordinator_issuers_failing > 0
         for: 15m

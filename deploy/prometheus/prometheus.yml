@@ -15,6 +15,10 @@ scrape_configs:
 #      ca_file: /etc/prometheus/coordinator/ca.crt
 #      cert_file: /etc/prometheus/coordinator/prometheus.crt
 #      key_file: /etc/prometheus/coordinator/prometheus.key
+    # If the nodes have access rules. With `coordctl setup DIR --reader prometheus`, prometheus.connection is the ca_file, and
+    # this writes the token: sed -n 's/^token = //p' prometheus.connection >prometheus.token
+#    authorization:
+#      credentials_file: /etc/prometheus/coordinator/prometheus.token
     static_configs:
       # http.listen of every node.
       - targets: ["n1.example:7402", "n2.example:7402", "n3.example:7402"]
