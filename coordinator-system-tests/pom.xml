@@ -18,7 +18,7 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Most tests wait for nodes and leases. -->
-    <forks>2</forks>
+    <forks>3</forks>
   </properties>
 
   <dependencies>

@@ -12,8 +12,10 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +35,7 @@ final class FaultCampaign {
     private final List<String> failed = new CopyOnWriteArrayList<>();
 
     @Test
+    @DisabledIfSystemProperty(named = "faults.run", matches = "planted")
     void noViolation() throws IOException, InterruptedException {
         assertThat(PARALLEL).as("-Dfaults.parallel").isPositive();
         List<Plan> plans = plans();
@@ -81,6 +84,26 @@ final class FaultCampaign {
         FaultRun run = FaultRun.of("planted-agent", Plan.parse("seed=1 nodes=1 AGENTS CLOSE_SOCKETS:1"), release);
 
         assertThat(run.violated()).as("%s", run).contains(defect.breaks);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "faults.run", matches = "planted")
+    void defectsThatArePlantedInTheNodesAreFound(@TempDir Path folder) throws Exception {
+        List<PlantedDefect> defects = Stream.of(PlantedDefect.values())
+                .filter(defect -> !defect.isInAgent() && defect != PlantedDefect.DRAINED_NODE_NEVER_STANDS)
+                .toList();
+        Path release = PlantedDefect.install(defects, folder);
+        List<Property> missed =
+                new ArrayList<>(defects.stream().map(defect -> defect.breaks).toList());
+
+        // A defect shows only if a request meets it, and a loaded machine sends few.
+        for (int turn = 0; turn < 3 && !missed.isEmpty(); turn++) {
+            Plan plan = Plan.parse("seed=2 nodes=3" + " ISOLATE_LEADER:2 FREEZE_LEADER:2".repeat(1 + turn)
+                    + (missed.contains(Property.CHECK_INS_SUCCEED) ? " BLOCKED_APPLY_THREAD:1" : ""));
+            missed.removeAll(FaultRun.of("planted", plan, release).violated());
+        }
+
+        assertThat(missed).as("properties whose defect was not found").isEmpty();
     }
 
     private void run(String name, Plan plan) {

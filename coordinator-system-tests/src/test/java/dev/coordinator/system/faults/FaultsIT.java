@@ -2,14 +2,8 @@ package dev.coordinator.system.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.system.faults.check.Property;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The fixed runs of every build. {@link FaultCampaign} has the long ones. */
 @Tag("alone")
@@ -41,25 +35,6 @@ final class FaultsIT {
             KILL_PRIMARY+KILL_LEADER:1
             POWER_CUT:0
             """);
-    }
-
-    @Test
-    void defectsThatArePlantedInTheNodesAreFound(@TempDir Path folder) throws Exception {
-        List<PlantedDefect> defects = Stream.of(PlantedDefect.values())
-                .filter(defect -> !defect.isInAgent() && defect != PlantedDefect.DRAINED_NODE_NEVER_STANDS)
-                .toList();
-        Path release = PlantedDefect.install(defects, folder);
-        List<Property> missed =
-                new ArrayList<>(defects.stream().map(defect -> defect.breaks).toList());
-
-        // A defect shows only if a request meets it, and a loaded machine sends few.
-        for (int turn = 0; turn < 3 && !missed.isEmpty(); turn++) {
-            Plan plan = Plan.parse("seed=2 nodes=3" + " ISOLATE_LEADER:2 FREEZE_LEADER:2".repeat(1 + turn)
-                    + (missed.contains(Property.CHECK_INS_SUCCEED) ? " BLOCKED_APPLY_THREAD:1" : ""));
-            missed.removeAll(FaultRun.of("planted", plan, release).violated());
-        }
-
-        assertThat(missed).as("properties whose defect was not found").isEmpty();
     }
 
     private static void passes(String name, String plan) throws Exception {
