@@ -92,7 +92,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Registry of the commands by name, in the order of the help.
+ * Registry of the commands by name, in the order of the reference. {@link CommandTopic} has that of the help.
  *
  * <p>Creating a command reads its options from the annotations of its class, which needs milliseconds. Creating all of
  * them took half of the time from the shell to the output, so each command is created on demand.
@@ -207,6 +207,7 @@ final class CommandRegistry {
 
     void addAll(CommandLine root) {
         add(root, name -> true);
+        HelpLayout.groupCommands(root);
     }
 
     /**

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
@@ -38,6 +39,37 @@ final class HelpLayout {
                         help,
                         paragraphs(List.of(help.commandSpec().usageMessage().footer()))));
         command.setHelpSectionMap(sections);
+    }
+
+    /** Lets the help of coordctl itself begin with its commands, by topic. Call it after {@link #apply}. */
+    static void groupCommands(CommandLine root) {
+        UsageMessageSpec usage = root.getCommandSpec().usageMessage();
+        Map<String, IHelpSectionRenderer> sections = new LinkedHashMap<>(usage.sectionMap());
+        sections.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HelpLayout::commandsByTopic);
+        usage.sectionMap(sections)
+                .customSynopsis("coordctl [OPTIONS] COMMAND")
+                .optionListHeading("%nOptions of all commands%n")
+                .sectionKeys(List.of(
+                        UsageMessageSpec.SECTION_KEY_SYNOPSIS_HEADING,
+                        UsageMessageSpec.SECTION_KEY_SYNOPSIS,
+                        UsageMessageSpec.SECTION_KEY_DESCRIPTION,
+                        UsageMessageSpec.SECTION_KEY_COMMAND_LIST,
+                        UsageMessageSpec.SECTION_KEY_OPTION_LIST_HEADING,
+                        UsageMessageSpec.SECTION_KEY_OPTION_LIST,
+                        UsageMessageSpec.SECTION_KEY_FOOTER_HEADING,
+                        UsageMessageSpec.SECTION_KEY_FOOTER));
+    }
+
+    private static String commandsByTopic(Help help) {
+        StringBuilder text = new StringBuilder();
+        for (CommandTopic topic : CommandTopic.values()) {
+            Map<String, Help> commands = new LinkedHashMap<>();
+            for (String name : topic.commands()) {
+                Optional.ofNullable(help.subcommands().get(name)).ifPresent(command -> commands.put(name, command));
+            }
+            text.append(String.format("%n%s%n", topic.heading())).append(help.commandList(commands));
+        }
+        return text.toString();
     }
 
     private static String options(Help help) {

@@ -33,6 +33,13 @@ class HelpTest {
     private final CliRunner cli = new CliRunner().with("COORDCTL_ENDPOINTS", FakeNode.nowhere());
 
     @Test
+    void everyCommandIsUnderOneTopic() {
+        assertThat(Stream.of(CommandTopic.values()).flatMap(topic -> topic.commands().stream()))
+                .containsExactlyInAnyOrderElementsOf(
+                        CliRunner.command("").getHelp().subcommands().keySet());
+    }
+
+    @Test
     void everyCommandHasHelpWithinEightyColumns() {
         commands().forEach(name -> {
             Result help = cli.run(words(name, "--help"));
