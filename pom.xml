@@ -118,7 +118,7 @@
          on the same processors as the nodes, where the optimizing compiler would occupy one of them. -->
     <run>none</run>
     <long.skip>true</long.skip>
-    <long.names>applications|benchmarks|console|crash|faults|figures|footprint|fuzz|hostile|jobs|leader-loss|liveness|membership|model|mutants|peers|scale|screenshots|site|site-layouts|soak|storm|upgrade</long.names>
+    <long.names>applications|benchmarks|console|crash|faults|figures|footprint|full-cluster|fuzz|hostile|jobs|leader-loss|liveness|membership|model|mutants|peers|scale|screenshots|site|site-layouts|soak|storm|upgrade</long.names>
     <long.applications>${test.jit}</long.applications>
     <long.benchmarks>-XX:+UseParallelGC</long.benchmarks>
     <long.console>${test.jit}</long.console>
@@ -126,6 +126,7 @@
     <long.faults>${test.jit}</long.faults>
     <long.figures>-XX:TieredStopAtLevel=1</long.figures>
     <long.footprint>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms2g -Xmx2g</long.footprint>
+    <long.full-cluster>-XX:TieredStopAtLevel=1 -Xmx2g</long.full-cluster>
     <long.fuzz>-XX:+UseParallelGC</long.fuzz>
     <long.hostile>-XX:TieredStopAtLevel=1</long.hostile>
     <long.jobs>${test.jit} -Djobs.faults=200 -Dcron.faults=100</long.jobs>
@@ -1101,6 +1102,7 @@
     <profile><id>crash</id><properties><run>crash</run><long.skip>false</long.skip></properties></profile>
     <profile><id>faults</id><properties><run>faults</run><long.skip>false</long.skip></properties></profile>
     <profile><id>figures</id><properties><run>figures</run><long.skip>false</long.skip></properties></profile>
+    <profile><id>full-cluster</id><properties><run>full-cluster</run><long.skip>false</long.skip></properties></profile>
     <profile><id>fuzz</id><properties><run>fuzz</run><long.skip>false</long.skip></properties></profile>
     <profile><id>hostile</id><properties><run>hostile</run><long.skip>false</long.skip></properties></profile>
     <profile><id>jobs</id><properties><run>jobs</run><long.skip>false</long.skip></properties></profile>

@@ -919,6 +919,41 @@ tests:
           - {labels: '{alertname="CoordinatorWebhookLags"}', value: 1}
           - {labels: '{alertname="CoordinatorWebhookDeadLetters"}', value: 2}
 
+  # A state and a heap that fill up, and refusals that last. A cluster without a budget and a single refusal raise nothing.
+  - interval: 15s
+    input_series:
+      - series: 'coordinator_state_needed_bytes{job="coordinator", instance="n1"}'
+        values: '50x20 75x100 88x40'
+      - series: 'coordinator_state_budget_bytes{job="coordinator", instance="n1"}'
+        values: '100x162'
+      - series: 'coordinator_state_needed_bytes{job="coordinator-old", instance="n1"}'
+        values: '50x162'
+      - series: 'coordinator_state_budget_bytes{job="coordinator-old", instance="n1"}'
+        values: '0x162'
+      - series: 'coordinator_heap_retained_ratio{job="coordinator", instance="n1"}'
+        values: '0.3x20 0.82x100 0.95x40'
+      - series: 'coordinator_limit_reached_total{job="coordinator", instance="n1", limit="watches"}'
+        values: '0x20 1+1x141'
+      - series: 'coordinator_limit_reached_total{job="coordinator", instance="n1", limit="state"}'
+        values: '0x20 1x100 2+1x40'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorStateGrows"}', value: 1}
+          - {labels: '{alertname="CoordinatorHeapFills"}', value: 1}
+          - {labels: '{alertname="CoordinatorLimitReached"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorStateFull"}', value: 1}
+          - {labels: '{alertname="CoordinatorHeapFull"}', value: 1}
+          - {labels: '{alertname="CoordinatorLimitReached"}', value: 1}
+          - {labels: '{alertname="CoordinatorInstancesRefused"}', value: 1}
+
   # Texts with their values.
   - interval: 15s
     input_series:

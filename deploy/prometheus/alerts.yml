@@ -458,3 +458,62 @@ groups:
           description: >-
             The receiver rejected them or was away for too long. event=webhook-dead-letter names each. The receiver
             gets a "missed" event and should read the current state.
+
+  - name: coordinator-memory
+    rules:
+      - alert: CoordinatorStateGrows
+        expr: max by (job) (coordinator_state_needed_bytes / (coordinator_state_budget_bytes > 0)) >= 0.7 < 0.85
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.job }}: the state needs {{ $value | humanizePercentage }} of its budget"
+          description: >-
+            Delete pools that are no longer needed, or raise -Xmx on all nodes. See docs/operate/sizing.md#the-budget-of-the-state.
+
+      - alert: CoordinatorStateFull
+        expr: max by (job) (coordinator_state_needed_bytes / (coordinator_state_budget_bytes > 0)) >= 0.85
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.job }}: the state needs {{ $value | humanizePercentage }} of its budget"
+          description: >-
+            From 90 % on, the cluster may refuse new pools and additional instances. Existing ones continue. Delete pools that are no
+            longer needed, or raise -Xmx on all nodes. See docs/operate/sizing.md#the-budget-of-the-state.
+
+      - alert: CoordinatorHeapFills
+        expr: coordinator_heap_retained_ratio >= 0.8 < 0.9
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The heap of {{ $labels.instance }} is {{ $value | humanizePercentage }} full after garbage collection"
+          description: >-
+            Connections and the state use most of it. Raise -Xmx on all nodes, and restart one after the other. See docs/operate/sizing.md.
+
+      - alert: CoordinatorHeapFull
+        expr: coordinator_heap_retained_ratio >= 0.9
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "The heap of {{ $labels.instance }} is {{ $value | humanizePercentage }} full after garbage collection"
+          description: >-
+            The node is about to run out of memory, and the others hold the same state. Raise -Xmx on all nodes, and restart one after
+            the other. See docs/operate/sizing.md.
+
+      - alert: CoordinatorLimitReached
+        expr: sum by (job, limit) (increase(coordinator_limit_reached_total{limit!~"state|session_instances"}[10m])) > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.job }} keeps refusing requests at the limit {{ $labels.limit }}"
+          description: >-
+            The errors that the callers receive name the limit and the value. See docs/reference/limits.md.
+
+      - alert: CoordinatorInstancesRefused
+        expr: sum by (job, limit) (increase(coordinator_limit_reached_total{limit=~"state|session_instances"}[3m])) > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.job }} keeps refusing instances at the limit {{ $labels.limit }}"
+          description: >-
+            The cluster, a pool or the session of an agent is full, so an application may have no primary. coordctl doctor names a full
+            cluster or pool. See docs/reference/limits.md.

@@ -109,6 +109,20 @@ class HistoryTest {
     }
 
     @Test
+    void aFailedJobDoesNotHideTheLatestChangeFromAScript() {
+        answer(Samples.GRANT.toBuilder(), change("job a: the run failed").setKind(ChangeKind.CHANGE_KIND_JOB_FAILED));
+
+        assertThat(cli.run("history", "orders", "-n", "1", "-o", "json").out())
+                .contains("CHANGE_KIND_GRANTED")
+                .doesNotContain("JOB_FAILED");
+        assertThat(cli.run("history", "orders", "-n", "1", "-o", "json", "--with-jobs")
+                        .out())
+                .contains("JOB_FAILED")
+                .doesNotContain("CHANGE_KIND_GRANTED");
+        assertThat(cli.run("history", "orders", "-o", "json").out()).contains("JOB_FAILED", "CHANGE_KIND_GRANTED");
+    }
+
+    @Test
     void aPlannedHandoverIsOneLine() {
         answer(
                 change("app-0 is asked to stop")

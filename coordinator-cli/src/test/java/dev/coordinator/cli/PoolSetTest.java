@@ -50,6 +50,35 @@ class PoolSetTest {
     }
 
     @Test
+    void aShortTtlGetsAFittingIntervalUnlessAnOperatorHasSetOne() {
+        node.answers(PoolServiceGrpc.getUpdatePoolSettingsMethod(), request -> {
+            if (!request.getSettings().hasCheckInIntervalMs()) {
+                throw FakeNode.refusal(Code.INVALID_ARGUMENT, "settings.lease_ttl_ms: at least 90000, not 20000");
+            }
+            return UpdatePoolSettingsResponse.newBuilder().setSettings(FASTER).build();
+        });
+
+        hasOwnSettings(PoolSettings.newBuilder().setCheckInIntervalMs(30_000));
+        assertThat(cli.run("pool", "set", "orders", "--lease-ttl", "20s").status())
+                .isEqualTo(2);
+
+        hasOwnSettings(PoolSettings.newBuilder());
+        assertThat(cli.run("pool", "set", "orders", "--lease-ttl", "20s").status())
+                .isZero();
+        assertThat(node.requests(UpdatePoolSettingsRequest.class))
+                .extracting(request -> request.getSettings().getCheckInIntervalMs())
+                .containsExactly(0L, 0L, 5_000L);
+    }
+
+    private void hasOwnSettings(PoolSettings.Builder own) {
+        node.answers(
+                PoolServiceGrpc.getGetPoolMethod(),
+                question -> GetPoolResponse.newBuilder()
+                        .setPool(Samples.HELD.toBuilder().setOwnSettings(own))
+                        .build());
+    }
+
+    @Test
     void aDryRunWithoutChangesReportsThat() {
         become(Samples.SETTINGS);
 

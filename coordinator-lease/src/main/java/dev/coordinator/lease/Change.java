@@ -1,6 +1,9 @@
 package dev.coordinator.lease;
 
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -40,7 +43,7 @@ public record Change(
     public static final long LONG_HANDOVER_MILLIS = 60_000;
 
     public Change {
-        rankedCandidates = List.copyOf(rankedCandidates);
+        rankedCandidates = CandidateList.copyOf(rankedCandidates);
     }
 
     /** Change that does not concern a job. */
@@ -293,10 +296,19 @@ public record Change(
      */
     public record Trigger(ChangeCause cause, Requester requester, int missedCheckIns) {
 
+        /** By cause. Most changes in the histories share these. */
+        private static final Map<ChangeCause, Trigger> PLAIN = new EnumMap<>(ChangeCause.class);
+
+        static {
+            for (ChangeCause cause : ChangeCause.values()) {
+                PLAIN.put(cause, new Trigger(cause, Requester.NONE, 0));
+            }
+        }
+
         public static final Trigger NONE = of(ChangeCause.NONE);
 
         static Trigger of(ChangeCause cause) {
-            return new Trigger(cause, Requester.NONE, 0);
+            return Objects.requireNonNull(PLAIN.get(cause));
         }
 
         static Trigger requestedBy(Requester requester, ChangeCause cause) {

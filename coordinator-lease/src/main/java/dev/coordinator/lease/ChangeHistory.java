@@ -10,7 +10,8 @@ import java.util.Optional;
 
 /**
  * History of a pool, oldest change first: the last {@link #MAX_GRANTS} grants and the other changes around them,
- * {@link #MAX} changes in total. A grant is only ever removed to make room for a later grant. The events of jobs come on top: see {@link JobEventLog}.
+ * {@link #MAX} changes in total. A grant is only ever removed to make room for a later grant, or for the
+ * {@link StateBudget}. The events of jobs come on top: see {@link JobEventLog}.
  */
 final class ChangeHistory {
 
@@ -22,13 +23,15 @@ final class ChangeHistory {
     /** A program that crashes may still leave in order, but so does each instance in a deployment. */
     private static final int RESTARTS_PER_FAILURE = 3;
 
-    private final Deque<Change> changes = new ArrayDeque<>(2);
+    private Deque<Change> changes = new ArrayDeque<>(2);
     private int grants;
     private int jobEvents;
+    private long bytes;
 
     /** Adds a change; returns the grant that was removed to make room for it, if any. */
     Optional<Change> add(Change change) {
         changes.addLast(change);
+        bytes += StateSize.of(change);
         grants += isGrant(change) ? 1 : 0;
         jobEvents += change.kind().isJobEvent() ? 1 : 0;
         if (grants > MAX_GRANTS) {
@@ -45,7 +48,23 @@ final class ChangeHistory {
     boolean addJobEvent(Change change) {
         boolean isOwnChange = JobEventLog.add(changes, change);
         jobEvents = JobEventLog.events(changes).size();
+        bytes = changes.stream().mapToLong(StateSize::of).sum();
         return isOwnChange;
+    }
+
+    /** Removes the oldest change of any kind, and returns it. */
+    Change removeOldest() {
+        Change oldest = changes.removeFirst();
+        changes = new ArrayDeque<>(changes); // A deque never gives up its capacity.
+        grants -= isGrant(oldest) ? 1 : 0;
+        jobEvents -= oldest.kind().isJobEvent() ? 1 : 0;
+        bytes -= StateSize.of(oldest);
+        return oldest;
+    }
+
+    /** Size of all changes. */
+    long bytes() {
+        return bytes;
     }
 
     List<Change> jobEvents() {
@@ -58,6 +77,7 @@ final class ChangeHistory {
             Change change = each.next();
             if (isGrant(change) == grant && !change.kind().isJobEvent()) {
                 each.remove();
+                bytes -= StateSize.of(change);
                 return Optional.of(change);
             }
         }
@@ -73,7 +93,8 @@ final class ChangeHistory {
     }
 
     void clear() {
-        changes.clear();
+        changes = new ArrayDeque<>(2);
+        bytes = 0;
         grants = 0;
         jobEvents = 0;
     }

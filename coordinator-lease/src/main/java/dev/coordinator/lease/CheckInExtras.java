@@ -9,28 +9,39 @@ import java.util.Optional;
  * @param write the result of the write in the check-in
  * @param leaseTtlNotice why the pool does not use the lease that the instance states; empty if it does
  * @param jobOrders for the holder of the lease
+ * @param budgetNotice why a full cluster has not stored all that the instance reports; empty if it has
  */
 public record CheckInExtras(
         Optional<CheckpointsView> checkpoints,
         Optional<CheckpointResult> write,
         String leaseTtlNotice,
-        JobOrders jobOrders) {
+        JobOrders jobOrders,
+        String budgetNotice) {
 
-    public static final CheckInExtras NONE = new CheckInExtras(Optional.empty(), Optional.empty(), "", JobOrders.NONE);
+    public static final CheckInExtras NONE =
+            new CheckInExtras(Optional.empty(), Optional.empty(), "", JobOrders.NONE, "");
 
     CheckInExtras withCheckpoints(CheckpointsView view) {
-        return new CheckInExtras(Optional.of(view), write, leaseTtlNotice, jobOrders);
+        return new CheckInExtras(Optional.of(view), write, leaseTtlNotice, jobOrders, budgetNotice);
     }
 
     public CheckInExtras withWrite(CheckpointResult result) {
-        return new CheckInExtras(checkpoints, Optional.of(result), leaseTtlNotice, jobOrders);
+        return new CheckInExtras(checkpoints, Optional.of(result), leaseTtlNotice, jobOrders, budgetNotice);
     }
 
     public CheckInExtras withLeaseTtlNotice(String notice) {
-        return notice.equals(leaseTtlNotice) ? this : new CheckInExtras(checkpoints, write, notice, jobOrders);
+        return notice.equals(leaseTtlNotice)
+                ? this
+                : new CheckInExtras(checkpoints, write, notice, jobOrders, budgetNotice);
     }
 
     CheckInExtras withJobOrders(JobOrders orders) {
-        return orders.equals(jobOrders) ? this : new CheckInExtras(checkpoints, write, leaseTtlNotice, orders);
+        return orders.equals(jobOrders)
+                ? this
+                : new CheckInExtras(checkpoints, write, leaseTtlNotice, orders, budgetNotice);
+    }
+
+    CheckInExtras withBudgetNotice(String notice) {
+        return new CheckInExtras(checkpoints, write, leaseTtlNotice, jobOrders, notice);
     }
 }

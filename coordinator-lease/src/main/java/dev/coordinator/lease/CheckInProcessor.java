@@ -1,5 +1,6 @@
 package dev.coordinator.lease;
 
+import dev.coordinator.lease.BudgetRules.Refusal;
 import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.Change.Trigger;
@@ -20,12 +21,14 @@ final class CheckInProcessor {
     private final Pools pools;
     private final IdAllocator idAllocator;
     private final CheckpointProcessor checkpoints;
+    private final BudgetRules budget;
 
     CheckInProcessor(ApplyContext context, Pools pools, CheckpointProcessor checkpoints) {
         this.checkpoints = checkpoints;
         this.context = context;
         this.pools = pools;
         this.idAllocator = context.idAllocator();
+        this.budget = pools.budgetRules();
     }
 
     CommandResult renew(Command.Renewal renewal) {
@@ -41,6 +44,10 @@ final class CheckInProcessor {
         pools.beforeChange(instance.pool());
         if (renewal.seq() <= instance.seq()) {
             return CommandResult.Rejected.staleSequence(renewal.seq(), instance.seq());
+        }
+        Optional<Refusal> refusal = refusalOfReturn(instance, PoolShare.NO_ACCOUNT);
+        if (refusal.isPresent()) {
+            return refusal.get().toRejection();
         }
         return applyCheckIn(
                 instance,
@@ -60,23 +67,58 @@ final class CheckInProcessor {
         if (known.isEmpty() && pools.size() >= pools.limits().pools()) {
             return CommandResult.Rejected.limitReached("pool", pools.limits().pools() + " pools", pools.size());
         }
-        if (known.isPresent()
-                && known.get().instance(checkIn.instance()).isEmpty()
-                && known.get().instances().size() >= pools.limits().instancesPerPool()) {
-            return CommandResult.Rejected.limitReached(
-                    "instance_id",
-                    pools.limits().instancesPerPool() + " instances per pool",
-                    known.get().instances().size());
+        if (known.isEmpty()) {
+            return budget.refusalOfNewPool(checkIn.pool(), checkIn.account(), StateSize.ofNewInstance(checkIn))
+                    .map(Refusal::toRejection)
+                    .orElseGet(() -> addInstance(pools.create(context, checkIn.pool(), checkIn.account()), checkIn));
         }
-        Pool pool = known.orElseGet(() -> pools.create(context, checkIn.pool()));
-        Instance instance =
-                pool.instance(checkIn.instance()).orElseGet(() -> pool.addInstance(context, checkIn.instance()));
-        return checkIn(pool, instance, checkIn);
+        Pool pool = known.get();
+        Optional<Instance> remembered = pool.instance(checkIn.instance());
+        return remembered.isPresent() ? checkIn(pool, remembered.get(), checkIn, false) : join(pool, checkIn);
     }
 
-    private CommandResult checkIn(Pool pool, Instance instance, Command.CheckIn checkIn) {
+    /** Adds an instance to a pool, if there is room. In a full pool, it displaces the one that has departed first. */
+    private CommandResult join(Pool pool, Command.CheckIn checkIn) {
+        int limit = pools.limits().instancesPerPool();
+        boolean isFull = pool.instances().size() >= limit;
+        Optional<Instance> displaced =
+                isFull && context.usesRules(RulesVersion.V6) ? pool.oldestDeparted() : Optional.empty();
+        if (isFull && displaced.isEmpty()) {
+            return CommandResult.Rejected.limitReached(
+                    "instance_id",
+                    limit + " instances per pool",
+                    pool.instances().size());
+        }
+        Optional<Refusal> refusal = budget.refusalOfNewInstance(pool, checkIn, context.now());
+        if (refusal.isPresent()) {
+            return refusal.get().toRejection();
+        }
+        displaced.ifPresent(departed -> pool.forget(context, departed));
+        budget.charge(pool, checkIn.account());
+        return addInstance(pool, checkIn);
+    }
+
+    private CommandResult addInstance(Pool pool, Command.CheckIn checkIn) {
+        return checkIn(pool, pool.addInstance(context, checkIn.instance()), checkIn, true);
+    }
+
+    /** The room of a departed instance may have gone to others, so one that returns needs the reserve. */
+    private Optional<Refusal> refusalOfReturn(Instance instance, int account) {
+        return instance.pool().mayForget(instance)
+                ? budget.refusalOfReserve(instance.pool(), account, StateSize.of(instance))
+                : Optional.empty();
+    }
+
+    /** @param isNew whether the instance was just added, with room for all that it reports */
+    private CommandResult checkIn(Pool pool, Instance instance, Command.CheckIn checkIn, boolean isNew) {
         SenderCheck senderCheck = SenderCheck.of(pool, instance, checkIn);
-        return switch (senderCheck) {
+        boolean speaksForInstance = senderCheck == SenderCheck.IS_CURRENT || senderCheck == SenderCheck.BECOMES_CURRENT;
+        Optional<Refusal> refusal =
+                speaksForInstance && !isNew ? refusalOfReturn(instance, checkIn.account()) : Optional.empty();
+        if (refusal.isPresent()) {
+            return refusal.get().toRejection();
+        }
+        CommandResult result = switch (senderCheck) {
             case MUST_IDENTIFY ->
                 CommandResult.Rejected.of(
                         RejectionReason.INCARNATION_REQUIRED,
@@ -97,13 +139,18 @@ final class CheckInProcessor {
             }
             case BECOMES_CURRENT -> {
                 replaceIncarnation(pool, instance, checkIn);
-                yield applyReport(instance, checkIn);
+                yield applyReport(instance, checkIn, isNew);
             }
             case IS_CURRENT ->
                 !instance.incarnation().isBare() && checkIn.seq() <= instance.seq()
                         ? CommandResult.Rejected.staleSequence(checkIn.seq(), instance.seq())
-                        : applyReport(instance, checkIn);
+                        : applyReport(instance, checkIn, isNew);
         };
+        pools.ledger().recount(pool);
+        if (!(result instanceof CommandResult.Rejected)) {
+            budget.notePeak(pool);
+        }
+        return result;
     }
 
     /**
@@ -181,13 +228,28 @@ final class CheckInProcessor {
         pool.recordChange(context, kind, Trigger.withComment(ChangeCause.NONE, comment), id, id, 0);
     }
 
-    private CommandResult applyReport(Instance instance, Command.CheckIn checkIn) {
+    private CommandResult applyReport(Instance instance, Command.CheckIn checkIn, boolean isNew) {
         CheckInExtras extras = checkpoints.write(instance.pool(), checkIn, true);
-        new JobProcessor(context, instance.pool()).report(instance, checkIn.jobs());
-        if (checkIn.attributes().leaseTtlMillis() == 0 || context.usesRules(RulesVersion.V3)) {
-            instance.setAttributes(checkIn.attributes());
+        long moreBytes = isNew ? 0 : StateSize.ofReported(checkIn) - instance.reportedBytes();
+        Optional<Refusal> refusal =
+                moreBytes > 0 ? budget.refusalOfMore(instance.pool(), checkIn.account(), moreBytes) : Optional.empty();
+        JobProcessor jobs = new JobProcessor(context, instance.pool());
+        InstanceAttributes attributes = checkIn.attributes();
+        if (refusal.isPresent()) {
+            attributes = attributesWithoutGrowth(instance, checkIn);
+            jobs.reportWithoutGrowth(instance, checkIn.jobs());
+            extras = extras.withBudgetNotice("the new labels, info or jobs of this instance are not stored, because "
+                    + refusal.get().message());
         } else {
-            instance.setAttributes(checkIn.attributes().withLeaseTtl(0));
+            jobs.report(instance, checkIn.jobs());
+            if (moreBytes > 0) {
+                budget.charge(instance.pool(), checkIn.account());
+            }
+        }
+        if (attributes.leaseTtlMillis() == 0 || context.usesRules(RulesVersion.V3)) {
+            instance.setAttributes(attributes);
+        } else {
+            instance.setAttributes(attributes.withLeaseTtl(0));
             extras = extras.withLeaseTtlNotice(StatedLease.NOT_FINALIZED);
         }
         if (instance.handle().isNone() && !instance.incarnation().isBare()) {
@@ -205,6 +267,21 @@ final class CheckInProcessor {
                 new LeaseIntent(checkIn.reportedEpoch(), checkIn.release(), supersedesHolder),
                 Optional.of(checkIn),
                 extras);
+    }
+
+    /**
+     * A full cluster must not cost an instance its lease, so it applies the check-in with the labels and the info that it
+     * has. If even the reserve has no room for a longer address, it stores none: the old one would be wrong.
+     */
+    private InstanceAttributes attributesWithoutGrowth(Instance instance, Command.CheckIn checkIn) {
+        InstanceAttributes kept = checkIn.attributes().withDetailsOf(instance.attributes());
+        long moreBytes = StateSize.of(kept) - StateSize.of(instance.attributes());
+        if (budget.refusalOfReserve(instance.pool(), PoolShare.NO_ACCOUNT, moreBytes)
+                .isEmpty()) {
+            return kept;
+        }
+        boolean keepsAddress = kept.address().equals(instance.attributes().address());
+        return kept.withElectable(kept.electable(), "").withAddress(keepsAddress ? kept.address() : "");
     }
 
     /** Whether an earlier incarnation of this instance holds the lease, and the new one reported it as dead. */
@@ -250,6 +327,9 @@ final class CheckInProcessor {
         CommandResult answer = result(instance, roleAssignment, seq, 0, extras);
         if (!onlyExtendsDeadlines || hasNewSettings || !(pool.leaseState() instanceof LeaseState.Held)) {
             pools.reschedule(context, pool);
+            budget.notePeak(pool);
+        } else if (pool.hasUncountedChange()) {
+            pools.ledger().recount(pool);
         }
         return answer;
     }
@@ -281,7 +361,8 @@ final class CheckInProcessor {
                 pool.pause().isPresent(),
                 seq,
                 nonce,
-                isAccepted ? instance.handle() : RenewalHandle.NONE,
+                // Renewals would never bring what wasn't stored.
+                isAccepted && extras.budgetNotice().isEmpty() ? instance.handle() : RenewalHandle.NONE,
                 isSuperseded ? Optional.of(instance.incarnationInfo()) : Optional.empty(),
                 extras);
     }

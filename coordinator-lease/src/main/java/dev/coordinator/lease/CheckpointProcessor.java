@@ -7,6 +7,7 @@ import dev.coordinator.lease.Command.ReportedEpoch;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -48,9 +49,16 @@ final class CheckpointProcessor {
                     before.receipts().contains(receipt) ? CheckpointResult.CONFIRMED : notHolder(write));
         }
         SortedMap<String, String> after = before.valuesAfter(write.values());
-        Optional<CheckpointResult> rejection = rejection(before, write.values(), after);
+        Optional<CheckpointResult> rejection = rejection(
+                pool,
+                write.values(),
+                after,
+                bytes -> pools.budgetRules().refusalOfMore(pool, checkIn.account(), bytes));
         if (rejection.isPresent()) {
             return CheckInExtras.NONE.withWrite(rejection.get());
+        }
+        if (StateSize.ofCheckpoints(after) > pool.checkpointBytes()) {
+            pools.budgetRules().charge(pool, checkIn.account());
         }
         long clusterEpoch = context.idAllocator().lastEpoch();
         store(pool, after, write.epoch(), clusterEpoch, before.announcedUntil(), before.receiptsWith(receipt));
@@ -96,7 +104,12 @@ final class CheckpointProcessor {
         }
         PoolCheckpoints before = pool.checkpoints();
         SortedMap<String, String> after = (update.clear() ? PoolCheckpoints.NONE : before).valuesAfter(update.values());
-        Optional<CheckpointResult> rejection = rejection(before, update.values(), after);
+        // An operator must be able to pause a job in a full cluster, and that request is a checkpoint.
+        Optional<CheckpointResult> rejection = rejection(
+                pool,
+                update.values(),
+                after,
+                bytes -> pools.budgetRules().refusalOfReserve(pool, PoolShare.NO_ACCOUNT, bytes));
         if (rejection.isPresent()) {
             return rejection.get().toRejection();
         }
@@ -131,14 +144,26 @@ final class CheckpointProcessor {
 
     /** A write that needs no additional space is accepted in a full cluster, too. */
     private Optional<CheckpointResult> rejection(
-            PoolCheckpoints before, SortedMap<String, String> changes, SortedMap<String, String> after) {
-        Optional<CheckpointResult> ofPool =
-                PoolCheckpoints.rejectionOf(changes).or(() -> PoolCheckpoints.rejectionBySize(after));
+            Pool pool,
+            SortedMap<String, String> changes,
+            SortedMap<String, String> after,
+            LongFunction<Optional<BudgetRules.Refusal>> refusalOfBytes) {
+        return PoolCheckpoints.rejectionOf(changes)
+                .or(() -> PoolCheckpoints.rejectionBySize(after))
+                .or(() -> rejectionByAllCheckpoints(pool.checkpoints(), after))
+                .or(() -> refusalOfBytes
+                        .apply(StateSize.ofCheckpoints(after) - pool.checkpointBytes())
+                        .map(refusal ->
+                                new CheckpointResult(CheckpointResult.WriteOutcome.CLUSTER_FULL, refusal.message())));
+    }
+
+    private Optional<CheckpointResult> rejectionByAllCheckpoints(
+            PoolCheckpoints before, SortedMap<String, String> after) {
         long growth = PoolCheckpoints.storedBytes(after) - PoolCheckpoints.storedBytes(before.values());
         long total = pools.checkpointBytes() + growth;
         long limit = pools.limits().checkpointBytes();
-        if (ofPool.isPresent() || growth <= 0 || total <= limit) {
-            return ofPool;
+        if (growth <= 0 || total <= limit) {
+            return Optional.empty();
         }
         return Optional.of(new CheckpointResult(
                 CheckpointResult.WriteOutcome.CLUSTER_FULL,
@@ -155,6 +180,8 @@ final class CheckpointProcessor {
             List<PoolCheckpoints.Receipt> receipts) {
         pools.setCheckpoints(
                 pool, new PoolCheckpoints(values, epoch, context.wallMillis(), clusterEpoch, announcedUntil, receipts));
+        pools.ledger().recount(pool);
+        pools.budgetRules().notePeak(pool);
     }
 
     private CheckpointsView view(Pool pool) {

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What operators have decided for many pools at once, including pools that don't exist yet. Immutable.
+ * What applies to many pools at once, including pools that don't exist yet. Immutable.
  *
  * @param sitePreferences in order of prefix
  */
-public record ClusterPolicy(List<SitePreference> sitePreferences, TtlCap ttlCap) {
+public record ClusterPolicy(List<SitePreference> sitePreferences, TtlCap ttlCap, StateBudget stateBudget) {
 
     /** Policy of a new cluster. */
-    public static final ClusterPolicy NONE = new ClusterPolicy(List.of(), TtlCap.NONE);
+    public static final ClusterPolicy NONE = new ClusterPolicy(List.of(), TtlCap.NONE, StateBudget.NONE);
 
     /** Result of a change while the cluster uses older rules. */
     public static final CommandResult NOT_FINALIZED = CommandResult.Rejected.of(
@@ -36,10 +36,14 @@ public record ClusterPolicy(List<SitePreference> sitePreferences, TtlCap ttlCap)
     }
 
     ClusterPolicy with(List<SitePreference> newSitePreferences) {
-        return new ClusterPolicy(newSitePreferences, ttlCap);
+        return new ClusterPolicy(newSitePreferences, ttlCap, stateBudget);
     }
 
     ClusterPolicy with(TtlCap newTtlCap) {
-        return new ClusterPolicy(sitePreferences, newTtlCap);
+        return new ClusterPolicy(sitePreferences, newTtlCap, stateBudget);
+    }
+
+    ClusterPolicy with(StateBudget newBudget) {
+        return new ClusterPolicy(sitePreferences, ttlCap, newBudget);
     }
 }

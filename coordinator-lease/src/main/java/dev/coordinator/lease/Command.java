@@ -22,6 +22,7 @@ public sealed interface Command {
      * @param write checkpoints to write, before the rest of the check-in is applied
      * @param defaultTtlMillis lease for a pool whose instances state none, from a development node; 0 for none
      * @param jobs what the instance reports about its scheduled jobs
+     * @param account of the caller, for the {@link StateBudget}; may be {@link PoolShare#NO_ACCOUNT}
      */
     record CheckIn(
             PoolName pool,
@@ -36,7 +37,8 @@ public sealed interface Command {
             boolean mayCreatePool,
             Optional<CheckpointWrite> write,
             long defaultTtlMillis,
-            ReportedJobs jobs)
+            ReportedJobs jobs,
+            int account)
             implements Command {
 
         /** Maximum number of superseded incarnations in a check-in. */
@@ -45,6 +47,38 @@ public sealed interface Command {
         public CheckIn {
             supersedes = List.copyOf(supersedes);
             requireBothOrNeither(incarnation, seq);
+        }
+
+        /** Check-in of an unknown caller. */
+        public CheckIn(
+                PoolName pool,
+                InstanceId instance,
+                IncarnationId incarnation,
+                List<IncarnationId> supersedes,
+                long nonce,
+                long seq,
+                InstanceAttributes attributes,
+                ReportedEpoch reportedEpoch,
+                boolean release,
+                boolean mayCreatePool,
+                Optional<CheckpointWrite> write,
+                long defaultTtlMillis,
+                ReportedJobs jobs) {
+            this(
+                    pool,
+                    instance,
+                    incarnation,
+                    supersedes,
+                    nonce,
+                    seq,
+                    attributes,
+                    reportedEpoch,
+                    release,
+                    mayCreatePool,
+                    write,
+                    defaultTtlMillis,
+                    jobs,
+                    PoolShare.NO_ACCOUNT);
         }
 
         /** Check-in that writes no checkpoints. */
@@ -75,6 +109,24 @@ public sealed interface Command {
                     ReportedJobs.NONE);
         }
 
+        public CheckIn withAccount(int newAccount) {
+            return new CheckIn(
+                    pool,
+                    instance,
+                    incarnation,
+                    supersedes,
+                    nonce,
+                    seq,
+                    attributes,
+                    reportedEpoch,
+                    release,
+                    mayCreatePool,
+                    write,
+                    defaultTtlMillis,
+                    jobs,
+                    newAccount);
+        }
+
         public CheckIn withJobs(ReportedJobs newJobs) {
             return new CheckIn(
                     pool,
@@ -89,7 +141,8 @@ public sealed interface Command {
                     mayCreatePool,
                     write,
                     defaultTtlMillis,
-                    newJobs);
+                    newJobs,
+                    account);
         }
 
         public CheckIn withWrite(Optional<CheckpointWrite> newWrite) {
@@ -106,7 +159,8 @@ public sealed interface Command {
                     mayCreatePool,
                     newWrite,
                     defaultTtlMillis,
-                    jobs);
+                    jobs,
+                    account);
         }
 
         /** The same check-in with another stated lease and another default; 0 for none. */
@@ -124,7 +178,8 @@ public sealed interface Command {
                     mayCreatePool,
                     write,
                     defaultMillis,
-                    jobs);
+                    jobs,
+                    account);
         }
     }
 
@@ -156,8 +211,18 @@ public sealed interface Command {
     /** Read barrier. Changes nothing; once it is applied, every earlier command is applied too. */
     record Barrier() implements Command {}
 
-    /** Changes the settings of a pool. Creates the pool if it does not exist. */
-    record SetPoolSettings(PoolName pool, SettingsOverrides overrides, Requester requester) implements Command {}
+    /** Changes the settings of a pool. Creates the pool if it does not exist, on the account of the caller. */
+    record SetPoolSettings(PoolName pool, SettingsOverrides overrides, Requester requester, int account)
+            implements Command {
+        /** Request of an unknown caller. */
+        public SetPoolSettings(PoolName pool, SettingsOverrides overrides, Requester requester) {
+            this(pool, overrides, requester, PoolShare.NO_ACCOUNT);
+        }
+
+        public SetPoolSettings withAccount(int newAccount) {
+            return new SetPoolSettings(pool, overrides, requester, newAccount);
+        }
+    }
 
     /** Runs an operation on an existing pool. */
     record Operate(PoolName pool, Operation operation, Requester requester) implements Command {}

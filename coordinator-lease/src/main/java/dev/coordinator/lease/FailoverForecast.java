@@ -42,7 +42,7 @@ final class FailoverForecast {
         FailoverSimulation failoverSimulation = simulate();
         Optional<InstanceId> next = failoverSimulation.next();
         return new Explanation(
-                PoolView.of(pool, now),
+                PoolView.of(pool, now, rules),
                 next,
                 next.map(id -> worstCaseMillis(
                                 failoverSimulation, pool.instance(id).orElseThrow()))

@@ -132,6 +132,24 @@ final class IncarnationHistory {
         supersede(older);
     }
 
+    /** Number of entries that {@link #forgetAllBut} would remove. */
+    int entriesBeyond(int kept) {
+        return Math.max(0, superseded.size() - kept)
+                + Math.max(0, replaced.size() - kept)
+                + challengedIncarnations.size();
+    }
+
+    /** Forgets the challenges, and all but the latest earlier incarnations. */
+    void forgetAllBut(int kept) {
+        superseded = latest(superseded, kept);
+        replaced = latest(replaced, kept);
+        challengedIncarnations = List.of();
+    }
+
+    private static <T> List<T> latest(List<T> all, int count) {
+        return List.copyOf(all.subList(Math.max(0, all.size() - count), all.size()));
+    }
+
     /** Marks incarnations as superseded, because the current one reported them as dead. */
     void supersede(List<IncarnationId> dead) {
         if (dead.isEmpty()) {

@@ -18,11 +18,16 @@ final class Instance {
     /** Value of {@code eligibleSinceMillis} while it is not eligible. */
     static final long NOT_ELIGIBLE = -1;
 
+    /** An earlier eviction of an instance is remembered only as a superseded incarnation. */
+    static final int INCARNATIONS_KEPT_AFTER_EVICTION = 16;
+
     private final Pool pool;
     private final InstanceId id;
     private final IncarnationHistory incarnationHistory = new IncarnationHistory();
     private LossHistory lossHistory = LossHistory.NONE;
     private InstanceAttributes attributes = InstanceAttributes.DEFAULT;
+    private int attributeBytes;
+    private int reportBytes;
     private long handle;
     private long seq;
     private long lastCheckInMillis;
@@ -46,7 +51,7 @@ final class Instance {
         Instance instance = new Instance(pool, snapshot.id());
         instance.incarnationHistory.restore(snapshot);
         instance.lossHistory = LossHistory.of(snapshot.lossesMillis());
-        instance.attributes = snapshot.attributes();
+        instance.setAttributes(snapshot.attributes());
         instance.handle = snapshot.renewalHandle().number();
         instance.seq = snapshot.seq();
         instance.lastCheckInMillis = snapshot.lastCheckInMillis();
@@ -254,7 +259,40 @@ final class Instance {
     void setAttributes(InstanceAttributes newInstanceAttributes) {
         if (!newInstanceAttributes.equals(attributes)) {
             attributes = newInstanceAttributes;
+            attributeBytes = (int) StateSize.of(attributes);
         }
+    }
+
+    /** Records the size of its report about jobs, which its pool stores. */
+    void setReportBytes(long bytes) {
+        reportBytes = (int) bytes;
+    }
+
+    /** Size of its attributes and of its report about jobs. */
+    long reportedBytes() {
+        return (long) attributeBytes + reportBytes;
+    }
+
+    /** Size of what {@link #forgetPast} removes. */
+    long pastBytes() {
+        int entries = incarnationHistory.entriesBeyond(keptIncarnations())
+                + lossHistory.timesMillis().size();
+        return (long) entries * StateSize.REMEMBERED_ENTRY
+                + (duplicateId.isPresent() ? StateSize.of(duplicateId.get()) : 0);
+    }
+
+    /**
+     * Forgets its losses, its duplicate and its older incarnations. One of these that returned would have to prove that it
+     * is alive, and would not inherit a lease.
+     */
+    void forgetPast() {
+        incarnationHistory.forgetAllBut(keptIncarnations());
+        lossHistory = LossHistory.NONE;
+        duplicateId = Optional.empty();
+    }
+
+    private int keptIncarnations() {
+        return eviction.isPresent() ? INCARNATIONS_KEPT_AFTER_EVICTION : 1;
     }
 
     void setHandle(RenewalHandle newRenewalHandle) {
@@ -396,6 +434,11 @@ final class Instance {
     /** Whether {@code incarnation} was evicted or replaced, and so is never accepted again. */
     boolean isEnded(IncarnationId incarnation) {
         return wasEvicted(incarnation) || incarnationHistory.isSuperseded(incarnation);
+    }
+
+    /** Latest eviction of any of its incarnations. */
+    Optional<Eviction> lastEviction() {
+        return eviction;
     }
 
     /** Eviction of its current incarnation, if any. */

@@ -68,6 +68,12 @@ public record InstanceAttributes(
         return new InstanceAttributes(electable, unelectableReason, priority, value, labels, info, leaseTtlMillis);
     }
 
+    /** Returns these attributes with the labels and the info of the other ones. */
+    InstanceAttributes withDetailsOf(InstanceAttributes other) {
+        return new InstanceAttributes(
+                electable, unelectableReason, priority, address, other.labels, other.info, leaseTtlMillis);
+    }
+
     /** Opaque bytes that an instance reports, for operators and tools. */
     public static final class Info {
 

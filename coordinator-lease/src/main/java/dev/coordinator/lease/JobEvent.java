@@ -65,6 +65,11 @@ public record JobEvent(
                 errorOutput);
     }
 
+    JobEvent withInstance(InstanceId id) {
+        return new JobEvent(
+                job, origin, outcome, background, firstDue, due, runs, Optional.of(id), exitStatus, errorOutput);
+    }
+
     JobEvent withoutErrorOutput() {
         return new JobEvent(job, origin, outcome, background, firstDue, due, runs, instance, exitStatus, "");
     }

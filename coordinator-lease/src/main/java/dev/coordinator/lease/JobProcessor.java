@@ -48,10 +48,17 @@ final class JobProcessor {
         before.filter(earlier -> !earlier.incarnation().equals(instance.incarnation()))
                 .flatMap(earlier -> pool.epochHeldBy(earlier.instance(), earlier.incarnation()))
                 .ifPresent(epoch -> interruptBackground(before.orElseThrow(), epoch));
-        report.events().forEach(this::record);
+        report.events().forEach(event -> recordReported(instance.id(), event));
         ReportedJobs stored = new ReportedJobs(report.jobs(), List.of(), report.problems());
         pool.setJobState(
                 pool.jobState().with(new Reporter(instance.id(), instance.incarnation(), stored), pool::isPrimary));
+    }
+
+    /** Like {@link #report} in a full cluster: records the events, but stores no further job or problem. */
+    void reportWithoutGrowth(Instance instance, ReportedJobs received) {
+        ReportedJobs stored =
+                pool.jobState().reporter(instance.id()).map(Reporter::report).orElse(ReportedJobs.NONE);
+        report(instance, received.limitedTo(stored));
     }
 
     /** Ends the requests for a primary, and records the work that it still had in the background. */
@@ -65,17 +72,19 @@ final class JobProcessor {
         for (ReportedJob job : report.jobs()) {
             job.background()
                     .filter(background -> background.epoch() == epoch.number())
-                    .ifPresent(background -> record(new JobEvent(
-                            job.name(),
-                            job.origin(),
-                            RunOutcome.INTERRUPTED,
-                            true,
-                            background.firstDue(),
-                            background.lastDue(),
-                            background.count(),
-                            Optional.of(holder.instance()),
-                            OptionalInt.empty(),
-                            "")));
+                    .ifPresent(background -> record(
+                            new JobEvent(
+                                    job.name(),
+                                    job.origin(),
+                                    RunOutcome.INTERRUPTED,
+                                    true,
+                                    background.firstDue(),
+                                    background.lastDue(),
+                                    background.count(),
+                                    Optional.of(holder.instance()),
+                                    OptionalInt.empty(),
+                                    ""),
+                            Trigger.NONE));
         }
         List<ReportedJob> idle =
                 report.jobs().stream().map(ReportedJob::withoutBackground).toList();
@@ -88,9 +97,25 @@ final class JobProcessor {
                         pool::isPrimary));
     }
 
-    private void record(JobEvent event) {
+    /**
+     * An instance knows the results of its own runs only. Of another instance it can report that a run was interrupted or
+     * missed, and the history then names the reporter.
+     */
+    private void recordReported(InstanceId reporter, JobEvent event) {
+        boolean namesAnother =
+                event.instance().filter(named -> !named.equals(reporter)).isPresent();
+        if (!namesAnother || !context.usesRules(RulesVersion.V6)) {
+            record(event, Trigger.NONE);
+        } else if (event.outcome().changeKind() == ChangeKind.JOB_FAILED) {
+            record(event.withInstance(reporter), Trigger.NONE);
+        } else {
+            record(event, Trigger.requestedBy(new Requester("instance " + reporter, ""), ChangeCause.NONE));
+        }
+    }
+
+    private void record(JobEvent event, Trigger trigger) {
         pool.recordJobEvent(
-                context, change(event.outcome().changeKind(), Trigger.NONE, event.instance(), Optional.empty(), event));
+                context, change(event.outcome().changeKind(), trigger, event.instance(), Optional.empty(), event));
     }
 
     CommandResult hold() {

@@ -119,11 +119,13 @@ public final class LeaseStateMachine {
         ApplyContext context =
                 new ApplyContext(time, entryTimestamp.wallMillis(), idAllocator, changes, renewalListener);
         pools.applyDue(context);
+        pools.budgetRules().enforceCeiling(context);
         CommandProcessor processor = new CommandProcessor(context, pools);
         List<CommandResult> commandResults = new ArrayList<>(commands.size());
         for (Command command : commands) {
             checkIns += command instanceof Command.Renewal || command instanceof Command.CheckIn ? 1 : 0;
             commandResults.add(processor.process(command));
+            pools.budgetRules().enforceCeiling(context);
         }
         pools.postponeEarlyEntries(time);
         return commandResults;
@@ -181,7 +183,7 @@ public final class LeaseStateMachine {
     }
 
     public Optional<PoolView> view(PoolName name) {
-        return pools.find(name).map(pool -> PoolView.of(pool, time));
+        return pools.find(name).map(pool -> PoolView.of(pool, time, rules()));
     }
 
     /** Checkpoints of a pool, as a primary would receive them. */
@@ -198,7 +200,7 @@ public final class LeaseStateMachine {
                 break;
             }
             if (PoolJobs.hasJobs(pool)) {
-                views.add(PoolView.of(pool, time));
+                views.add(PoolView.of(pool, time, rules()));
             }
             if (++examined == maxExamined || views.size() == maxFound) {
                 return new PoolJobs.JobPoolsPage(views, Optional.of(pool.name()));
@@ -210,6 +212,14 @@ public final class LeaseStateMachine {
     /** Size of all checkpoints, as it counts towards {@link ClusterLimits#checkpointBytes}. */
     public long checkpointBytes() {
         return pools.checkpointBytes();
+    }
+
+    /** Size of the state, with its budget. */
+    public StateUsage usage() {
+        return new StateUsage(
+                pools.ledger().totalBytes(),
+                pools.ledger().neededBytes(),
+                pools.policy().stateBudget());
     }
 
     /** Whether the name of a pool ends with a dot and {@code parent}, as {@code eu.shop} does for {@code shop}. */
@@ -266,7 +276,7 @@ public final class LeaseStateMachine {
             if (views.size() == max || !pool.name().value().startsWith(prefix)) {
                 break;
             }
-            views.add(PoolView.of(pool, time));
+            views.add(PoolView.of(pool, time, rules()));
         }
         return views;
     }
@@ -425,13 +435,23 @@ public final class LeaseStateMachine {
             if (known.isEmpty()) {
                 return CommandResult.Rejected.unknownPool(operate.pool());
             }
-            CommandResult commandResult =
-                    new OperationProcessor(context, known.get(), operate.requester()).process(operate.operation());
+            CommandResult commandResult = new OperationProcessor(
+                            context, known.get(), recordedRequester(known.get(), operate))
+                    .process(operate.operation());
             if (operate.operation() instanceof Operation.Delete) {
                 pools.resetDeleted(known.get());
             }
             pools.reschedule(context, known.get());
             return commandResult;
+        }
+
+        /** An operation is never refused for lack of room. If even the reserve is used up, its requester isn't stored. */
+        private Requester recordedRequester(Pool pool, Command.Operate operate) {
+            boolean fits = operate.operation() instanceof Operation.Delete
+                    || pools.budgetRules()
+                            .refusalOfReserve(pool, PoolShare.NO_ACCOUNT, StateSize.of(operate.requester()))
+                            .isEmpty();
+            return fits ? operate.requester() : Requester.NONE;
         }
     }
 

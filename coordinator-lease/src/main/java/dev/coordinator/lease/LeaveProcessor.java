@@ -64,6 +64,7 @@ final class LeaveProcessor {
         }
         if (instance.mayBeReloadOf(leave.incarnation())) {
             instance.clearDuplicateId();
+            pools.ledger().recount(instance.pool());
         }
         if (held.isPresent()) {
             if (isDeath(leave)) {

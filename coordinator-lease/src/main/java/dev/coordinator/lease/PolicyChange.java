@@ -27,4 +27,7 @@ public sealed interface PolicyChange {
      * in a log proves that the cap was committed.
      */
     record ConfirmTtlCap(long millis) implements PolicyChange {}
+
+    /** Sets the {@link StateBudget}. The leader derives it from the heaps of the nodes. Since version 6 of the rules. */
+    record SetStateBudget(long bytes) implements PolicyChange {}
 }

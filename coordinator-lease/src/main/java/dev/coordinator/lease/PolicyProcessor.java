@@ -38,7 +38,25 @@ final class PolicyProcessor {
         if (change instanceof PolicyChange.ConfirmTtlCap confirm) {
             return confirmTtlCap(confirm.millis());
         }
+        if (change instanceof PolicyChange.SetStateBudget budget) {
+            return setStateBudget(budget.bytes());
+        }
         throw new IllegalStateException("no processor for " + change);
+    }
+
+    private CommandResult setStateBudget(long bytes) {
+        if (!context.usesRules(RulesVersion.V6)) {
+            return CommandResult.Rejected.needsRules(RulesVersion.V6);
+        }
+        if (bytes < 1 || bytes > StateBudget.MAX_BYTES) {
+            return CommandResult.Rejected.of(
+                    RejectionReason.OUT_OF_RANGE,
+                    BudgetRules.FIELD,
+                    "1 to " + StateBudget.MAX_BYTES,
+                    Long.toString(bytes));
+        }
+        pools.budgetRules().setBudget(bytes);
+        return CommandResult.BARRIER_PASSED;
     }
 
     private CommandResult preferSite(PolicyChange.PreferSite prefer) {

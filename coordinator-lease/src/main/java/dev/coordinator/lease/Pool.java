@@ -9,9 +9,13 @@ import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.RandomAccess;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +44,14 @@ final class Pool {
     private PoolCheckpoints checkpoints = PoolCheckpoints.NONE;
     private StatedLease statedLease = StatedLease.NONE;
     private PoolJobState jobState = PoolJobState.NONE;
+    private PoolShare share = PoolShare.NONE;
     private DeadlineQueue.@Nullable PoolDeadline entry;
+
+    /** As the {@link StateLedger} has counted it last. */
+    private PoolSize countedSize = PoolSize.NONE;
+
+    private boolean hasUncountedChange;
+    private int checkpointBytes;
 
     /** Copy from the {@link ClusterPolicy}, which every check-in needs. It is not part of the pool's snapshot. */
     private Optional<String> preferredSite = Optional.empty();
@@ -54,8 +65,8 @@ final class Pool {
         Pool pool = new Pool(snapshot.name(), snapshot.leaseState());
         pool.statedLease = snapshot.statedLease();
         pool.setSettingsOverrides(snapshot.settingsOverrides());
-        pool.checkpoints = snapshot.checkpoints();
-        pool.jobState = snapshot.jobState();
+        pool.setCheckpoints(snapshot.checkpoints());
+        pool.share = snapshot.share();
         pool.lastPrimary = snapshot.lastPrimary();
         pool.primaryLastCheckIn = snapshot.primaryLastCheckIn();
         pool.pause = snapshot.pause();
@@ -64,6 +75,7 @@ final class Pool {
         pool.dualClaims = snapshot.dualClaims();
         pool.changeHistory.restore(snapshot.history());
         snapshot.instances().forEach(instance -> pool.instances.put(Instance.from(pool, instance)));
+        pool.setJobState(snapshot.jobState());
         return pool;
     }
 
@@ -82,7 +94,8 @@ final class Pool {
                 instances.stream().map(Instance::snapshot).toList(),
                 checkpoints,
                 statedLease,
-                jobState);
+                jobState,
+                share);
     }
 
     /** Current entry in the deadline queue, which sets it; null if there is none. */
@@ -231,17 +244,102 @@ final class Pool {
     /** Only for {@link Pools}, which counts their size. */
     void setCheckpoints(PoolCheckpoints newCheckpoints) {
         checkpoints = newCheckpoints;
+        checkpointBytes = (int) StateSize.of(checkpoints);
     }
 
     void removeForgottenInstances(ApplyContext context) {
         instances.removeIf(instance -> {
             boolean over = instance.isRemovable(context.now()) && !isPrimaryOrDesignated(instance.id());
             if (over) {
-                context.idAllocator().unregister(instance);
-                jobState = jobState.without(instance.id());
+                unregister(context, instance);
             }
             return over;
         });
+    }
+
+    private void unregister(ApplyContext context, Instance instance) {
+        context.idAllocator().unregister(instance);
+        jobState = jobState.without(instance.id());
+    }
+
+    /**
+     * Whether an instance may be forgotten before its retention has passed: it has departed, and neither the lease nor a
+     * decision of an operator refers to it.
+     */
+    boolean mayForget(Instance instance) {
+        if (instance.isLive()
+                || instance.cordon().isPresent()
+                || instance.lastEviction().isPresent()) {
+            return false;
+        }
+        Optional<InstanceId> id = Optional.of(instance.id());
+        return !isPrimaryOrDesignated(instance.id())
+                && !target().equals(id)
+                && !scheduledSwitchover.flatMap(ScheduledSwitchover::to).equals(id)
+                && !(pause.isPresent() && lastPrimary.equals(id));
+    }
+
+    /** Of the instances that {@linkplain #mayForget may be forgotten}, the one that has been silent longest. */
+    Optional<Instance> oldestDeparted() {
+        return instances.stream().filter(this::mayForget).min(Comparator.comparing(Instance::lastCheckIn));
+    }
+
+    void forget(ApplyContext context, Instance departed) {
+        unregister(context, departed);
+        instances.remove(instances.indexOf(departed));
+    }
+
+    /**
+     * Forgets a part of its {@linkplain PoolSize#pastBytes past}: that of one instance if it is larger than the history,
+     * otherwise the oldest change, and the dual claims last.
+     */
+    void forgetSomePast() {
+        Optional<Instance> largest = instances.stream()
+                .filter(instance -> !mayForget(instance) && instance.pastBytes() > changeHistory.bytes())
+                .max(Comparator.comparingLong(Instance::pastBytes));
+        if (largest.isPresent()) {
+            largest.get().forgetPast();
+        } else if (changeHistory.bytes() > 0) {
+            Change oldest = changeHistory.removeOldest();
+            share = share.withForgotten(oldest.wallMillis());
+            if (oldest.kind() == ChangeKind.GRANTED) {
+                noteForgottenGrant(oldest);
+            }
+        } else {
+            dualClaims = List.of();
+        }
+    }
+
+    PoolShare share() {
+        return share;
+    }
+
+    /** Only the {@link StateLedger} may change the account. */
+    void setShare(PoolShare newShare) {
+        share = newShare;
+    }
+
+    PoolSize countedSize() {
+        return countedSize;
+    }
+
+    /** Only for the {@link StateLedger}. */
+    void setCountedSize(PoolSize size) {
+        countedSize = size;
+        hasUncountedChange = false;
+    }
+
+    /** Whether it has recorded a change since its size was counted. */
+    boolean hasUncountedChange() {
+        return hasUncountedChange;
+    }
+
+    long checkpointBytes() {
+        return checkpointBytes;
+    }
+
+    long historyBytes() {
+        return changeHistory.bytes();
     }
 
     /** Resets everything but the name, and what {@link Pools#resetDeleted} resets. */
@@ -249,6 +347,7 @@ final class Pool {
         instances.forEach(context.idAllocator()::unregister);
         instances.clear();
         changeHistory.clear();
+        share = PoolShare.NONE.withAccount(share.account());
         jobState = PoolJobState.NONE;
         statedLease = StatedLease.NONE;
         setSettingsOverrides(SettingsOverrides.NONE);
@@ -275,6 +374,7 @@ final class Pool {
     void recordChange(ApplyContext context, Change change) {
         if (change.kind().isKeptInHistory()) {
             changeHistory.add(change).ifPresent(this::noteForgottenGrant);
+            hasUncountedChange = true;
         }
         context.changes().accept(change);
     }
@@ -294,7 +394,28 @@ final class Pool {
     }
 
     void setJobState(PoolJobState newState) {
+        List<PoolJobState.Reporter> before = jobState.reporters();
         jobState = newState;
+        if (!newState.reporters().equals(before)) {
+            countReports(before);
+        }
+    }
+
+    /** Gives each instance the size of its report. Reports are long, so only the changed ones are read. */
+    private void countReports(List<PoolJobState.Reporter> before) {
+        Set<PoolJobState.Reporter> gone = Collections.newSetFromMap(new IdentityHashMap<>());
+        gone.addAll(before);
+        List<PoolJobState.Reporter> added = new ArrayList<>();
+        for (PoolJobState.Reporter reporter : jobState.reporters()) {
+            if (!gone.remove(reporter)) {
+                added.add(reporter);
+            }
+        }
+        before.stream()
+                .filter(gone::contains)
+                .forEach(reporter -> instance(reporter.instance()).ifPresent(instance -> instance.setReportBytes(0)));
+        added.forEach(reporter -> instance(reporter.instance())
+                .ifPresent(instance -> instance.setReportBytes(StateSize.of(reporter.report()))));
     }
 
     private void noteForgottenGrant(Change grant) {
@@ -477,7 +598,8 @@ final class Pool {
     }
 
     long historyCompleteSinceWallMillis() {
-        return changeHistory.completeSinceWallMillis();
+        long forgotten = share.forgottenWallMillis();
+        return Math.max(changeHistory.completeSinceWallMillis(), forgotten == 0 ? 0 : forgotten + 1);
     }
 
     long crashLoopSinceWallMillis() {

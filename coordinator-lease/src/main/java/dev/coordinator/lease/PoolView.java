@@ -17,6 +17,7 @@ import java.util.SortedMap;
  *     stop
  * @param target next primary as selected by an operator or by failback
  * @param scheduledSwitchover the scheduled switchover
+ * @param displaceable number of departed instances that would make way for new ones in a full pool
  * @param live number of instances that have checked in within the TTL
  * @param successors number of instances that could take over: live, electable, not cordoned, not primary
  * @param recentLosses number of losses of all instances within the flap window
@@ -41,6 +42,7 @@ public record PoolView(
         Optional<ScheduledSwitchoverView> scheduledSwitchover,
         PoolSettings settings,
         int instances,
+        int displaceable,
         int live,
         int successors,
         int recentLosses,
@@ -61,13 +63,15 @@ public record PoolView(
     /** Maximum number of notable instances in a view. */
     public static final int MAX_NOTABLE = 10;
 
-    static PoolView of(Pool pool, ClusterTime now) {
+    static PoolView of(Pool pool, ClusterTime now, RulesVersion rules) {
+        int displaceable = 0;
         int live = 0;
         int successors = 0;
         int losses = 0;
         int maxInstanceLosses = 0;
         List<InstanceView> notable = new ArrayList<>();
         for (Instance instance : pool.instances()) {
+            displaceable += rules.isAtLeast(RulesVersion.V6) && pool.mayForget(instance) ? 1 : 0;
             live += instance.isLive() ? 1 : 0;
             successors += instance.isEligible() && !pool.isPrimary(instance.id()) ? 1 : 0;
             int ofOne = instance.recentLosses(now);
@@ -91,6 +95,7 @@ public record PoolView(
                         .map(scheduledSwitchover -> ScheduledSwitchoverView.of(scheduledSwitchover, now)),
                 pool.settings(),
                 pool.instances().size(),
+                displaceable,
                 live,
                 successors,
                 losses,

@@ -29,6 +29,8 @@ final class Pools {
     private final TreeSet<String> dottedBackwards = new TreeSet<>();
 
     private final DeadlineQueue due = new DeadlineQueue();
+    private final StateLedger ledger = new StateLedger();
+    private final BudgetRules budgetRules = new BudgetRules(this, ledger);
     private final ClusterLimits clusterLimits;
     private final ClusterTime quietUntil;
     private final List<IncrementalSnapshot> snapshots = new ArrayList<>(0);
@@ -45,13 +47,14 @@ final class Pools {
      * Creates a pool. After a recovery it is quiet first, because a lease of a lost pool of this name may still be
      * valid.
      */
-    Pool create(ApplyContext context, PoolName name) {
+    Pool create(ApplyContext context, PoolName name, int account) {
         LeaseState leaseState = quietUntil.isAfter(context.now())
                 ? new LeaseState.Quiet(quietUntil, Trigger.of(ChangeCause.FIRST))
                 : LeaseState.Vacant.first(context.now());
         Pool pool = new Pool(name, leaseState);
         pool.setStatedLease(policy.ttlCap().initialLease());
         add(pool);
+        budgetRules.charge(pool, account);
         recordChange(context, pool, ChangeKind.POOL_CREATED);
         return pool;
     }
@@ -59,6 +62,7 @@ final class Pools {
     void restore(Pool pool, ClusterTime now) {
         add(pool);
         countCheckpoints(pool);
+        ledger.recount(pool);
         schedule(pool, now);
     }
 
@@ -115,17 +119,22 @@ final class Pools {
         reschedule(context, pool);
     }
 
-    /** Removes or reschedules a pool. Must be called when it may have an earlier deadline than before, or be empty. */
+    /**
+     * Removes or reschedules a pool, and counts its size. Must be called when it may have an earlier deadline than
+     * before, or be empty.
+     */
     void reschedule(ApplyContext context, Pool pool) {
         pool.removeForgottenInstances(context);
         if (pool.isRemovable()) {
             byName.remove(pool.name().value());
             dottedBackwards.remove(backwards(pool.name().value()));
             due.remove(pool);
+            ledger.remove(pool);
             recordChange(context, pool, ChangeKind.POOL_REMOVED);
         } else {
             new LeaseTransitions(context, pool).startFailbackIfDue();
             schedule(pool, context.now());
+            ledger.recount(pool);
         }
     }
 
@@ -209,6 +218,14 @@ final class Pools {
 
     int size() {
         return byName.size();
+    }
+
+    StateLedger ledger() {
+        return ledger;
+    }
+
+    BudgetRules budgetRules() {
+        return budgetRules;
     }
 
     ClusterLimits limits() {

@@ -125,7 +125,8 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
                 Pool.from(pool).instances().stream().map(Instance::recover).toList(),
                 pool.checkpoints(),
                 pool.statedLease(),
-                pool.jobState().withoutRequests());
+                pool.jobState().withoutRequests(),
+                pool.share());
     }
 
     private Change recoveryChange(PoolSnapshot pool, Trigger trigger) {

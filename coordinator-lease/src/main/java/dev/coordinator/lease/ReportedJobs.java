@@ -45,6 +45,16 @@ public record ReportedJobs(List<ReportedJob> jobs, List<JobEvent> events, List<R
                         .toList());
     }
 
+    /** Returns this report without the jobs and problems that the stored one doesn't have, so that it needs no more room. */
+    ReportedJobs limitedTo(ReportedJobs stored) {
+        return new ReportedJobs(
+                stored.jobs.stream()
+                        .flatMap(known -> job(known.name()).map(job -> job.withOrigin(known.origin())).stream())
+                        .toList(),
+                events,
+                stored.problems.stream().filter(problems::contains).toList());
+    }
+
     public boolean has(ProblemKind kind) {
         return problems.stream().anyMatch(problem -> problem.kind() == kind);
     }
@@ -84,6 +94,10 @@ public record ReportedJobs(List<ReportedJob> jobs, List<JobEvent> events, List<R
      */
     public record ReportedJob(
             String name, JobOrigin origin, long timeLimitMillis, boolean stoppable, Optional<Background> background) {
+
+        ReportedJob withOrigin(JobOrigin newOrigin) {
+            return new ReportedJob(name, newOrigin, timeLimitMillis, stoppable, background);
+        }
 
         ReportedJob withoutBackground() {
             return new ReportedJob(name, origin, timeLimitMillis, stoppable, Optional.empty());

@@ -54,7 +54,15 @@ final class SettingsProcessor {
         if (foreseen instanceof CommandResult.Rejected) {
             return foreseen;
         }
-        Pool pool = pools.find(command.pool()).orElseGet(() -> pools.create(context, command.pool()));
+        Optional<Pool> known = pools.find(command.pool());
+        if (known.isEmpty()) {
+            Optional<BudgetRules.Refusal> refusal =
+                    pools.budgetRules().refusalOfNewPool(command.pool(), command.account(), 0);
+            if (refusal.isPresent()) {
+                return refusal.get().toRejection();
+            }
+        }
+        Pool pool = known.orElseGet(() -> pools.create(context, command.pool(), command.account()));
         pool.setSettingsOverrides(overridesAfter(pool.settingsOverrides(), pool.statedLease(), command.overrides()));
         Trigger trigger = Trigger.requestedBy(command.requester(), ChangeCause.REQUESTED);
         pool.recordChange(context, ChangeKind.SETTINGS_CHANGED, trigger, Optional.empty(), Optional.empty(), 0);

@@ -61,8 +61,8 @@ public record StateSnapshot(
             List<InstanceSnapshot> instances,
             PoolCheckpoints checkpoints,
             StatedLease statedLease,
-            PoolJobState jobState) {
-
+            PoolJobState jobState,
+            PoolShare share) {
         public PoolSnapshot {
             dualClaims = List.copyOf(dualClaims);
             history = List.copyOf(history);
@@ -89,7 +89,8 @@ public record StateSnapshot(
                     instances,
                     newCheckpoints,
                     statedLease,
-                    jobState);
+                    jobState,
+                    share);
         }
     }
 

@@ -30,6 +30,7 @@ final class RandomWalk {
     private final List<ClientProcess> processes = new ArrayList<>();
     private final long rulesAreRaisedAt;
     private final boolean hasPolicy;
+    private final boolean hasBudget;
     private int entries;
 
     RandomWalk(long seed) {
@@ -37,6 +38,7 @@ final class RandomWalk {
         jobs = new RandomJobs(seed);
         rulesAreRaisedAt = List.of(0, 20, Integer.MAX_VALUE).get((int) (seed % 3));
         hasPolicy = seed % 2 == 0;
+        hasBudget = seed % 5 < 2;
         for (int i = 0; i < PROCESSES; i++) {
             processes.add(new ClientProcess(i));
         }
@@ -76,6 +78,11 @@ final class RandomWalk {
         }
         if (hasPolicy && percent(8)) {
             commands.add(random.nextInt(commands.size() + 1), new Command.ChangePolicy(policyChange(), OPERATOR));
+        }
+        if (hasBudget && percent(10)) {
+            // From less than one pool needs to more than all do.
+            commands.add(new Command.ChangePolicy(
+                    new PolicyChange.SetStateBudget(random.nextLong(1_000, 9_000)), Requester.NONE));
         }
         if (percent(5)) {
             commands.add(new Command.UpdateCheckpoints(pool(), new TreeMap<>(checkpoints()), percent(20), OPERATOR));
@@ -293,7 +300,8 @@ final class RandomWalk {
                                     percent(90) ? grantedEpoch : random.nextLong(40), checkpoints()))
                             : Optional.empty(),
                     percent(2) ? 10_000 : 0,
-                    jobs.report(id, grantedEpoch));
+                    jobs.report(id, grantedEpoch),
+                    hasBudget ? PoolShare.accountOf(id.value()) : PoolShare.NO_ACCOUNT);
         }
 
         private List<IncarnationId> named() {

@@ -100,7 +100,8 @@ final class RandomWalkTest {
         private void survive() {
             EntryTimestamp last = new EntryTimestamp(machine.time(), 0);
             Command resume = new Command.Operate(RandomWalk.POOL, new Operation.Resume(), Requester.NONE);
-            machine.apply(last, List.of(resume), change -> {});
+            Command makeRoom = new Command.ChangePolicy(new PolicyChange.SetStateBudget(1 << 20), Requester.NONE);
+            machine.apply(last, List.of(resume, makeRoom), change -> {});
             Optional<PoolView> pool = machine.view(RandomWalk.POOL);
             Optional<LeaseState> leaseState = pool.map(PoolView::leaseState);
             if (leaseState

@@ -271,7 +271,8 @@ final class RecoveryTest {
                         kept.instances(),
                         PoolCheckpoints.NONE,
                         StatedLease.NONE,
-                        PoolJobState.NONE));
+                        PoolJobState.NONE,
+                        PoolShare.NONE));
         StateSnapshot empty = with(
                 paused,
                 new PoolSnapshot(
@@ -288,7 +289,8 @@ final class RecoveryTest {
                         List.of(),
                         PoolCheckpoints.NONE,
                         StatedLease.NONE,
-                        PoolJobState.NONE));
+                        PoolJobState.NONE,
+                        PoolShare.NONE));
 
         assertThat(pool.instances()).isNotEmpty();
         RecoveryComparison.check(stored, paused, WALL);

@@ -258,8 +258,8 @@ final class SettingsAndLimitsTest {
     }
 
     @Test
-    void shorterRetentionMakesRoomAtOnce() {
-        PoolScenario small = new PoolScenario(new ClusterLimits(1, 2, 0));
+    void shorterRetentionMakesRoomAtOnceUnderOlderRules() {
+        PoolScenario small = new PoolScenario(new LeaseStateMachine(new ClusterLimits(1, 2, 0), RulesVersion.V5));
         small.a.checksIn();
         small.b.checksIn();
         small.b.leaves();

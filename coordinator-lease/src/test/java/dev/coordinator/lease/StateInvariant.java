@@ -43,7 +43,8 @@ interface StateInvariant {
                 new PrimariesSeeConfirmedWrites(),
                 new StatedLeasesDoNotFlap(),
                 new ARestoreCanTrustTheTtlCap(),
-                new ThePreferredSiteComesFirst());
+                new ThePreferredSiteComesFirst(),
+                new TheStateKeepsItsBudget());
     }
 
     /** S2: epochs only rise. */

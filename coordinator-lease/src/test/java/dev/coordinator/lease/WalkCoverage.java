@@ -44,6 +44,6 @@ final class WalkCoverage {
         assertThat(reasons).containsExactly(RoleReason.values());
         assertThat(verdicts).containsExactly(RankedCandidate.Verdict.values());
         assertThat(rejectionReasons).containsExactly(RejectionReason.values());
-        assertThat(writes).isEqualTo(EnumSet.complementOf(EnumSet.of(CheckpointResult.WriteOutcome.CLUSTER_FULL)));
+        assertThat(writes).containsExactly(CheckpointResult.WriteOutcome.values());
     }
 }

@@ -188,8 +188,9 @@ abstract class FleetCommand extends CliCommand {
     }
 
     private List<PoolMembers> survey(PoolWorkers workers) {
-        List<PoolMembers> pools = workers.read(workers.listPools(prefix), PatientClient::members);
+        List<PoolMembers> pools = workers.listMembers(prefix);
         drained = instances(pools)
+                .filter(Instance::hasCordon)
                 .flatMap(each -> PoolMembers.labels(each).filter(label -> PoolMembers.isDrained(each, label)))
                 .collect(Collectors.toCollection(TreeSet::new));
         return pools;

@@ -11,11 +11,13 @@ import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.time.Time;
+import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,14 +60,37 @@ final class PoolWorkers {
 
     /** Lists the pools that the caller may read. Fails at once if no node responds. */
     List<Pool> listPools(String prefix) {
+        return list(prefix, false).getPoolsList();
+    }
+
+    /** As above, with their instances. Those that the list doesn't contain are read pool by pool. */
+    List<PoolMembers> listMembers(String prefix) {
+        ListPoolsResponse all = list(prefix, true);
+        Map<String, List<Instance>> instances = new HashMap<>();
+        all.getInstancesList().forEach(listed -> instances.put(listed.getPool(), listed.getInstancesList()));
+        List<Pool> unlisted = all.getPoolsList().stream()
+                .filter(pool -> !instances.containsKey(pool.getName()))
+                .toList();
+        read(unlisted, PatientClient::members).forEach(members -> instances.put(members.name(), members.instances()));
+        return all.getPoolsList().stream()
+                .flatMap(pool ->
+                        Optional.ofNullable(instances.get(pool.getName()))
+                                .map(found -> new PoolMembers(pool, found))
+                                .stream())
+                .toList();
+    }
+
+    private ListPoolsResponse list(String prefix, boolean withInstances) {
         try (ClusterClient cluster = connect()) {
             ListPoolsResponse all = PoolQueries.listPools(
                     prefix,
                     PoolQueries.MAX_PAGE_SIZE,
                     Integer.MAX_VALUE,
-                    page -> cluster.read(PoolServiceGrpc.getListPoolsMethod(), page.build()));
+                    page -> cluster.read(
+                            PoolServiceGrpc.getListPoolsMethod(),
+                            page.setWithInstances(withInstances).build()));
             endpoints = cluster.endpointsByLastResponse();
-            return all.getPoolsList();
+            return all;
         }
     }
 

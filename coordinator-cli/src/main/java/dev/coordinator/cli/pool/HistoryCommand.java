@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -44,6 +45,10 @@ public final class HistoryCommand extends CliCommand {
     private static final int MAX_CHANGES = 1000;
     private static final int MAX_GRANTS_KEPT = 64;
     private static final int MAX_CHANGES_KEPT = 128;
+    private static final Set<ChangeKind> JOB_EVENTS = Set.of(
+            ChangeKind.CHANGE_KIND_JOB_FAILED,
+            ChangeKind.CHANGE_KIND_JOB_INTERRUPTED,
+            ChangeKind.CHANGE_KIND_JOB_MISSED);
 
     @Parameters(paramLabel = "POOL", arity = "0..1", description = "The pool. Default: all pools.")
     @Nullable
@@ -71,6 +76,12 @@ public final class HistoryCommand extends CliCommand {
     @Nullable
     private Integer latest;
 
+    @Option(
+            names = "--with-jobs",
+            description =
+                    "With POOL, -n and -o json: failed, interrupted and missed runs of jobs count as changes too.")
+    private boolean withJobs;
+
     @Mixin
     private final EventReport events = new EventReport();
 
@@ -97,14 +108,17 @@ public final class HistoryCommand extends CliCommand {
         if (latest != null) {
             CommonOptions.requireRange("-n", latest, 1, MAX_CHANGES);
         }
+        // Scripts read the latest change to learn the primary, and a job that fails must not hide it.
+        boolean skipsJobs = latest != null && context.json() && !withJobs;
         GetHistoryResponse response = context.read(
                 PoolServiceGrpc.getGetHistoryMethod(),
                 GetHistoryRequest.newBuilder()
                         .setPool(pool)
-                        .setLimit(latest == null || to.isPresent() ? 0 : latest)
+                        .setLimit(latest == null || to.isPresent() || skipsJobs ? 0 : latest)
                         .setConsistency(read.consistency())
                         .build());
         List<Change> inRange = response.getChangesList().stream()
+                .filter(change -> !skipsJobs || !JOB_EVENTS.contains(change.getKind()))
                 .filter(change -> isSince(change, from))
                 .filter(change -> to.isEmpty() || !isSince(change, to.get().plusSeconds(1)))
                 .toList();

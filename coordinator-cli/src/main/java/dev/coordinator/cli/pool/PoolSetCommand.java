@@ -48,6 +48,10 @@ import picocli.CommandLine.Parameters;
         })
 public final class PoolSetCommand extends CliCommand {
 
+    private static final int INTERVALS_PER_TTL = 4;
+    private static final int MIN_INTERVALS_PER_TTL = 3;
+    private static final long MIN_INTERVAL_MILLIS = 100;
+
     @Parameters(paramLabel = "POOL", description = "The pool.")
     private String pool = "";
 
@@ -73,15 +77,60 @@ public final class PoolSetCommand extends CliCommand {
                     "No setting is given, such as --lease-ttl 2m. To see the current settings: coordctl pool " + pool);
         }
         try (ClusterClient cluster = context.clusterClient()) {
-            if (dryRun) {
-                return dryRun(cluster, settings);
+            try {
+                return set(cluster, settings);
+            } catch (StatusRuntimeException rejection) {
+                return set(
+                        cluster,
+                        withFittingInterval(cluster, settings, rejection).orElseThrow(() -> rejection));
             }
-            if (context.layout().columns().isPresent() && !context.json() && !isConfirmed(cluster, settings)) {
-                return ExitStatus.FAILED.code();
-            }
-            show(update(cluster, settings, false));
         }
+    }
+
+    private int set(ClusterClient cluster, PoolSettings settings) {
+        if (dryRun) {
+            return dryRun(cluster, settings);
+        }
+        if (context.layout().columns().isPresent() && !context.json() && !isConfirmed(cluster, settings)) {
+            return ExitStatus.FAILED.code();
+        }
+        show(update(cluster, settings, false));
         return 0;
+    }
+
+    /**
+     * A TTL that is too short for the pool's interval gets the interval that {@code run --lease-ttl} would, unless an
+     * operator has chosen one. Empty if the rejection has another reason.
+     */
+    private Optional<PoolSettings> withFittingInterval(
+            ClusterClient cluster, PoolSettings settings, StatusRuntimeException rejection) {
+        long interval = settings.getLeaseTtlMs() / INTERVALS_PER_TTL;
+        if (rejection.getStatus().getCode() != Status.Code.INVALID_ARGUMENT
+                || settings.hasCheckInIntervalMs()
+                || interval < MIN_INTERVAL_MILLIS) {
+            return Optional.empty();
+        }
+        try {
+            return isTooShortForDefaultInterval(cluster, settings.getLeaseTtlMs())
+                    ? Optional.of(
+                            settings.toBuilder().setCheckInIntervalMs(interval).build())
+                    : Optional.empty();
+        } catch (StatusRuntimeException unreadable) {
+            return Optional.empty(); // The first rejection tells the caller more.
+        }
+    }
+
+    private boolean isTooShortForDefaultInterval(ClusterClient cluster, long ttlMillis) {
+        Optional<Pool> before = before(cluster);
+        if (before.filter(known ->
+                        !known.hasOwnSettings() || known.getOwnSettings().hasCheckInIntervalMs())
+                .isPresent()) {
+            return false;
+        }
+        PoolSettings current = before.map(Pool::getSettings)
+                .orElseGet(() ->
+                        update(cluster, PoolSettings.getDefaultInstance(), true).getSettings());
+        return ttlMillis < MIN_INTERVALS_PER_TTL * current.getCheckInIntervalMs();
     }
 
     private UpdatePoolSettingsResponse update(ClusterClient cluster, PoolSettings settings, boolean validateOnly) {
@@ -183,7 +232,8 @@ public final class PoolSetCommand extends CliCommand {
         @Option(
                 names = "--lease-ttl",
                 paramLabel = "DURATION",
-                description = "How long a lease is valid after its last renewal; 3 check-in intervals to 3h.")
+                description =
+                        "How long a lease is valid after its last renewal; 3 check-in intervals to 3h. If no interval was set and the current one is too long, it becomes a quarter of this.")
         @Nullable
         private Duration leaseTtl;
 

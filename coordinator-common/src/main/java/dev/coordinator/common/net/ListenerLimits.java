@@ -72,7 +72,7 @@ public record ListenerLimits(MemoryQuota memory, LimitMeter meter, HandshakeFail
         BACKUPS,
         /** Commands that wait to be written to the log. */
         QUEUE,
-        /** Pools of the cluster, or instances of a pool. */
+        /** Pools of the cluster, instances of a pool, or the budget of the state. */
         STATE
     }
 }

@@ -306,6 +306,11 @@ public final class ApiServer {
                 memoryQuota.reservedBytes());
     }
 
+    /** Frees what sessions remember of dead instances. To be called every second. */
+    public void tidySessions() {
+        leases.tick();
+    }
+
     /** Samples the activity of this node, and reports it to the others. To be called every second. */
     public void report() {
         ApiServerLoad load = load();

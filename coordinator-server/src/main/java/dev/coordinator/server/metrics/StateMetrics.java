@@ -4,6 +4,7 @@ import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.StateStatistics;
 import dev.coordinator.lease.StateStatistics.PoolStatistics;
+import dev.coordinator.lease.StateUsage;
 import dev.coordinator.server.metrics.MetricFactory.Point;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.snapshots.Unit;
@@ -32,6 +33,10 @@ public final class StateMetrics {
     private final Gauge requiredWithoutPrimary;
     private final Gauge clusterTime;
     private final Gauge checkpointBytes;
+    private final Gauge stateBytes;
+    private final Gauge neededBytes;
+    private final Gauge budgetBytes;
+    private final Gauge heapRetainedRatio;
     private final Gauge jobFindings;
     private final PoolMetrics pool;
     private volatile JobFindingCount jobs = new JobFindingCount();
@@ -88,6 +93,17 @@ public final class StateMetrics {
                 "coordinator_checkpoint_limit_bytes",
                 "Limit of coordinator_checkpoint_bytes.",
                 LeaseStateMachine.ClusterLimits.FIXED::checkpointBytes);
+        stateBytes = metrics.settableGauge(
+                "coordinator_state_bytes", "Size of the replicated state, as the heap that it is estimated to need.");
+        neededBytes = metrics.settableGauge(
+                "coordinator_state_needed_bytes",
+                "The part of coordinator_state_bytes that the cluster can't forget: no departed instances and no histories.");
+        budgetBytes = metrics.settableGauge(
+                "coordinator_state_budget_bytes",
+                "Limit of coordinator_state_needed_bytes, which follows the smallest heap; 0 until the upgrade is finalized.");
+        heapRetainedRatio = metrics.settableGauge(
+                "coordinator_heap_retained_ratio",
+                "Part of this node's maximum heap that garbage collection has left in use, from 0 to 1.");
         pool = new PoolMetrics(metrics);
     }
 
@@ -128,6 +144,14 @@ public final class StateMetrics {
     public void updateJobs(JobFindingCount count) {
         jobs = count;
         COUNTED_JOB_FINDINGS.forEach(kind -> jobFindings.labelValues(kind).set(count.ofKind(kind)));
+    }
+
+    /** Sets the size of the state, and how full the heap is. */
+    public void updateMemory(StateUsage usage, double retainedRatio) {
+        stateBytes.set((double) usage.totalBytes());
+        neededBytes.set((double) usage.neededBytes());
+        budgetBytes.set((double) usage.budget().bytes());
+        heapRetainedRatio.set(retainedRatio);
     }
 
     /** Sets the size of all checkpoints. */

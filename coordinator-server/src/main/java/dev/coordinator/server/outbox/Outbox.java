@@ -2,10 +2,13 @@ package dev.coordinator.server.outbox;
 
 import dev.coordinator.lease.Change;
 import dev.coordinator.lease.ChangeId;
+import dev.coordinator.lease.StateBudget;
+import dev.coordinator.lease.StateSize;
 import dev.coordinator.time.Time;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -19,7 +22,7 @@ import java.util.regex.Pattern;
  *
  * <p>Updated by the thread that applies the log, in log order. The same on every node, except for the times when events
  * arrived. Contains at most {@value #MAX_EVENTS} events and {@value #MAX_WEBHOOKS} webhooks. If there are more
- * events, the oldest are dropped, and count as missed for the webhooks that did not receive them. Thread-safe; no
+ * events, or they need more than an eighth of the budget of the state, the oldest are dropped, and count as missed for the webhooks that did not receive them. Thread-safe; no
  * method holds the lock for longer than it takes to copy a list.
  */
 public final class Outbox {
@@ -33,6 +36,7 @@ public final class Outbox {
     private final Time time;
     private final NavigableMap<ChangeId, QueuedEvent> events = new TreeMap<>();
     private final NavigableMap<WebhookName, DeliveryProgress> webhooks = new TreeMap<>();
+    private long bytes;
     private volatile Runnable newEventListener = () -> {};
 
     public Outbox(Time time) {
@@ -56,13 +60,21 @@ public final class Outbox {
         }
     }
 
+    /** Drops the oldest events that don't fit beside a state with this budget. Affects the replicated state too. */
+    public synchronized void limitTo(StateBudget budget) {
+        while (budget.isSet() && bytes > budget.bytes() / 8) {
+            dropOldest();
+        }
+    }
+
     /** Replaces the state by that of a snapshot. */
     public synchronized void restore(OutboxSnapshot snapshot) {
         long now = time.nanoTime();
         events.clear();
+        bytes = 0;
         webhooks.clear();
         webhooks.putAll(snapshot.webhooks());
-        snapshot.events().forEach(event -> events.put(event.id(), new QueuedEvent(event, now)));
+        snapshot.events().forEach(event -> put(event, now));
     }
 
     public synchronized OutboxSnapshot snapshot() {
@@ -96,13 +108,32 @@ public final class Outbox {
         int ordinal = 0;
         for (Change change : changes) {
             ChangeId id = new ChangeId(logIndex, ordinal++);
-            events.put(id, new QueuedEvent(new Event(id, change), now));
+            put(new Event(id, change), now);
         }
         while (events.size() > MAX_EVENTS) {
-            ChangeId oldest = events.pollFirstEntry().getKey();
-            webhooks.replaceAll((name, deliveryProgress) -> deliveryProgress.withDropped(oldest));
+            dropOldest();
         }
         return true;
+    }
+
+    private void put(Event event, long nanos) {
+        events.put(event.id(), new QueuedEvent(event, nanos));
+        bytes += sizeOf(event);
+    }
+
+    private void dropOldest() {
+        Event oldest = events.pollFirstEntry().getValue().event();
+        bytes -= sizeOf(oldest);
+        webhooks.replaceAll((name, deliveryProgress) -> deliveryProgress.withDropped(oldest.id()));
+    }
+
+    private void removeAll(Map<ChangeId, QueuedEvent> delivered) {
+        delivered.values().forEach(queued -> bytes -= sizeOf(queued.event()));
+        delivered.clear();
+    }
+
+    private static long sizeOf(Event event) {
+        return StateSize.of(event.change()) + event.change().pool().value().length();
     }
 
     private void advance(long logIndex, DeliveryProgressUpdate deliveryProgressUpdate) {
@@ -121,7 +152,7 @@ public final class Outbox {
         webhooks.values().forEach(deliveryProgress -> needed.add(deliveryProgress.next()));
         needed.stream()
                 .min(ChangeId::compareTo)
-                .ifPresentOrElse(first -> events.headMap(first, false).clear(), events::clear);
+                .ifPresentOrElse(first -> removeAll(events.headMap(first, false)), () -> removeAll(events));
     }
 
     /**

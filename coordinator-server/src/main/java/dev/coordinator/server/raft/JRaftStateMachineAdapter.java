@@ -57,6 +57,7 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
     private final LogChecksumHistory checksum = new LogChecksumHistory();
     private final WorkMarker work = new WorkMarker();
     private volatile long appliedIndex;
+    private volatile long replayEnd;
     private boolean leading;
 
     JRaftStateMachineAdapter(
@@ -80,6 +81,22 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
 
     long appliedIndex() {
         return appliedIndex;
+    }
+
+    /** See {@link ReplicatedStateMachine#replayEndsAt}. */
+    void replayEndsAt(long index) {
+        replayEnd = index;
+        stateMachine.replayEndsAt(index);
+    }
+
+    /** Called when the leader replaces the entries after this one. */
+    void logTruncated(long lastIndexKept) {
+        replayEndsAt(Math.min(replayEnd, lastIndexKept));
+    }
+
+    /** Whether the log had entries at the start that are not applied yet. */
+    boolean isReplaying() {
+        return appliedIndex < replayEnd;
     }
 
     /** The call of the state machine in progress. */

@@ -463,7 +463,8 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
                 applied,
                 committed,
                 last,
-                progressMonitor.progress().stalled());
+                progressMonitor.progress().stalled(),
+                stateMachine.isReplaying());
     }
 
     private RaftRole role(Optional<NodeId> leader) {

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,7 @@ final class TimedLogStorage extends RocksDBLogStorage {
     private final WorkMarker work = new WorkMarker();
     private volatile Optional<LastEntry> lastEntry = Optional.empty();
     private volatile Optional<LogPositionFile> position = Optional.empty();
+    private volatile LongConsumer truncationListener = lastIndexKept -> {};
 
     /** The last entry before the latest write; only that write may be torn after a power cut. */
     private volatile long durableIndex;
@@ -67,6 +69,22 @@ final class TimedLogStorage extends RocksDBLogStorage {
         this.time = time;
         this.times = times;
         this.fatalErrorLatch = fatalErrorLatch;
+    }
+
+    /** Sets the listener that receives the last kept index when the end of the log is removed. */
+    void onTruncation(LongConsumer listener) {
+        truncationListener = listener;
+    }
+
+    /** Index of the last entry that the state machine would receive; 0 if there is none. JRaft's own entries may follow it. */
+    long lastDataIndex() {
+        for (long index = getLastLogIndex(); index >= getFirstLogIndex(); index--) {
+            LogEntry entry = getEntry(index);
+            if (entry == null || entry.getType() == EntryType.ENTRY_TYPE_DATA) {
+                return entry == null ? 0 : index;
+            }
+        }
+        return 0;
     }
 
     /** Starts to record in {@code folder} how far the log reaches. */
@@ -164,6 +182,7 @@ final class TimedLogStorage extends RocksDBLogStorage {
     public boolean truncateSuffix(long lastIndexKept) {
         lastEntry = Optional.empty();
         durableIndex = Math.min(durableIndex, lastIndexKept);
+        truncationListener.accept(lastIndexKept);
         return work.run(() -> {
             position.ifPresent(file -> file.lowerTo(lastIndexKept));
             return getLastLogIndex() <= lastIndexKept || super.truncateSuffix(lastIndexKept);

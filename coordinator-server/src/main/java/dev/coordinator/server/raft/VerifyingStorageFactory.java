@@ -95,6 +95,8 @@ final class VerifyingStorageFactory extends DefaultJRaftServiceFactory {
                 long snapshot = SnapshotMetadata.latestIndex(Path.of(options.getSnapshotUri()));
                 LogPositionFile.requireNoLostEntries(folder, Math.max(open.getLastLogIndex(), snapshot));
                 open.trackPosition(folder, machine::appliedIndex);
+                machine.replayEndsAt(open.lastDataIndex());
+                open.onTruncation(machine::logTruncated);
             } catch (IOException missing) {
                 throw new IllegalStateException(
                         missing.getMessage() + "; " + DataDirectory.replacementAdvice(), missing);

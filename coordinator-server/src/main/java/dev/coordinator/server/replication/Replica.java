@@ -67,6 +67,9 @@ public final class Replica implements ReplicatedStateMachine {
     private final AppliedIndex appliedIndex = new AppliedIndex();
     private final List<ReplicaListener> listeners;
     private LeaseStateMachine machine = new LeaseStateMachine();
+    private volatile long replayEnd;
+
+    private volatile boolean hasAppliedEntry;
 
     /**
      * Creates an empty state.
@@ -102,6 +105,19 @@ public final class Replica implements ReplicatedStateMachine {
                 ticker,
                 // Linearizable reads that wait for the entry run.
                 appliedIndex);
+    }
+
+    @Override
+    public void replayEndsAt(long index) {
+        replayEnd = index;
+    }
+
+    /**
+     * Whether the state is an intermediate one of the replay. A node without a leader doesn't begin the replay, and can
+     * still show its snapshot.
+     */
+    boolean isAmidReplay(long index) {
+        return index < replayEnd && hasAppliedEntry;
     }
 
     @Override
@@ -150,9 +166,11 @@ public final class Replica implements ReplicatedStateMachine {
                         .history()
                         .after(next, logEntry.entryTimestamp().wallMillis())));
         outbox.applied(index, changes, logEntry.deliveryProgressUpdate());
+        outbox.limitTo(machine.policy().stateBudget());
         Roster roster = rosterHolder.replicated();
         keys.applied(logEntry.keys(), roster, logEntry.roster().isPresent(), machine.time());
         appliedIndex.advanceTo(index);
+        hasAppliedEntry = true;
         return new AppliedEntry(index, machine.time(), machine.nextDue(), changes, commandResults, roster, batch);
     }
 
@@ -255,11 +273,30 @@ public final class Replica implements ReplicatedStateMachine {
         return appliedIndex;
     }
 
-    /** Passes the changes of an entry on. */
-    private record ChangeNotifier(ChangeListener changeListener) implements ReplicaListener {
+    /** Passes the changes of an entry on. Those of the replay are old, so to listeners it is like a snapshot. */
+    private final class ChangeNotifier implements ReplicaListener {
+        private final ChangeListener changeListener;
+        private long lastReplayedIndex;
+
+        ChangeNotifier(ChangeListener changeListener) {
+            this.changeListener = changeListener;
+        }
 
         @Override
         public void applied(AppliedEntry entry) {
+            long end = replayEnd;
+            if (entry.index() <= end) {
+                lastReplayedIndex = entry.index();
+            }
+            if (entry.index() >= end && lastReplayedIndex != 0) {
+                stateReplaced(lastReplayedIndex, entry.time());
+            }
+            if (entry.index() > end) {
+                publish(entry);
+            }
+        }
+
+        private void publish(AppliedEntry entry) {
             if (!entry.changes().isEmpty()) {
                 changeListener.applied(entry.index(), entry.changes());
             }
@@ -268,6 +305,7 @@ public final class Replica implements ReplicatedStateMachine {
 
         @Override
         public void stateReplaced(long index, ClusterTime time) {
+            lastReplayedIndex = 0;
             changeListener.stateReplaced(index);
         }
     }

@@ -78,8 +78,8 @@ public final class ReplicaReader implements StateReader {
             return;
         }
         Replica.QueryResult<T> queryResult = found.get();
-        if (queryResult.logIndex() == 0) {
-            // Nothing was applied since startup. The stored log may hold more, so an empty result would be wrong.
+        if (queryResult.logIndex() == 0 || replica.isAmidReplay(queryResult.logIndex())) {
+            // The stored log holds more, or may, so the result would be older than what this node has shown before.
             readCallback.failed(CommandFailure.NO_LEADER);
             return;
         }

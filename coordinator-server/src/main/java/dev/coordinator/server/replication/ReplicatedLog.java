@@ -87,6 +87,7 @@ public interface ReplicatedLog extends AutoCloseable {
      * @param committedIndex the last entry known here to be committed
      * @param lastLogIndex the last entry stored here
      * @param stalled whether this node makes no progress while others do
+     * @param replaying whether it has yet to apply entries that were in its log when it started
      */
     record LogStatus(
             RaftRole role,
@@ -95,9 +96,10 @@ public interface ReplicatedLog extends AutoCloseable {
             long appliedIndex,
             long committedIndex,
             long lastLogIndex,
-            boolean stalled) {
+            boolean stalled,
+            boolean replaying) {
 
-        /** Status of a node that is not stalled. */
+        /** Status of a node that is not stalled, and has replayed its log. */
         public LogStatus(
                 RaftRole role,
                 long term,
@@ -105,7 +107,7 @@ public interface ReplicatedLog extends AutoCloseable {
                 long appliedIndex,
                 long committedIndex,
                 long lastLogIndex) {
-            this(role, term, leader, appliedIndex, committedIndex, lastLogIndex, false);
+            this(role, term, leader, appliedIndex, committedIndex, lastLogIndex, false, false);
         }
 
         /** Status before anything is known. */

@@ -16,6 +16,12 @@ import java.util.Optional;
  */
 public interface ReplicatedStateMachine {
 
+    /**
+     * The entries up to {@code index} were in the log when this node started, so applying them is a replay. Called before
+     * the first entry is applied, and on any thread with a lower index if the leader replaces some of them.
+     */
+    default void replayEndsAt(long index) {}
+
     /** This node became the leader in {@code term}. Every entry of earlier terms has been applied. */
     void leadershipGained(Term term);
 

@@ -13,7 +13,7 @@ public interface StateReader {
 
     /**
      * Runs a query on the state that this node has applied, however old. Needs no quorum. Fails until the node has
-     * applied something since startup.
+     * applied something since startup, and while it replays its log.
      */
     <T> void readStale(Function<LeaseStateMachine, T> query, ReadCallback<T> readCallback);
 

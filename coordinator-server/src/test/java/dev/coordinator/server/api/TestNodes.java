@@ -141,6 +141,11 @@ public final class TestNodes implements VoterConfiguration, LocalNode {
     }
 
     @Override
+    public HeapSpace heap() {
+        return new HeapSpace(0, 0);
+    }
+
+    @Override
     public WriteLatency logWrites() {
         return new WriteLatency(
                 Duration.ofMinutes(1), 5, Duration.ofNanos(200_000), Duration.ofMillis(3), Duration.ofMillis(4));

@@ -46,7 +46,7 @@ class LeaderPlacementTest {
                 },
                 nodes.tracker(1),
                 () -> isDrained,
-                () -> new LogStatus(role, TERM, Optional.of(id(1)), 0, 0, 0, false),
+                () -> new LogStatus(role, TERM, Optional.of(id(1)), 0, 0, 0),
                 nodes.time);
         nodes.alsoTick = placement::tick;
         nodes.run(15);

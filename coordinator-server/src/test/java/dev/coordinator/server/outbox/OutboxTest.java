@@ -9,6 +9,8 @@ import dev.coordinator.lease.Change.Trigger;
 import dev.coordinator.lease.ChangeId;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.Requester;
+import dev.coordinator.lease.StateBudget;
+import dev.coordinator.lease.StateSize;
 import dev.coordinator.server.outbox.Outbox.OutboxSnapshot;
 import dev.coordinator.server.outbox.Outbox.WebhookName;
 import dev.coordinator.testing.ManualTime;
@@ -87,6 +89,23 @@ final class OutboxTest {
 
         assertThat(outbox.snapshot()).isEqualTo(OutboxSnapshot.NONE);
         assertThat(outbox.events(ChangeId.NONE, 10)).isEmpty();
+    }
+
+    @Test
+    void eventsUseAtMostAnEighthOfTheBudgetAlsoAfterASnapshot() {
+        StateBudget budget = new StateBudget(8 * 10 * (StateSize.of(CHANGE) + 1), 0);
+        outbox.applied(1, List.of(), named(PAGER, DeliveryProgress.NONE));
+        outbox.applied(2, Collections.nCopies(30, CHANGE), DeliveryProgressUpdate.NONE);
+        outbox.applied(3, Collections.nCopies(12, CHANGE), named(PAGER, upTo(2)));
+        Outbox restored = new Outbox(time);
+        restored.restore(outbox.snapshot());
+
+        outbox.limitTo(budget);
+        restored.limitTo(budget);
+
+        assertThat(outbox.events(ChangeId.NONE, 100)).hasSize(10);
+        assertThat(outbox.progress(PAGER).orElseThrow().isMissedNoticePending()).isTrue();
+        assertThat(restored.snapshot()).isEqualTo(outbox.snapshot());
     }
 
     @Test

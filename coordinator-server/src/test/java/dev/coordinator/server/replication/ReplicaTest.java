@@ -74,6 +74,32 @@ final class ReplicaTest {
         }
     }
 
+    @Test
+    void aReplayIsNeitherPublishedNorRead() {
+        PipelineFixture before = PipelineFixture.leading();
+        for (String pool : List.of("first", "second")) {
+            before.submit(PipelineFixture.checkIn(pool, "a"));
+            before.commandPipeline.appendTick();
+            before.log.commitAll(before.replica);
+        }
+        int replayed = before.log.committed().size();
+        before.submit(PipelineFixture.checkIn("third", "a"));
+        before.commandPipeline.appendTick();
+        before.log.commitAll(before.replica);
+        PipelineFixture restarted = new PipelineFixture(PipelineFixture.PLENTY);
+        restarted.replica.replayEndsAt(replayed);
+
+        for (int index = 1; index <= before.log.committed().size(); index++) {
+            restarted.replica.apply(index, before.log.committed().get(index - 1), Optional.empty());
+            assertThat(restarted.replica.isAmidReplay(index)).isEqualTo(index < replayed);
+        }
+
+        assertThat(restarted.replaced).containsExactly((long) replayed);
+        assertThat(restarted.changes)
+                .extracting(change -> change.pool().value())
+                .containsOnly("third");
+    }
+
     private static void replay(PipelineFixture from, PipelineFixture to) {
         for (int i = 0; i < from.log.committed().size(); i++) {
             to.replica.apply(i + 1, from.log.committed().get(i), Optional.empty());

@@ -305,6 +305,7 @@ final class WatchHubTest {
                         0,
                         0,
                         0,
+                        0,
                         List.of(),
                         List.of(),
                         List.of(),

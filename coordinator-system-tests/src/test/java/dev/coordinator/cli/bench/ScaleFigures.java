@@ -58,7 +58,7 @@ final class ScaleFigures {
     private static final Duration RETURN = Duration.ofMinutes(5);
     private static final String LOST_LEASES = "coordinator_pool_changes_total{cause=\"expired\",kind=\"vacated\"}";
     private static final String SNAPSHOTS = "coordinator_snapshot_duration_seconds";
-    private static final int ENOUGH_FOR_THE_USUAL_HEAP = 300_000;
+    private static final int ENOUGH_FOR_THE_USUAL_HEAP = 200_000;
 
     @TempDir
     Path folder;

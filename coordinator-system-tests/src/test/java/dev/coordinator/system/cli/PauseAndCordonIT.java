@@ -127,7 +127,7 @@ class PauseAndCordonIT {
         cli.runOk("pool", "set", POOL, "--lease-ttl", "5m");
 
         assertThat(leaseTtlMillis()).isEqualTo(300_000);
-        Result refused = cli.run("pool", "set", POOL, "--lease-ttl", "1s");
+        Result refused = cli.run("pool", "set", POOL, "--lease-ttl", "1s", "--check-in-interval", "1s");
         assertThat(refused.status()).as(refused.toString()).isEqualTo(2);
         assertThat(refused.err()).contains("--lease-ttl");
     }

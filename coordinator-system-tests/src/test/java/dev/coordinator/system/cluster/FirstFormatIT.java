@@ -147,6 +147,24 @@ final class FirstFormatIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5})
+    void theStateGetsABudgetOnceTheUpgradeIsFinalizedAndKeepsItsPools(int release) throws Exception {
+        unpack(release);
+        Path configuration = configuration("first-format", "data", URI.create("http://127.0.0.1:1/"));
+        String noBudget = "coordinator_state_budget_bytes 0.0";
+        try (CoordinatorNode node = start(configuration)) {
+            assertThat(node.httpPort()).hasValue(ports.get(2));
+            String history = get("/v1/pools/held/history").body().replaceFirst("\"logIndex\":\"\\d+\"}\\s*$", "");
+            assertThat(get("/metrics").body()).contains(noBudget).doesNotContain("coordinator_state_bytes 0.0");
+
+            post("/v1/cluster:finalizeUpgrade", "{}");
+
+            await("a budget").until(() -> !get("/metrics").body().contains(noBudget));
+            assertThat(get("/v1/pools/held/history").body()).startsWith(history);
+        }
+    }
+
     /** Creates a pool whose primary reports a failed run. */
     private String historyAfterFailedRun(String pool) throws Exception {
         String incident = "{'job': 'j', 'kind': 'JOB_INCIDENT_KIND_FAILED', 'due': '2026-01-01T00:00:00Z'}";

@@ -9,6 +9,7 @@ import com.google.rpc.Code;
 import com.google.rpc.Status;
 import dev.coordinator.common.net.FairQuota;
 import dev.coordinator.gateway.errors.ErrorStatuses;
+import dev.coordinator.lease.BudgetRules;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.CommandResult.RejectionReason;
 import dev.coordinator.lease.CommandResult.Violation;
@@ -200,7 +201,9 @@ public final class ApiErrors {
     private static String details(CommandResult.Rejected rejected, Violation why, String value) {
         return switch (rejected.reason()) {
             case LIMIT_REACHED, UPGRADE_NOT_FINALIZED ->
-                why.limit() + (value.isEmpty() ? "" : ", and there are " + value);
+                why.field().equals(BudgetRules.FIELD)
+                        ? why.limit() + ", not " + value + "; " + BudgetRules.REMEDY
+                        : why.limit() + (value.isEmpty() ? "" : ", and there are " + value);
             case UNKNOWN_POOL, UNKNOWN_INSTANCE, NO_PRIMARY, NO_SUCCESSOR, POOL_DELETED, NO_HANDOVER -> value;
             default -> why.field() + " must be " + why.limit() + ", not " + value;
         };

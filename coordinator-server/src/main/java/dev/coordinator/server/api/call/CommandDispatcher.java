@@ -72,7 +72,7 @@ public final class CommandDispatcher {
         CallOrigin origin = caller.origin();
         request.ifValid(
                 responder,
-                command -> screen.submit(caller, command, urgencyOfCall(origin, command), new CommandCallback() {
+                command -> submit(caller, command, urgencyOfCall(origin, command), new CommandCallback() {
                     @Override
                     public void completed(long logIndex, CommandResult commandResult) {
                         if (expected.isInstance(commandResult)) {
@@ -99,9 +99,29 @@ public final class CommandDispatcher {
                 : Urgency.SOON;
     }
 
-    /** Submits a command of a session. */
+    /** Submits a command whose caller makes the response, as a session does. */
     public void submit(Caller caller, Command command, Urgency urgency, CommandCallback callback) {
-        screen.submit(caller, command, urgency, callback);
+        screen.submit(
+                caller, command, urgency, command instanceof Command.CheckIn ? countingNotices(callback) : callback);
+    }
+
+    /** A check-in that a full cluster has applied only in part has reached a limit too. */
+    private CommandCallback countingNotices(CommandCallback next) {
+        return new CommandCallback() {
+            @Override
+            public void completed(long logIndex, CommandResult result) {
+                if (result instanceof CommandResult.CheckInResult checkedIn
+                        && !checkedIn.extras().budgetNotice().isEmpty()) {
+                    meter.reached(LimitKind.STATE);
+                }
+                next.completed(logIndex, result);
+            }
+
+            @Override
+            public void failed(CommandFailure failure) {
+                next.failed(failure);
+            }
+        };
     }
 
     /** Returns the request, or an error if the caller exceeds its rate. */

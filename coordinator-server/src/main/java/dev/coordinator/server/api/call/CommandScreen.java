@@ -8,6 +8,7 @@ import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolCheckpoints;
+import dev.coordinator.lease.PoolShare;
 import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.RulesVersion;
@@ -21,6 +22,7 @@ import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.server.replication.Urgency;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -43,6 +45,8 @@ public final class CommandScreen {
     /** Highest version that was read. The version never falls, so it is read only until it is high enough. */
     private final AtomicInteger knownRules = new AtomicInteger(RulesVersion.V1.number());
 
+    private final AtomicBoolean isReadingVersion = new AtomicBoolean();
+
     public CommandScreen(
             StateAccess access, DefaultLease defaultLease, Consumer<CheckpointResult.WriteOutcome> writeMeter) {
         this.log = access.commandSubmitter();
@@ -51,13 +55,32 @@ public final class CommandScreen {
         this.writeMeter = writeMeter;
     }
 
-    void submit(Caller caller, Command command, Urgency urgency, CommandCallback callback) {
+    void submit(Caller caller, Command request, Urgency urgency, CommandCallback callback) {
+        Command command = withAccount(caller, request);
         if (command instanceof Command.CheckIn checkIn && !checkIn.jobs().isEmpty()) {
             readVersion(
                     checkIn.jobs().neededRules(), false, callback, () -> screen(caller, command, urgency, callback));
         } else {
             screen(caller, command, urgency, callback);
         }
+    }
+
+    /** Names the caller in a command that can make the state grow. No command waits until the version is known for that. */
+    private Command withAccount(Caller caller, Command command) {
+        if (command instanceof Command.CheckIn checkIn && knowsAccounts()) {
+            return checkIn.withAccount(PoolShare.accountOf(caller.quotaKey().name()));
+        }
+        if (command instanceof Command.SetPoolSettings set && knowsAccounts()) {
+            return set.withAccount(PoolShare.accountOf(caller.quotaKey().name()));
+        }
+        return command;
+    }
+
+    private boolean knowsAccounts() {
+        if (!usesRules(RulesVersion.V6) && isReadingVersion.compareAndSet(false, true)) {
+            state.readStale(LeaseStateMachine::rules, new VersionCallback(failure -> isReadingVersion.set(false)));
+        }
+        return usesRules(RulesVersion.V6);
     }
 
     private static boolean concernsRuns(Command command) {

@@ -85,6 +85,7 @@ public final class CheckInProtoMapper {
                             .setOutcome(EnumProtoMapper.outcome(result.outcome()))
                             .setMessage(result.message())));
             message.setLeaseTtlNotice(extras.leaseTtlNotice());
+            message.setBudgetNotice(extras.budgetNotice());
             if (!extras.jobOrders().equals(JobOrders.NONE)) {
                 message.setJobRequests(JobMessages.requests(extras.jobOrders()));
             }

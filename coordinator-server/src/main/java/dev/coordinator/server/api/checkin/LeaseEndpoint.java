@@ -24,15 +24,20 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** gRPC service for check-ins, leaves and sessions. Ends all sessions when the node stops. */
 public final class LeaseEndpoint extends LeaseServiceGrpc.LeaseServiceImplBase {
+
+    private static final int TICKS_BETWEEN_SEARCHES = 60;
 
     private final CheckInServices services;
     private final int maxInstancesPerSession;
     private final CallExecutors executors;
     private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
     private final FairQuota sessionQuota;
+    private final SessionMemory sessionMemory = SessionMemory.ofThisProcess();
+    private final AtomicInteger ticks = new AtomicInteger();
     private volatile boolean stopping;
     private volatile boolean stalled;
 
@@ -87,9 +92,12 @@ public final class LeaseEndpoint extends LeaseServiceGrpc.LeaseServiceImplBase {
     @Override
     public StreamObserver<SessionRequest> session(StreamObserver<SessionResponse> observer) {
         Session session = new Session(
-                services, maxInstancesPerSession, this::sessionClosed, executors.current(), (ServerCallStreamObserver<
-                                SessionResponse>)
-                        observer);
+                services,
+                maxInstancesPerSession,
+                sessionMemory,
+                this::sessionClosed,
+                executors.current(),
+                (ServerCallStreamObserver<SessionResponse>) observer);
         if (!sessionQuota.tryAcquire(session.quotaKey().name())) {
             services.meter().reached(LimitKind.SESSIONS);
             session.end(ApiErrors.limitReached("sessions", "sessions at one node", sessionQuota));
@@ -122,6 +130,13 @@ public final class LeaseEndpoint extends LeaseServiceGrpc.LeaseServiceImplBase {
         stalled = isStalled;
         if (isStalled) {
             sessions.forEach(session -> session.end(ApiErrors.nodeStalled()));
+        }
+    }
+
+    /** Lets the sessions forget their dead instances from time to time. To be called every second. */
+    public void tick() {
+        if (ticks.incrementAndGet() % TICKS_BETWEEN_SEARCHES == 0) {
+            sessions.forEach(Session::forgetSilentInstances);
         }
     }
 

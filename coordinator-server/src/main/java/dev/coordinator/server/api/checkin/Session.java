@@ -73,6 +73,7 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
     Session(
             CheckInServices services,
             int maxInstances,
+            SessionMemory memory,
             Consumer<Session> onClose,
             CallExecutors.CallExecutor executor,
             ServerCallStreamObserver<SessionResponse> observer) {
@@ -80,7 +81,7 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         this.onClose = onClose;
         this.executor = executor;
         this.observer = observer;
-        this.instances = new SessionInstances(services.nudges(), this, maxInstances, services.time());
+        this.instances = new SessionInstances(services.nudges(), this, maxInstances, memory, services.time());
         this.caller = Caller.current();
         this.quotaKey = caller.quotaKey();
         this.isNextPatient = caller.origin().patience() != Patience.NONE;
@@ -131,6 +132,10 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
 
     QuotaKey quotaKey() {
         return quotaKey;
+    }
+
+    void forgetSilentInstances() {
+        executor.run(instances::forgetSilent);
     }
 
     /** Ends the stream with an error. */

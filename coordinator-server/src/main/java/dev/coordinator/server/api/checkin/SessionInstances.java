@@ -15,17 +15,31 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Instances that one session checks in for, up to a limit. Belongs to the session's event loop. */
+/**
+ * Instances that one session checks in for, up to a limit. Belongs to the session's event loop.
+ *
+ * <p>An instance that dies doesn't leave, so the session forgets those that have long been silent. That is harmless if
+ * one is alive after all: its handle is rejected, and it sends a full check-in.
+ */
 final class SessionInstances {
+    /** So many instances are remembered even if other sessions have used up the node's memory. */
+    private static final int GUARANTEED_INSTANCES = 4;
+
+    /** A full session looks for silent instances at most this often, because it must read all of them. */
+    private static final long MIN_SEARCH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final NudgeDispatcher nudges;
     private final NudgeListener session;
     private final int maxInstances;
+    private final SessionMemory memory;
     private final Time time;
     private final Map<InstanceKey, SessionInstance> instances = new HashMap<>();
     private final LongObjectMap<SessionInstance> byHandle = new LongObjectHashMap<>();
+    private long lastSearchNanos;
 
-    SessionInstances(NudgeDispatcher nudges, NudgeListener session, int max, Time time) {
+    SessionInstances(NudgeDispatcher nudges, NudgeListener session, int max, SessionMemory memory, Time time) {
+        this.memory = memory;
+        this.lastSearchNanos = time.nanoTime() - MIN_SEARCH_INTERVAL_NANOS;
         this.time = time;
         this.nudges = nudges;
         this.session = session;
@@ -38,13 +52,38 @@ final class SessionInstances {
 
     /** Makes room for an instance before its check-in; false: the limit is reached. */
     boolean reserve(InstanceKey key) {
-        return getOrAdd(key) != null;
+        if (instances.size() >= maxInstances
+                && !instances.containsKey(key)
+                && time.nanoTime() - lastSearchNanos >= MIN_SEARCH_INTERVAL_NANOS) {
+            forgetSilent();
+        }
+        // If only the node's memory is used up, the instance is served without a handle and nudges.
+        return getOrAdd(key) != null || instances.size() < maxInstances;
+    }
+
+    /** Forgets the instances that have missed several check-ins. */
+    void forgetSilent() {
+        long now = time.nanoTime();
+        lastSearchNanos = now;
+        instances.values().stream()
+                .filter(instance -> instance.isSilent(now))
+                .toList()
+                .forEach(this::forget);
+    }
+
+    private void forget(SessionInstance instance) {
+        instances.remove(instance.key());
+        memory.release(instance.key());
+        byHandle.remove(instance.handle());
+        nudges.unsubscribe(instance.key(), instance.subscription());
     }
 
     private @Nullable SessionInstance getOrAdd(InstanceKey key) {
         SessionInstance instance = instances.get(key);
-        if (instance == null && instances.size() < maxInstances) {
+        boolean hasMemory = instances.size() < GUARANTEED_INSTANCES || !memory.isFull();
+        if (instance == null && instances.size() < maxInstances && hasMemory) {
             instance = new SessionInstance(key);
+            memory.acquire(key);
             instances.put(key, instance);
         }
         return instance;
@@ -124,7 +163,7 @@ final class SessionInstances {
     void checkInRejected(InstanceKey key) {
         SessionInstance instance = instances.get(key);
         if (instance != null && instance.handle() == 0 && !instance.isSubscribed()) {
-            instances.remove(key);
+            forget(instance);
         }
     }
 
@@ -157,14 +196,13 @@ final class SessionInstances {
         SessionInstance instance = instances.get(key);
         if (instance != null
                 && (ended.isBare() || instance.incarnationBits == 0 || instance.incarnationBits == ended.bits())) {
-            instances.remove(key);
-            byHandle.remove(instance.handle());
-            nudges.unsubscribe(key, instance.subscription());
+            forget(instance);
         }
     }
 
     void clear() {
         instances.values().forEach(instance -> nudges.unsubscribe(instance.key(), instance.subscription()));
+        instances.keySet().forEach(memory::release);
         instances.clear();
         byHandle.clear();
     }
@@ -183,6 +221,11 @@ final class SessionInstances {
 
         private static final double LATEST_FACTOR = 1.2;
 
+        /** An instance is silent after this many of its intervals, as in a default TTL, and at least after some seconds. */
+        private static final int INTERVALS_UNTIL_SILENT = 4;
+
+        private static final long MIN_SILENCE_MILLIS = 10_000;
+
         private final InstanceKey key;
         private long handle;
         private long incarnationBits;
@@ -191,6 +234,9 @@ final class SessionInstances {
         private NudgeDispatcher.@Nullable NudgeSubscription subscription;
         private long answeredNanos;
         private long expectedIntervalNanos;
+
+        /** 0: it has had no response yet. */
+        private int silentAfterMillis;
 
         SessionInstance(InstanceKey key) {
             this.key = key;
@@ -228,7 +274,12 @@ final class SessionInstances {
         void checkInAnswered(long nowNanos, NextCheckIn next) {
             boolean isSeldom = !next.exact() && next.millis() >= LONG_INTERVAL_MILLIS;
             answeredNanos = nowNanos;
+            silentAfterMillis = (int) Math.max(MIN_SILENCE_MILLIS, INTERVALS_UNTIL_SILENT * next.millis());
             expectedIntervalNanos = isSeldom ? TimeUnit.MILLISECONDS.toNanos(next.millis()) : 0;
+        }
+
+        boolean isSilent(long nowNanos) {
+            return silentAfterMillis > 0 && nowNanos - answeredNanos > TimeUnit.MILLISECONDS.toNanos(silentAfterMillis);
         }
 
         /** Records that the cluster or the client is waiting for the next check-in. */

@@ -46,6 +46,9 @@ public record ClusterContext(
         /** File system of the data directory, measured a short while ago. */
         DiskSpace disk();
 
+        /** Heap of this process. */
+        HeapSpace heap();
+
         /** Latency of the latest writes to the log. */
         WriteLatency logWrites();
 
@@ -75,5 +78,13 @@ public record ClusterContext(
          * @param totalBytes 0: unknown
          */
         record DiskSpace(long freeBytes, long totalBytes) {}
+
+        /**
+         * Use of a heap.
+         *
+         * @param retainedBytes what garbage collection has left
+         * @param maxBytes 0: unknown
+         */
+        record HeapSpace(long retainedBytes, long maxBytes) {}
     }
 }

@@ -3,6 +3,7 @@ package dev.coordinator.server.api.cluster;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.RulesVersion;
+import dev.coordinator.lease.StateUsage;
 import dev.coordinator.server.api.access.ApiSecurity;
 import dev.coordinator.server.api.call.ApiServerConfig;
 import dev.coordinator.server.api.call.CallExecutors;
@@ -10,6 +11,7 @@ import dev.coordinator.server.api.call.Caller;
 import dev.coordinator.server.api.call.Responder;
 import dev.coordinator.server.api.call.StateAccess;
 import dev.coordinator.server.api.message.EnumProtoMapper;
+import dev.coordinator.server.api.text.MemoryFindings;
 import dev.coordinator.server.api.text.NodeFindings;
 import dev.coordinator.server.api.text.OutboundFindings;
 import dev.coordinator.server.auth.AccessControl;
@@ -26,17 +28,20 @@ import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.AccessRules;
 import dev.coordinator.v1.ClusterServiceGrpc;
+import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.GetMetricsRequest;
 import dev.coordinator.v1.GetMetricsResponse;
 import dev.coordinator.v1.JsonWebKeySet;
 import dev.coordinator.v1.ListNodeChangesRequest;
 import dev.coordinator.v1.ListNodeChangesResponse;
 import dev.coordinator.v1.ListVerificationKeysRequest;
+import dev.coordinator.v1.MemoryUse;
 import dev.coordinator.v1.StatusRequest;
 import dev.coordinator.v1.StatusResponse;
 import io.grpc.stub.StreamObserver;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +82,13 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
 
     /** @param missing patterns of required pools that no pool matches */
     private record Counts(
-            int pools, int instances, long checkIns, ClusterTime time, int rules, List<PoolPattern> missing) {
+            int pools,
+            int instances,
+            long checkIns,
+            ClusterTime time,
+            int rules,
+            StateUsage usage,
+            List<PoolPattern> missing) {
         static Counts of(LeaseStateMachine machine, List<PoolPattern> required) {
             return new Counts(
                     machine.pools(),
@@ -85,6 +96,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
                     machine.checkIns(),
                     machine.time(),
                     machine.rules().number(),
+                    machine.usage(),
                     required.stream()
                             .filter(pattern -> !machine.hasPool(pattern.prefix(), pattern::matches))
                             .toList());
@@ -107,7 +119,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
 
             @Override
             public void failed(CommandFailure commandFailure) {
-                responder.send(() -> response(new Counts(0, 0, 0, ClusterTime.ZERO, 0, List.of())));
+                responder.send(() -> response(new Counts(0, 0, 0, ClusterTime.ZERO, 0, StateUsage.NONE, List.of())));
             }
         });
     }
@@ -143,8 +155,8 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
     }
 
     /** The status without anything about pools, and without a request to the other nodes. */
-    public StatusResponse ownStatus(int rules) {
-        return response(new Counts(0, 0, 0, ClusterTime.ZERO, rules, List.of()), Map.of());
+    public StatusResponse ownStatus(int rules, StateUsage usage) {
+        return response(new Counts(0, 0, 0, ClusterTime.ZERO, rules, usage, List.of()), Map.of());
     }
 
     private StatusResponse response(Counts counts) {
@@ -177,6 +189,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
                 .setDiskTotalBytes(nodes.self().disk().totalBytes())
                 .setLogWrites(ClusterProtoMapper.toProto(nodes.self().logWrites()))
                 .setWaitingToBeAdded(nodes.self().isAwaitingJoin())
+                .setMemory(memory(counts.usage()))
                 .setRulesVersion(counts.rules())
                 .setNewestRulesVersion(RulesVersion.latestNumber());
         response.addAllCertificates(
@@ -199,9 +212,25 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
                 .flatMap(certificate -> certificate.distrust().stream())
                 .forEach(why -> response.addFindings(NodeFindings.distrusted(response.getNodeId(), why)));
         counts.missing().forEach(pattern -> response.addFindings(NodeFindings.missingPool(pattern)));
-        return response.addAllFindings(NodeFindings.of(response, log.stalled()))
+        long largestHeap =
+                Collections.max(NodeReporter.heaps(settings.self(), nodes).values());
+        List<Finding> own = new ArrayList<>(NodeFindings.of(response, log.stalled()));
+        own.addAll(MemoryFindings.of(response, largestHeap));
+        own.sort(Comparator.comparing(Finding::getSeverity).reversed());
+        return response.addAllFindings(own)
                 .addAllFindings(OutboundFindings.of(
                         response.getNodeId(), nodes.webhooks().get(), security.access()))
+                .build();
+    }
+
+    private MemoryUse memory(StateUsage usage) {
+        ClusterContext.LocalNode.HeapSpace heap = nodes.self().heap();
+        return MemoryUse.newBuilder()
+                .setStateBytes(usage.totalBytes())
+                .setNeededStateBytes(usage.neededBytes())
+                .setBudgetBytes(usage.budget().bytes())
+                .setHeapMaxBytes(heap.maxBytes())
+                .setHeapRetainedBytes(heap.retainedBytes())
                 .build();
     }
 

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * Health of this node, for load balancers and orchestrators. A node is healthy if it has not failed, is not stalled or being
- * drained, and knows the leader.
+ * drained, knows the leader, and has replayed its log.
  */
 public final class NodeHealth {
 
@@ -53,6 +53,8 @@ public final class NodeHealth {
             problems.add("this node makes no progress; its log says why");
         } else if (status.leader().isEmpty()) {
             problems.add("this node knows no leader");
+        } else if (status.replaying()) {
+            problems.add("this node is replaying its log");
         }
         if (draining) {
             problems.add("the node is being drained");

@@ -1,6 +1,7 @@
 package dev.coordinator.server.api.cluster;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.coordinator.lease.StateUsage;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
@@ -12,11 +13,12 @@ import dev.coordinator.v1.StatusResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
+import java.util.function.BiFunction;
 
 /**
  * Reporter of this node's figures: samples them for the charts, and exchanges them with the other nodes. They travel
@@ -35,7 +37,7 @@ public final class NodeReporter {
     private final StateReader reader;
     private final ClusterContext nodes;
     private final ActivityLog activity;
-    private final IntFunction<StatusResponse> status;
+    private final BiFunction<Integer, StateUsage, StatusResponse> status;
     private final Time time;
     private Optional<NodeReport> own = Optional.empty();
     private Optional<StatusResponse> latestStatus = Optional.empty();
@@ -43,12 +45,12 @@ public final class NodeReporter {
     private long lastCheckIns = -1;
     private long lastNanos;
 
-    /** @param status of this node, given the active version of the rules */
+    /** @param status of this node, given the active version of the rules and the size of the state */
     public NodeReporter(
             StateReader reader,
             ClusterContext nodes,
             ActivityLog activity,
-            IntFunction<StatusResponse> status,
+            BiFunction<Integer, StateUsage, StatusResponse> status,
             Time time) {
         this.time = time;
         this.reader = reader;
@@ -57,27 +59,28 @@ public final class NodeReporter {
         this.status = status;
     }
 
-    private record Applied(long checkIns, int rules) {}
+    private record Applied(long checkIns, int rules, StateUsage usage) {}
 
     /** Takes a sample and publishes a report, now or soon. */
     public void tick(int connections) {
         reader.readStale(
-                machine -> new Applied(machine.checkIns(), machine.rules().number()), new StateReader.ReadCallback<>() {
+                machine -> new Applied(machine.checkIns(), machine.rules().number(), machine.usage()),
+                new StateReader.ReadCallback<>() {
                     @Override
                     public void succeeded(long logIndex, Applied applied) {
-                        sample(applied.checkIns(), publish(applied.rules(), connections));
+                        sample(applied.checkIns(), publish(applied.rules(), applied.usage(), connections));
                     }
 
                     @Override
                     public void failed(CommandFailure failure) {
-                        publish(0, connections);
+                        publish(0, StateUsage.NONE, connections);
                     }
                 });
     }
 
     /** Returns the id of the leader. */
-    private synchronized String publish(int rules, int connections) {
-        StatusResponse now = recentStatus(rules);
+    private synchronized String publish(int rules, StateUsage usage, int connections) {
+        StatusResponse now = recentStatus(rules, usage);
         NodeReport.Builder report = NodeReport.newBuilder()
                 .setNodeId(now.getNodeId())
                 .setVersion(now.getVersion())
@@ -85,6 +88,7 @@ public final class NodeReporter {
                 .setConnections(connections)
                 .setDiskFreeBytes(now.getDiskFreeBytes())
                 .setLogWrites(now.getLogWrites())
+                .setHeapMaxBytes(now.getMemory().getHeapMaxBytes())
                 .setCommitUs(nodes.self().takeCommitMicros())
                 .setCertificateEndMs(now.getCertificatesList().stream()
                         .mapToLong(ListenerCertificate::getNotAfterMs)
@@ -99,9 +103,9 @@ public final class NodeReporter {
         return now.getLeaderId();
     }
 
-    private StatusResponse recentStatus(int rules) {
+    private StatusResponse recentStatus(int rules, StateUsage usage) {
         if (latestStatus.isEmpty() || time.since(latestStatusNanos).compareTo(MAX_STATUS_AGE) > 0) {
-            latestStatus = Optional.of(status.apply(rules));
+            latestStatus = Optional.of(status.apply(rules, usage));
             latestStatusNanos = time.nanoTime();
         }
         return latestStatus.get();
@@ -135,6 +139,19 @@ public final class NodeReporter {
                     .ifPresent(all::add);
         }
         return all;
+    }
+
+    /** Maximum heap in bytes by node: of this one, and of the others that have reported it lately. */
+    public static Map<NodeId, Long> heaps(NodeId self, ClusterContext nodes) {
+        Map<NodeId, Long> heaps = new HashMap<>();
+        nodes.peerStatusTracker()
+                .reportsByNode()
+                .forEach((node, text) -> decode(text)
+                        .map(NodeReport::getHeapMaxBytes)
+                        .filter(bytes -> bytes > 0)
+                        .ifPresent(bytes -> heaps.put(node, bytes)));
+        heaps.put(self, nodes.self().heap().maxBytes());
+        return heaps;
     }
 
     private static Optional<NodeReport> decode(String text) {

@@ -157,7 +157,10 @@ final class EventTally {
             String many = ChangeText.ofMany(example.change().kind(), (int) Math.min(runs, Integer.MAX_VALUE));
             return pool.isEmpty()
                     ? many + onHost
-                    : many + within + "; the last: " + newest.get(0).text();
+                    : many
+                            + within
+                            + (newest.get(0).runs() > 1 ? "; among them: " : "; the last: ")
+                            + newest.get(0).text();
         }
         if (!pool.isEmpty() && !example.isFailure()) {
             String what = switch (cause) {

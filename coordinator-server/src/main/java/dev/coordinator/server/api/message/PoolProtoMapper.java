@@ -175,6 +175,14 @@ public final class PoolProtoMapper {
     }
 
     public static Instance instance(InstanceView view) {
+        return instanceBuilder(view).setInfo(info(view.attributes().info())).build();
+    }
+
+    public static Instance instanceWithoutInfo(InstanceView view) {
+        return instanceBuilder(view).build();
+    }
+
+    private static Instance.Builder instanceBuilder(InstanceView view) {
         Instance.Builder instance = Instance.newBuilder()
                 .setInstanceId(view.id().value())
                 .setRole(EnumProtoMapper.role(view.role()))
@@ -185,7 +193,6 @@ public final class PoolProtoMapper {
                 .setPriority(view.attributes().priority())
                 .setAddress(view.attributes().address())
                 .putAllLabels(view.attributes().labels())
-                .setInfo(info(view.attributes().info()))
                 .setIncarnation(view.incarnation().bits())
                 .setSeq(view.seq())
                 .setLastCheckInAgoMs(Math.max(0, view.lastCheckInAgoMillis()))
@@ -195,7 +202,7 @@ public final class PoolProtoMapper {
         view.cordon().ifPresent(cordon -> instance.setCordon(suspension(cordon)));
         view.duplicateId().ifPresent(duplicateId -> instance.setDispute(dispute(duplicateId)));
         view.eviction().ifPresent(eviction -> instance.setEviction(eviction(eviction)));
-        return instance.build();
+        return instance;
     }
 
     /** Converts a change whose log index is no longer known. */

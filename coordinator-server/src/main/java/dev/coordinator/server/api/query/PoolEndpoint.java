@@ -38,7 +38,6 @@ import dev.coordinator.v1.ListInstancesRequest;
 import dev.coordinator.v1.ListInstancesResponse;
 import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.ListPoolsResponse;
-import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.UpdatePoolSettingsRequest;
 import dev.coordinator.v1.UpdatePoolSettingsResponse;
@@ -110,18 +109,19 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
                         responder,
                         page -> queries.read(
                                 consistency,
-                                machine -> machine.list(request.getPrefix(), page.after(), page.size() + 1),
+                                machine -> ListedPool.read(machine, request, page.after(), page.size() + 1),
                                 responder,
-                                (logIndex, views) -> {
-                                    ResultPage<Pool> cut = ResultPage.cut(
-                                            views,
+                                (logIndex, listings) -> {
+                                    ResultPage<ListPoolsResponse> cut = ResultPage.cut(
+                                            listings,
                                             page.size(),
-                                            view -> caller.mayRead(view.name().value()),
-                                            view -> PoolProtoMapper.pool(view, required, time.millis()),
-                                            view -> view.name().value());
-                                    return ListPoolsResponse.newBuilder()
-                                            .addAllPools(cut.messages())
-                                            .setNextPageToken(cut.nextToken())
+                                            listing -> caller.mayRead(listing.name()),
+                                            listing -> listing.part(
+                                                    PoolProtoMapper.pool(listing.view(), required, time.millis())),
+                                            ListedPool::name);
+                                    ListPoolsResponse.Builder response = ListPoolsResponse.newBuilder();
+                                    cut.messages().forEach(response::mergeFrom);
+                                    return response.setNextPageToken(cut.nextToken())
                                             .setLogIndex(logIndex)
                                             .build();
                                 }));

@@ -41,7 +41,9 @@ public final class ChangeText {
         String details = Stream.of(cause(change), gap(change))
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
-        String attribution = attribution(requester(change));
+        String attribution = change.kind().isJobEvent() && !requester.name().isEmpty()
+                ? "(reported by " + requester.name() + ")"
+                : attribution(requester(change));
         String before = attribution.isEmpty() ? "" : details.isEmpty() ? " " : "; ";
         return event(change) + (details.isEmpty() ? "" : ": " + details) + before + attribution;
     }

@@ -255,13 +255,14 @@ public final class PoolFindings {
     }
 
     private void checkInstances() {
-        if (pool.instances() >= MANY_INSTANCES) {
-            boolean isFull = pool.instances() >= MAX_INSTANCES;
+        int kept = pool.instances() - pool.displaceable();
+        if (kept >= MANY_INSTANCES) {
+            boolean isFull = kept >= MAX_INSTANCES;
             add(
                     PoolCheck.MANY_INSTANCES,
                     isFull ? Severity.SEVERITY_PROBLEM : Severity.SEVERITY_WARNING,
-                    pool.instances() + " of at most " + MAX_INSTANCES + " instances, of which only " + pool.live()
-                            + " are live; " + (isFull ? "" : "at the limit, ") + "new ones are rejected",
+                    kept + " of at most " + MAX_INSTANCES + " instances, of which only " + pool.live() + " are live; "
+                            + (isFull ? "" : "at the limit, ") + "new ones are rejected",
                     "use instance ids that stay the same after a restart; to forget lost instances sooner:"
                             + " coordctl pool set " + name + " --retention 1h");
         }

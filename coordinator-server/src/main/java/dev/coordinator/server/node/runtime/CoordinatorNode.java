@@ -7,6 +7,7 @@ import dev.coordinator.server.api.call.DefaultLease;
 import dev.coordinator.server.api.call.StateAccess;
 import dev.coordinator.server.api.call.StateAccess.SigningContext;
 import dev.coordinator.server.api.cluster.ClusterContext;
+import dev.coordinator.server.api.cluster.NodeReporter;
 import dev.coordinator.server.api.query.ChangePublisher;
 import dev.coordinator.server.api.setup.SetupEndpoint.RevisionTarget;
 import dev.coordinator.server.auth.AccessControl;
@@ -248,6 +249,13 @@ public final class CoordinatorNode implements AutoCloseable {
                                 }));
                 threads.everySecond(tls::reloadIfChanged);
                 threads.everySecond(api::report);
+                threads.everySecond(api::tidySessions);
+                threads.everySecond(new StateBudgetKeeper(
+                        reads,
+                        commandPipeline,
+                        () -> log.status().role() == LogStatus.RaftRole.LEADER,
+                        () -> rosterHolder.current().members().keySet(),
+                        () -> NodeReporter.heaps(apiServerConfig.self(), nodes))::tick);
                 threads.everySecond(revisions::tick);
                 apiSecurity.access().ifPresent(access -> threads.everySecond(() -> runPeriodicChecks(access, api)));
                 return new CoordinatorNode(

@@ -121,6 +121,11 @@ final class LocalNodeStatus implements LocalNode {
     }
 
     @Override
+    public HeapSpace heap() {
+        return JvmHeap.read();
+    }
+
+    @Override
     public WriteLatency logWrites() {
         return log.logWrites();
     }

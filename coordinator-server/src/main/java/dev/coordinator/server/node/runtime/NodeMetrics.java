@@ -8,6 +8,7 @@ import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.StateStatistics;
+import dev.coordinator.lease.StateUsage;
 import dev.coordinator.server.api.job.JobScan;
 import dev.coordinator.server.api.text.JobStatus;
 import dev.coordinator.server.api.text.JobStatus.JobTrouble;
@@ -249,7 +250,8 @@ final class NodeMetrics implements LogMetrics {
                     machine -> new CountProgress(
                             machine.addStatistics(last, POOLS_PER_PAGE, stateStatistics),
                             machine.time(),
-                            machine.checkpointBytes()),
+                            machine.checkpointBytes(),
+                            machine.usage()),
                     this);
         }
 
@@ -262,6 +264,10 @@ final class NodeMetrics implements LogMetrics {
                     metricsRegistry.state().update(stateStatistics, counted.time());
                     metricsRegistry.state().updateRequired(required.byPattern());
                     metricsRegistry.state().updateCheckpoints(counted.checkpointBytes());
+                    metricsRegistry
+                            .state()
+                            .updateMemory(
+                                    counted.usage(), (double) JvmHeap.read().retainedBytes() / JvmHeap.MAX_BYTES);
                 } finally {
                     then.run();
                 }
@@ -275,5 +281,5 @@ final class NodeMetrics implements LogMetrics {
     }
 
     /** Last pool that was counted. */
-    private record CountProgress(Optional<PoolName> last, ClusterTime time, long checkpointBytes) {}
+    private record CountProgress(Optional<PoolName> last, ClusterTime time, long checkpointBytes, StateUsage usage) {}
 }

@@ -2,6 +2,7 @@ package dev.coordinator.server.node.runtime;
 
 import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.replication.FailStop;
+import dev.coordinator.server.replication.codec.DecodingException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -22,17 +23,25 @@ public final class ProcessFailStop implements FailStop {
     @Override
     public void stop(String why, Throwable cause) {
         if (stopped.compareAndSet(false, true)) {
+            int status = exitStatus(cause);
             CountDownLatch logged = new CountDownLatch(1);
             // First, so that the process ends even if logging fails.
-            Thread halt = new Thread(() -> haltAfter(logged), "fail-stop");
+            Thread halt = new Thread(() -> haltAfter(logged, status), "fail-stop");
             halt.setDaemon(true);
             halt.start();
-            LOG.error("event=fail-stop why=\"{}\" exit={}", why, ServerExitStatus.FAIL_STOP, cause);
+            LOG.error("event=fail-stop why=\"{}\" exit={}", why, status, cause);
             logged.countDown();
         }
     }
 
-    private static void haltAfter(CountDownLatch logged) {
+    /** A node that is too old for its cluster's rules would stop again after each restart. */
+    static int exitStatus(Throwable cause) {
+        return cause instanceof DecodingException unreadable && unreadable.needsLaterRelease()
+                ? ServerExitStatus.DATA_REFUSED
+                : ServerExitStatus.FAIL_STOP;
+    }
+
+    private static void haltAfter(CountDownLatch logged, int status) {
         try {
             if (logged.await(MAX_LOGGING.toMillis(), TimeUnit.MILLISECONDS)) {
                 LogQueue.STANDARD_OUTPUT.flush(MAX_OUTPUT);
@@ -40,7 +49,7 @@ public final class ProcessFailStop implements FailStop {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } finally {
-            Runtime.getRuntime().halt(ServerExitStatus.FAIL_STOP);
+            Runtime.getRuntime().halt(status);
         }
     }
 }

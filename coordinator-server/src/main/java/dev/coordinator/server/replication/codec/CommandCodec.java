@@ -90,7 +90,8 @@ final class CommandCodec {
                 .setHoldingPlusOne(epochPlusOne(checkIn.reportedEpoch()))
                 .setRelease(checkIn.release())
                 .setExistingPoolOnly(!checkIn.mayCreatePool())
-                .setDefaultTtlMs(checkIn.defaultTtlMillis());
+                .setDefaultTtlMs(checkIn.defaultTtlMillis())
+                .setAccount(checkIn.account());
         checkIn.write().ifPresent(write -> out.setWrite(CheckpointCodec.encode(write)));
         if (!checkIn.jobs().isEmpty()) {
             out.setJobReport(JobCodec.encode(checkIn.jobs()));
@@ -102,7 +103,8 @@ final class CommandCodec {
     private static SetPoolSettings encodeSet(Command.SetPoolSettings set) {
         SetPoolSettings.Builder out = SetPoolSettings.newBuilder()
                 .setPool(set.pool().value())
-                .setSettings(SettingsCodec.encode(set.overrides()));
+                .setSettings(SettingsCodec.encode(set.overrides()))
+                .setAccount(set.account());
         OperatorActionCodec.encode(set.requester(), out::setActor);
         return out.build();
     }
@@ -159,7 +161,7 @@ final class CommandCodec {
         try {
             return RulesVersion.of(number);
         } catch (IllegalArgumentException e) {
-            throw new DecodingException(String.valueOf(e.getMessage()), e);
+            throw DecodingException.ofLaterRules(e);
         }
     }
 
@@ -177,14 +179,16 @@ final class CommandCodec {
                 !in.getExistingPoolOnly(),
                 in.hasWrite() ? Optional.of(CheckpointCodec.decode(in.getWrite())) : Optional.empty(),
                 in.getDefaultTtlMs(),
-                in.hasJobReport() ? JobCodec.decode(in.getJobReport()) : ReportedJobs.NONE);
+                in.hasJobReport() ? JobCodec.decode(in.getJobReport()) : ReportedJobs.NONE,
+                in.getAccount());
     }
 
     private static Command decodeSet(SetPoolSettings in) {
         return new Command.SetPoolSettings(
                 new PoolName(in.getPool()),
                 SettingsCodec.decode(in.getSettings()),
-                OperatorActionCodec.decode(in.getActor()));
+                OperatorActionCodec.decode(in.getActor()),
+                in.getAccount());
     }
 
     private static long epochPlusOne(ReportedEpoch reportedEpoch) {

@@ -253,6 +253,7 @@ public final class ForwardResponseCodec {
             extras.checkpoints().ifPresent(view -> out.setCheckpoints(CheckpointCodec.encode(view)));
             extras.write().ifPresent(result -> out.setWrite(CheckpointCodec.encode(result)));
             out.setLeaseTtlNotice(extras.leaseTtlNotice());
+            out.setBudgetNotice(extras.budgetNotice());
             out.setHoldJobsForMs(extras.jobOrders().holdForMillis());
             extras.jobOrders().stops().forEach(run -> out.addStopRuns(JobCodec.encode(run)));
         }
@@ -338,14 +339,19 @@ public final class ForwardResponseCodec {
 
     private static CheckInExtras extras(Answer in) {
         boolean hasJobOrders = in.getHoldJobsForMs() != 0 || in.getStopRunsCount() > 0;
-        if (!in.hasCheckpoints() && !in.hasWrite() && in.getLeaseTtlNotice().isEmpty() && !hasJobOrders) {
+        if (!in.hasCheckpoints()
+                && !in.hasWrite()
+                && in.getLeaseTtlNotice().isEmpty()
+                && in.getBudgetNotice().isEmpty()
+                && !hasJobOrders) {
             return CheckInExtras.NONE;
         }
         return new CheckInExtras(
                 in.hasCheckpoints() ? Optional.of(CheckpointCodec.decode(in.getCheckpoints())) : Optional.empty(),
                 in.hasWrite() ? Optional.of(CheckpointCodec.decode(in.getWrite())) : Optional.empty(),
                 in.getLeaseTtlNotice(),
-                new JobOrders(in.getHoldJobsForMs(), CodecSupport.decodeList(in.getStopRunsList(), JobCodec::decode)));
+                new JobOrders(in.getHoldJobsForMs(), CodecSupport.decodeList(in.getStopRunsList(), JobCodec::decode)),
+                in.getBudgetNotice());
     }
 
     private static PrimaryView decode(Primary in) {

@@ -9,6 +9,7 @@ import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.PolicyChange;
 import dev.coordinator.lease.SitePreference;
+import dev.coordinator.lease.StateBudget;
 import dev.coordinator.lease.TtlCap;
 
 /** The policy of the cluster and its changes ↔ protobuf messages. */
@@ -30,6 +31,8 @@ final class PolicyCodec {
             out.setCapTtlMs(cap.millis());
         } else if (change instanceof PolicyChange.ConfirmTtlCap confirm) {
             out.setConfirmTtlCapMs(confirm.millis());
+        } else if (change instanceof PolicyChange.SetStateBudget budget) {
+            out.setStateBudgetBytes(budget.bytes());
         } else {
             throw new IllegalStateException("no encoding for " + change);
         }
@@ -44,6 +47,7 @@ final class PolicyCodec {
             case CLEAR_SITE_PREFIX -> new PolicyChange.ClearSitePreferences(in.getClearSitePrefix());
             case CAP_TTL_MS -> new PolicyChange.CapTtl(in.getCapTtlMs());
             case CONFIRM_TTL_CAP_MS -> new PolicyChange.ConfirmTtlCap(in.getConfirmTtlCapMs());
+            case STATE_BUDGET_BYTES -> new PolicyChange.SetStateBudget(in.getStateBudgetBytes());
             case CHANGE_NOT_SET -> throw new DecodingException("a change of policy that this release does not know");
         };
         return new Command.ChangePolicy(change, OperatorActionCodec.decode(in.getActor()));
@@ -59,6 +63,8 @@ final class PolicyCodec {
             OperatorActionCodec.encode(preference.requester(), out::setActor);
             header.addSitePreferences(out);
         }
+        header.setStateBudgetBytes(policy.stateBudget().bytes())
+                .setStateExcessBytes(policy.stateBudget().excessBytes());
         TtlCap cap = policy.ttlCap();
         if (!cap.equals(TtlCap.NONE)) {
             header.setTtlCap(StoredTtlCap.newBuilder()
@@ -77,7 +83,8 @@ final class PolicyCodec {
                                 in.getSite(),
                                 OperatorActionCodec.decode(in.getActor()),
                                 in.getSinceWallMs())),
-                header.hasTtlCap() ? ttlCap(header.getTtlCap()) : TtlCap.NONE);
+                header.hasTtlCap() ? ttlCap(header.getTtlCap()) : TtlCap.NONE,
+                new StateBudget(header.getStateBudgetBytes(), header.getStateExcessBytes()));
     }
 
     private static TtlCap ttlCap(StoredTtlCap in) {

@@ -18,6 +18,7 @@ import dev.coordinator.lease.LeaseState.LeaseGrant;
 import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.lease.PoolJobState;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.PoolShare;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 import dev.coordinator.lease.StatedLease;
 import java.util.Optional;
@@ -33,7 +34,10 @@ final class PoolCodec {
                 .setSet(SettingsCodec.encode(pool.settingsOverrides()))
                 .setLastPrimary(CodecSupport.idText(pool.lastPrimary()))
                 .setPrimarySeenMs(pool.primaryLastCheckIn().millis())
-                .setFailbackNotBeforeMs(pool.failbackNotBefore().millis());
+                .setFailbackNotBeforeMs(pool.failbackNotBefore().millis())
+                .setAccount(pool.share().account())
+                .setPeakBytes(pool.share().peakBytes())
+                .setForgottenWallMs(pool.share().forgottenWallMillis());
         LeaseStateCodec.encode(pool.leaseState(), out);
         pool.pause().ifPresent(pause -> out.setPause(OperatorActionCodec.encode(pause)));
         pool.scheduledSwitchover()
@@ -71,7 +75,8 @@ final class PoolCodec {
                 CodecSupport.decodeList(in.getSeatsList(), InstanceCodec::decode),
                 in.hasCheckpoints() ? CheckpointCodec.decode(in.getCheckpoints()) : PoolCheckpoints.NONE,
                 in.hasStatedLease() ? SettingsCodec.decode(in.getStatedLease()) : StatedLease.NONE,
-                in.hasJobs() ? JobCodec.decode(in.getJobs()) : PoolJobState.NONE);
+                in.hasJobs() ? JobCodec.decode(in.getJobs()) : PoolJobState.NONE,
+                new PoolShare(in.getAccount(), in.getPeakBytes(), in.getForgottenWallMs()));
     }
 
     /** State of a pool's lease ↔ the messages of a snapshot. */

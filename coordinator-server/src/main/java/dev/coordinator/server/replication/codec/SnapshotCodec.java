@@ -211,8 +211,10 @@ public final class SnapshotCodec {
             throws IOException {
         ImageHeader header = message(in, ImageHeader.newBuilder()).build();
         LogEntryCodec.requireFormat(header.getFormat());
+        // First, because later rules explain the unknown fields.
+        RulesVersion rules = rulesVersion(header.getRulesVersion());
         UnknownFieldCheck.check(header);
-        S state = begin.apply(withoutPools(header));
+        S state = begin.apply(withoutPools(header, rules));
         for (long i = 0; i < header.getPools(); i++) {
             PoolState pool = message(in, PoolState.newBuilder()).build();
             UnknownFieldCheck.check(pool);
@@ -222,12 +224,12 @@ public final class SnapshotCodec {
                 state, RosterCodec.decode(header), OutboxCodec.decode(header), KeyCodec.decode(header));
     }
 
-    private static StateSnapshot withoutPools(ImageHeader header) {
+    private static StateSnapshot withoutPools(ImageHeader header, RulesVersion rules) {
         return new StateSnapshot(
                 new ClusterTime(header.getTimeMs()),
                 header.getNewestWallMs(),
                 new ClusterTime(header.getQuietUntilMs()),
-                rulesVersion(header.getRulesVersion()),
+                rules,
                 header.getLastEpoch(),
                 header.getLastHandle(),
                 header.getLastNonce(),

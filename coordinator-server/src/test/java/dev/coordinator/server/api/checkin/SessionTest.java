@@ -330,6 +330,23 @@ final class SessionTest {
     }
 
     @Test
+    void silentInstancesMakeWayInAFullSession() {
+        Client client = new Client();
+        for (int i = 1; i <= 3; i++) {
+            client.checkIn(i, checkIn("orders", "i" + i, 11, 1));
+        }
+        node.time.advance(Duration.ofSeconds(100));
+        client.checkIn(4, checkIn("orders", "i3", 11, 2));
+        node.time.advance(Duration.ofSeconds(30));
+
+        assertThat(client.checkIn(5, checkIn("orders", "i4", 11, 1)).getSeq()).isEqualTo(1);
+        assertThat(client.checkIn(6, checkIn("orders", "i5", 11, 1)).getSeq()).isEqualTo(1);
+
+        client.send(7, checkIn("orders", "i6", 11, 1));
+        assertThat(info(client.response(7).getError()).getReason()).isEqualTo("LIMIT_REACHED");
+    }
+
+    @Test
     void sessionsAreLimited() {
         for (int i = 1; i <= 3; i++) {
             new Client().checkIn(1, checkIn("orders", "i" + i, 11, 1));

@@ -36,6 +36,7 @@ import dev.coordinator.lease.PoolJobState;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolSetting;
 import dev.coordinator.lease.PoolSettings;
+import dev.coordinator.lease.PoolShare;
 import dev.coordinator.lease.PoolView.PrimaryView;
 import dev.coordinator.lease.Recovery.PossiblyGrantedEpochs;
 import dev.coordinator.lease.RenewalHandle;
@@ -251,7 +252,8 @@ final class FixedValues {
                 List.of(instance),
                 PoolCheckpoints.NONE,
                 StatedLease.NONE,
-                PoolJobState.NONE);
+                PoolJobState.NONE,
+                PoolShare.NONE);
         StateSnapshot state = new StateSnapshot(
                 new ClusterTime(5_000),
                 WALL,
@@ -349,7 +351,8 @@ final class FixedValues {
                 List.of(),
                 PoolCheckpoints.NONE,
                 StatedLease.NONE,
-                PoolJobState.NONE);
+                PoolJobState.NONE,
+                PoolShare.NONE);
     }
 
     private static PoolSnapshot fullPool(LeaseState leaseState) {
@@ -370,7 +373,8 @@ final class FixedValues {
                 List.of(fullInstance(), plainInstance()),
                 PoolCheckpoints.NONE,
                 StatedLease.NONE,
-                PoolJobState.NONE);
+                PoolJobState.NONE,
+                PoolShare.NONE);
     }
 
     private static Change grant() {

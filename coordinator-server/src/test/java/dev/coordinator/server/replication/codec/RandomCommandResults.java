@@ -64,7 +64,8 @@ final class RandomCommandResults {
                         any.maybe(this::checkpoints),
                         any.maybe(() -> new CheckpointResult(any.any(CheckpointResult.WriteOutcome.class), any.text())),
                         any.text(),
-                        any.jobOrders()));
+                        any.jobOrders(),
+                        any.text()));
     }
 
     private CheckpointsView checkpoints() {

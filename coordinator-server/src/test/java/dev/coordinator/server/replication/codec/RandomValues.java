@@ -33,6 +33,7 @@ import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.lease.PoolJobState;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolSetting;
+import dev.coordinator.lease.PoolShare;
 import dev.coordinator.lease.Recovery.PossiblyGrantedEpochs;
 import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.lease.ReplacedIncarnation;
@@ -42,6 +43,7 @@ import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.lease.ScheduledSwitchover;
 import dev.coordinator.lease.SettingsOverrides;
 import dev.coordinator.lease.SitePreference;
+import dev.coordinator.lease.StateBudget;
 import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
@@ -114,14 +116,18 @@ public final class RandomValues {
             case 0 -> new PolicyChange.PreferSite(prefix(), name());
             case 1 -> new PolicyChange.ClearSitePreferences(prefix());
             case 2 -> new PolicyChange.CapTtl(random.nextLong());
-            default -> new PolicyChange.ConfirmTtlCap(random.nextLong());
+            default ->
+                bool()
+                        ? new PolicyChange.ConfirmTtlCap(random.nextLong())
+                        : new PolicyChange.SetStateBudget(random.nextLong());
         };
     }
 
     private ClusterPolicy policy() {
         return new ClusterPolicy(
                 list(3, () -> new SitePreference(prefix(), name(), requester(), random.nextLong())),
-                bool() ? TtlCap.NONE : new TtlCap(positive(), positive(), time()));
+                bool() ? TtlCap.NONE : new TtlCap(positive(), positive(), time()),
+                bool() ? StateBudget.NONE : new StateBudget(positive(), number()));
     }
 
     private String prefix() {
@@ -256,7 +262,12 @@ public final class RandomValues {
                 List.copyOf(instances.values()),
                 random.nextBoolean() ? PoolCheckpoints.NONE : checkpoints(),
                 random.nextBoolean() ? StatedLease.NONE : new StatedLease(positive() % 100_000, bool(), time()),
-                bool() ? PoolJobState.NONE : jobState());
+                bool() ? PoolJobState.NONE : jobState(),
+                bool() ? PoolShare.NONE : new PoolShare(account(), number(), number()));
+    }
+
+    private int account() {
+        return bool() ? PoolShare.NO_ACCOUNT : PoolShare.accountOf(text());
     }
 
     private PoolJobState jobState() {

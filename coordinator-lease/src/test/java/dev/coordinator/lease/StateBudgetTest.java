@@ -1,0 +1,302 @@
+package dev.coordinator.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.lease.Command.ReportedEpoch;
+import dev.coordinator.lease.CommandResult.CheckInResult;
+import dev.coordinator.lease.CommandResult.Rejected;
+import dev.coordinator.lease.CommandResult.RejectionReason;
+import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
+import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
+import dev.coordinator.lease.PoolView.InstanceView;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** What a cluster accepts, refuses and forgets under its budget. */
+final class StateBudgetTest {
+    private static final long BUDGET = 400_000;
+    private static final int GREEDY = PoolShare.accountOf("greedy");
+    private static final int MODEST = PoolShare.accountOf("modest");
+    private static final InstanceAttributes LARGE = labelled(2_000);
+
+    private LeaseStateMachine machine = new LeaseStateMachine(ClusterLimits.FIXED, RulesVersion.latest());
+    private long now;
+    private long seq;
+
+    @Test
+    void growthIsRefusedWithTheLimitAndTheValueAndChangesNothing() {
+        setBudget(BUDGET);
+        fill("shard", GREEDY);
+        StateSnapshot before = machine.snapshot();
+
+        Rejected refusal = (Rejected) apply(checkIn("another", "a", LARGE, GREEDY));
+
+        assertThat(refusal.reason()).isEqualTo(RejectionReason.LIMIT_REACHED);
+        assertThat(refusal.violations().get(0).limit()).contains("at most 360000 bytes", "budget of 400000");
+        assertThat(Long.parseLong(refusal.violations().get(0).value())).isGreaterThan(360_000);
+        assertThat(apply(checkIn("shard-0", "b", LARGE, GREEDY))).isInstanceOf(Rejected.class);
+        assertThat(machine.snapshot()).isEqualTo(before);
+    }
+
+    @Test
+    void oneCallerLeavesRoomForOthersAndAllTogetherKeepTheBudget() {
+        setBudget(BUDGET);
+        fill("shard", GREEDY);
+
+        assertThat(fill("billing", MODEST)).isGreaterThan(5);
+        for (int caller = 0; caller < 20; caller++) {
+            fill("app" + caller, PoolShare.accountOf("caller" + caller));
+        }
+        assertThat(machine.usage().neededBytes()).isBetween(BUDGET * 98 / 100, BUDGET);
+    }
+
+    @Test
+    void aReplacementJoinsAFullClusterAlthoughOthersHaveTakenTheRoomOfTheDead() {
+        setBudget(BUDGET);
+        apply(checkIn("orders", "a", LARGE, GREEDY));
+        fill("shard", GREEDY);
+        leave("orders", "a");
+        fill("more", GREEDY);
+        fill("billing", MODEST);
+
+        assertThat(role(apply(checkIn("orders", "b", labelled(2_500), GREEDY)))).isEqualTo(Role.PRIMARY);
+        assertThat(apply(checkIn("orders", "c", LARGE, GREEDY))).isInstanceOf(Rejected.class);
+    }
+
+    @Test
+    void aReplacementJoinsAsSoonAsTheDeadInstanceIsOverdue() {
+        setBudget(BUDGET);
+        apply(checkIn("orders", "a", LARGE, GREEDY));
+        fill("shard", GREEDY);
+        assertThat(apply(checkIn("orders", "b", LARGE, GREEDY))).isInstanceOf(Rejected.class);
+
+        now += 2 * PoolScenario.INTERVAL;
+
+        assertThat(role(apply(checkIn("orders", "b", LARGE, GREEDY)))).isEqualTo(Role.STANDBY);
+        assertThat(apply(checkIn("orders", "c", LARGE, GREEDY))).isInstanceOf(Rejected.class);
+    }
+
+    @Test
+    void aPrimaryThatReportsMoreKeepsItsLeaseAndItsEarlierLabels() {
+        setBudget(BUDGET);
+        apply(checkIn("orders", "a", labelled(10), GREEDY));
+        fill("shard", GREEDY);
+
+        CheckInResult result =
+                (CheckInResult) apply(checkIn("orders", "a", labelled(9_000).withAddress("10.0.0.7:80"), GREEDY));
+
+        assertThat(result.role()).isEqualTo(Role.PRIMARY);
+        assertThat(result.extras().budgetNotice()).contains("not stored", "at most 360000", BudgetRules.REMEDY);
+        assertThat(result.renewalHandle().isNone()).isTrue();
+        assertThat(instances("orders").get(0).attributes())
+                .isEqualTo(labelled(10).withAddress("10.0.0.7:80"));
+    }
+
+    @Test
+    void aFullClusterRefusesNewCheckpointsOfAPrimaryButNotAnOperatorsRequest() {
+        setBudget(BUDGET);
+        apply(checkIn("orders", "a", LARGE, GREEDY));
+        fill("shard", GREEDY);
+        CheckpointWrite write = new CheckpointWrite(1, Map.of("offset", "7".repeat(4_000)));
+
+        CheckInResult result =
+                (CheckInResult) apply(checkIn("orders", "a", LARGE, GREEDY).withWrite(Optional.of(write)));
+
+        assertThat(result.role()).isEqualTo(Role.PRIMARY);
+        assertThat(result.extras().write().orElseThrow().outcome())
+                .isEqualTo(CheckpointResult.WriteOutcome.CLUSTER_FULL);
+        assertThat(apply(new Command.UpdateCheckpoints(
+                        new PoolName("orders"), new TreeMap<>(write.values()), false, Requester.NONE)))
+                .isInstanceOf(CommandResult.CheckpointsUpdated.class);
+    }
+
+    @Test
+    void deletingAPoolMakesRoom() {
+        setBudget(BUDGET);
+        fill("shard", GREEDY);
+
+        operate("shard-0", new Operation.Delete());
+        operate("shard-1", new Operation.Delete());
+
+        assertThat(fill("more", GREEDY)).isPositive();
+    }
+
+    @Test
+    void theOldestDepartedAreForgottenFirstButNoneThatAnOperatorHasCordonedOrEvicted() {
+        setBudget(BUDGET);
+        apply(checkIn("kept", "cordoned", LARGE, GREEDY));
+        apply(checkIn("kept", "evicted", LARGE, GREEDY));
+        operate("kept", new Operation.Cordon(new InstanceId("cordoned"), OptionalLong.empty()));
+        operate("kept", new Operation.Evict(new InstanceId("evicted"), Optional.empty()));
+        leave("kept", "cordoned");
+
+        for (int pod = 0; pod < 1_000; pod++) {
+            now++;
+            assertThat(role(apply(checkIn("once-" + pod, "a", LARGE, GREEDY)))).isEqualTo(Role.PRIMARY);
+            leave("once-" + pod, "a");
+            assertThat(machine.usage().totalBytes()).isLessThanOrEqualTo(BUDGET * 5 / 4);
+        }
+
+        assertThat(instances("kept")).hasSize(2);
+        int remembered = machine.pools() - 1;
+        assertThat(remembered).isBetween(50, 200);
+        for (int pod = 1_000 - remembered; pod < 1_000; pod++) {
+            assertThat(instances("once-" + pod)).hasSize(1);
+        }
+    }
+
+    @Test
+    void longHistoriesGiveWayBeforeShortOnesAndSaySo() {
+        setBudget(BUDGET);
+        apply(checkIn("calm", "a", LARGE, MODEST));
+        int pools = fill("shard", GREEDY);
+
+        for (int round = 0; round < 20; round++) {
+            for (int pool = 0; pool < pools; pool++) {
+                now++;
+                operate("shard-" + pool, new Operation.Pause(OptionalLong.empty()));
+                operate("shard-" + pool, new Operation.Resume());
+            }
+        }
+
+        assertThat(machine.usage().totalBytes()).isLessThanOrEqualTo(BUDGET * 5 / 4);
+        assertThat(machine.history(new PoolName("calm")).orElseThrow()).hasSize(1);
+        assertThat(machine.history(new PoolName("shard-0")).orElseThrow()).hasSizeBetween(1, 10);
+        assertThat(Pool.from(machine.snapshot().pools().get(1)).historyCompleteSinceWallMillis())
+                .isPositive();
+    }
+
+    @Test
+    void restartsOfOneInstanceDoNotOutgrowTheCeiling() {
+        setBudget(BUDGET);
+        int pools = fill("shard", GREEDY);
+
+        for (long incarnation = 2; incarnation < 60; incarnation++) {
+            for (int pool = 0; pool < pools; pool++) {
+                Command restart = new Command.CheckIn(
+                        new PoolName("shard-" + pool),
+                        new InstanceId("a"),
+                        new IncarnationId(incarnation),
+                        List.of(new IncarnationId(incarnation - 1)),
+                        0,
+                        1,
+                        LARGE,
+                        ReportedEpoch.NONE,
+                        false,
+                        true);
+                assertThat(role(apply(restart))).isEqualTo(Role.PRIMARY);
+            }
+        }
+
+        assertThat(machine.usage().totalBytes()).isLessThanOrEqualTo(BUDGET * 5 / 4);
+    }
+
+    @Test
+    void aStateAboveItsFirstBudgetLosesNothingAndStillReplacesItsDead() {
+        for (int pool = 0; pool < 500; pool++) {
+            apply(checkIn("shard-" + pool, "gone", LARGE, PoolShare.NO_ACCOUNT));
+            leave("shard-" + pool, "gone");
+            apply(checkIn("shard-" + pool, "a", LARGE, PoolShare.NO_ACCOUNT));
+        }
+        long before = machine.usage().totalBytes();
+
+        setBudget(BUDGET);
+
+        assertThat(machine.usage().totalBytes()).isEqualTo(before).isGreaterThan(5 * BUDGET);
+        assertThat(apply(checkIn("another", "a", LARGE, GREEDY))).isInstanceOf(Rejected.class);
+        leave("shard-7", "a");
+        assertThat(role(apply(checkIn("shard-7", "b", LARGE, GREEDY)))).isEqualTo(Role.PRIMARY);
+        assertThat(machine.instances()).isEqualTo(1_001);
+
+        for (int pool = 0; pool < 500; pool++) {
+            leave("shard-" + pool, pool == 7 ? "b" : "a");
+            operate("shard-" + pool, new Operation.Delete());
+        }
+        assertThat(machine.usage()).isEqualTo(new StateUsage(0, 0, new StateBudget(BUDGET, 0)));
+    }
+
+    @Test
+    void inAFullPoolANewInstanceDisplacesTheOldestDepartedOneFromVersion6On() {
+        machine = new LeaseStateMachine(new ClusterLimits(10, 3, 1_000), RulesVersion.V5);
+        for (String id : List.of("c", "a", "b")) {
+            now++;
+            apply(checkIn("report", id, LARGE, GREEDY));
+            leave("report", id);
+        }
+        assertThat(apply(checkIn("report", "d", LARGE, GREEDY))).isInstanceOf(Rejected.class);
+
+        apply(new Command.RaiseRules(RulesVersion.V6));
+
+        assertThat(role(apply(checkIn("report", "d", LARGE, GREEDY)))).isEqualTo(Role.PRIMARY);
+        assertThat(instances("report")).extracting(view -> view.id().value()).containsExactly("a", "b", "d");
+    }
+
+    @Test
+    void theBudgetFollowsTheHeap() {
+        assertThat(StateBudget.bytesForHeap(512L << 20) >> 20).isEqualTo(149);
+        assertThat(StateBudget.bytesForHeap(2_048L << 20) >> 20).isEqualTo(661);
+        assertThat(StateBudget.bytesForHeap(64L << 20) >> 20).isEqualTo(8);
+    }
+
+    /** Adds pools with one large instance until the cluster refuses, and returns their number. */
+    private int fill(String prefix, int account) {
+        for (int pools = 0; pools < 1_000; pools++) {
+            if (apply(checkIn(prefix + "-" + pools, "a", LARGE, account)) instanceof Rejected) {
+                return pools;
+            }
+        }
+        throw new AssertionError("the cluster refuses nothing");
+    }
+
+    private static InstanceAttributes labelled(int characters) {
+        return InstanceAttributes.DEFAULT.withLabels(new TreeMap<>(Map.of("text", "x".repeat(characters))));
+    }
+
+    private Command.CheckIn checkIn(String pool, String id, InstanceAttributes attributes, int account) {
+        return new Command.CheckIn(
+                        new PoolName(pool),
+                        new InstanceId(id),
+                        new IncarnationId(1),
+                        List.of(),
+                        0,
+                        ++seq,
+                        attributes,
+                        ReportedEpoch.UNSPECIFIED,
+                        false,
+                        true)
+                .withAccount(account);
+    }
+
+    private void leave(String pool, String id) {
+        assertThat(apply(new Command.Leave(new PoolName(pool), new InstanceId(id), new IncarnationId(1), ++seq)))
+                .isInstanceOf(CommandResult.Left.class);
+    }
+
+    private void operate(String pool, Operation operation) {
+        assertThat(apply(new Command.Operate(new PoolName(pool), operation, PoolScenario.OPERATOR)))
+                .isInstanceOf(CommandResult.OperationAccepted.class);
+    }
+
+    private void setBudget(long bytes) {
+        assertThat(apply(new Command.ChangePolicy(new PolicyChange.SetStateBudget(bytes), Requester.NONE)))
+                .isEqualTo(CommandResult.BARRIER_PASSED);
+    }
+
+    private List<InstanceView> instances(String pool) {
+        return machine.instances(new PoolName(pool), Optional.empty(), 10).orElseThrow();
+    }
+
+    private static Role role(CommandResult result) {
+        assertThat(result).isInstanceOf(CheckInResult.class);
+        return ((CheckInResult) result).role();
+    }
+
+    private CommandResult apply(Command command) {
+        return machine.apply(new EntryTimestamp(new ClusterTime(now), 1_000 + now), List.of(command), change -> {})
+                .get(0);
+    }
+}
