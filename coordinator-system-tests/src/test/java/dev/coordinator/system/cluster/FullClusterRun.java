@@ -219,15 +219,21 @@ final class FullClusterRun {
                 .build();
     }
 
+    /** Leaves room for the numbers with which the channel repeats a request. */
+    private long nextSeq() {
+        seq += 1_000_000;
+        return seq;
+    }
+
     private Role checkIn(NodeCluster nodes, String id) {
         return LeaseServiceGrpc.newBlockingStub(nodes.anyAlive().channel())
-                .checkIn(largest("billing", id).toBuilder().setSeq(++seq).build())
+                .checkIn(largest("billing", id).toBuilder().setSeq(nextSeq()).build())
                 .getRole();
     }
 
     private void replacePrimary(NodeCluster nodes, String dead, String replacement) {
         assertThat(checkIn(nodes, dead)).isEqualTo(Role.ROLE_PRIMARY);
-        LeaseServiceGrpc.newBlockingStub(nodes.anyAlive().channel()).leave(leave("billing", dead, ++seq));
+        LeaseServiceGrpc.newBlockingStub(nodes.anyAlive().channel()).leave(leave("billing", dead, nextSeq()));
         assertThat(checkIn(nodes, replacement)).isEqualTo(Role.ROLE_PRIMARY);
     }
 
