@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -64,6 +65,8 @@ final class FullClusterRun {
         FAILING_JOBS,
         MIX
     }
+
+    private static final List<Way> MIXED = List.copyOf(EnumSet.complementOf(EnumSet.of(Way.MIX)));
 
     @TempDir
     Path folder;
@@ -148,7 +151,7 @@ final class FullClusterRun {
             case MANY_POOLS -> leases.checkIn(small(pool, "a").build());
             case FAILING_JOBS ->
                 leases.checkIn(small(pool, "a").setJobReport(failingJobs(pool)).build());
-            case MIX -> fillPool(leases, pool, Way.values()[random.nextInt(Way.MIX.ordinal())]);
+            case MIX -> fillPool(leases, pool, MIXED.get(random.nextInt(MIXED.size())));
         };
     }
 

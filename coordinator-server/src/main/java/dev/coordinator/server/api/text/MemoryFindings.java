@@ -29,7 +29,7 @@ public final class MemoryFindings {
 
     private MemoryFindings() {}
 
-    /** @param largestHeapBytes of all nodes, as far as this one knows */
+    /** Returns the findings for a node's status, given the largest heap of all nodes that it knows. */
     public static List<Finding> of(StatusResponseOrBuilder status, long largestHeapBytes) {
         MemoryUse memory = status.getMemory();
         String node = status.getNodeId();
