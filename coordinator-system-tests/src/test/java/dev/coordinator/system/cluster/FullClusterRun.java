@@ -222,21 +222,15 @@ final class FullClusterRun {
                 .build();
     }
 
-    /** Leaves room for the numbers with which the channel repeats a request. */
-    private long nextSeq() {
-        seq += 1_000_000;
-        return seq;
-    }
-
     private Role checkIn(NodeCluster nodes, String id) {
         return LeaseServiceGrpc.newBlockingStub(nodes.anyAlive().channel())
-                .checkIn(largest("billing", id).toBuilder().setSeq(nextSeq()).build())
+                .checkIn(largest("billing", id).toBuilder().setSeq(++seq).build())
                 .getRole();
     }
 
     private void replacePrimary(NodeCluster nodes, String dead, String replacement) {
         assertThat(checkIn(nodes, dead)).isEqualTo(Role.ROLE_PRIMARY);
-        LeaseServiceGrpc.newBlockingStub(nodes.anyAlive().channel()).leave(leave("billing", dead, nextSeq()));
+        LeaseServiceGrpc.newBlockingStub(nodes.anyAlive().channel()).leave(leave("billing", dead, Long.MAX_VALUE));
         assertThat(checkIn(nodes, replacement)).isEqualTo(Role.ROLE_PRIMARY);
     }
 
