@@ -293,6 +293,14 @@ public final class LeaseStateMachine {
         return pools.find(name).flatMap(pool -> pool.instance(id)).map(instance -> InstanceView.of(instance, time));
     }
 
+    /** Whether the instance exists, and has neither left nor died nor been lost. */
+    public boolean isLive(PoolName name, InstanceId id) {
+        return pools.find(name)
+                .flatMap(pool -> pool.instance(id))
+                .filter(Instance::isLive)
+                .isPresent();
+    }
+
     /**
      * Adds pools to the statistics, in order of name.
      *

@@ -163,6 +163,7 @@ public final class ApiServer {
                                 settings.clusterId(), new CheckInJitter(new SplittableRandom(settings.jitterSeed()))),
                         new FencingTokenIssuer(state.signingContext().signer(), time),
                         changes.nudges(),
+                        state.stateReader(),
                         authInterceptor,
                         meter,
                         time),

@@ -12,6 +12,7 @@ import dev.coordinator.server.api.call.CommandDispatcher;
 import dev.coordinator.server.api.call.ReplicationErrors;
 import dev.coordinator.server.api.call.Responder;
 import dev.coordinator.server.config.NodeConfiguration.ApiLimits;
+import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
@@ -48,6 +49,7 @@ public final class LeaseEndpoint extends LeaseServiceGrpc.LeaseServiceImplBase {
             CheckInProtoMapper protoMapper,
             FencingTokenIssuer tokenIssuer,
             NudgeDispatcher nudges,
+            StateReader state,
             AuthInterceptor authInterceptor,
             LimitMeter meter,
             Time time) {}
@@ -136,7 +138,7 @@ public final class LeaseEndpoint extends LeaseServiceGrpc.LeaseServiceImplBase {
     /** Lets the sessions forget their dead instances from time to time. To be called every second. */
     public void tick() {
         if (ticks.incrementAndGet() % TICKS_BETWEEN_SEARCHES == 0) {
-            sessions.forEach(Session::forgetSilentInstances);
+            sessions.forEach(Session::forgetDepartedInstances);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.coordinator.gateway.http.Patience;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.IncarnationId;
+import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.lease.Role;
 import dev.coordinator.server.api.call.ApiErrors;
 import dev.coordinator.server.api.call.CallExecutors;
@@ -60,6 +61,7 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
     private final CallExecutors.CallExecutor executor;
     private final ServerCallStreamObserver<SessionResponse> observer;
     private final SessionInstances instances;
+    private final DepartureSearch departures;
     private final SessionAuthorizer authorizer;
     private final Caller caller;
     private final QuotaKey quotaKey;
@@ -82,6 +84,7 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         this.executor = executor;
         this.observer = observer;
         this.instances = new SessionInstances(services.nudges(), this, maxInstances, memory, services.time());
+        this.departures = new DepartureSearch(instances, services.state(), executor, services.time());
         this.caller = Caller.current();
         this.quotaKey = caller.quotaKey();
         this.isNextPatient = caller.origin().patience() != Patience.NONE;
@@ -134,8 +137,8 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         return quotaKey;
     }
 
-    void forgetSilentInstances() {
-        executor.run(instances::forgetSilent);
+    void forgetDepartedInstances() {
+        executor.run(departures::start);
     }
 
     /** Ends the stream with an error. */
@@ -201,7 +204,7 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
     }
 
     private void submit(long id, Command command, Duration timeout, FencingTokenIssuer.TokenRequest requested) {
-        if (command instanceof Command.CheckIn checkIn && !instances.reserve(instanceOf(checkIn))) {
+        if (command instanceof Command.CheckIn checkIn && !reserve(instanceOf(checkIn))) {
             requestFinished(id);
             services.meter().reached(LimitKind.SESSION_INSTANCES);
             sendError(id, ApiErrors.limitReached("instances", "instances in one session", instances.maxInstances()));
@@ -227,6 +230,14 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         });
     }
 
+    /** Makes room for an instance; false: the session is full. The search starts early, because it needs some time. */
+    private boolean reserve(InstanceKey instance) {
+        if (instances.lacksRoomSoon(instance)) {
+            departures.start();
+        }
+        return instances.reserve(instance);
+    }
+
     private void commandDecided(
             long id,
             Command command,
@@ -238,10 +249,10 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         }
         requestFinished(id);
         if (commandResult instanceof CommandResult.CheckInResult checkedIn) {
-            updateInstance(logIndex, command, checkedIn);
+            CommandResult.CheckInResult shown = updateInstance(logIndex, command, checkedIn);
             send(response(id)
-                    .setCheckIn(services.protoMapper()
-                            .toCheckInResponse(logIndex, holdingEpochOf(command), checkedIn, token))
+                    .setCheckIn(
+                            services.protoMapper().toCheckInResponse(logIndex, holdingEpochOf(command), shown, token))
                     .build());
         } else if (commandResult instanceof CommandResult.Left left && command instanceof Command.Leave leave) {
             instances.remove(new InstanceKey(leave.pool(), leave.instance()), leave.incarnation());
@@ -255,18 +266,23 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         completeIfDone();
     }
 
-    private void updateInstance(long logIndex, Command command, CommandResult.CheckInResult checkedIn) {
+    /** Returns the result for the client, without a handle that this session has no room for. */
+    private CommandResult.CheckInResult updateInstance(
+            long logIndex, Command command, CommandResult.CheckInResult checkedIn) {
         InstanceKey instance = new InstanceKey(checkedIn.pool(), checkedIn.instance());
         if (checkedIn.role() == Role.SUPERSEDED) {
             instances.remove(
                     instance, command instanceof Command.CheckIn full ? full.incarnation() : IncarnationId.BARE);
         } else if (checkedIn.nonce() == 0 && !halfClosed) {
-            instances.checkedIn(instance, checkedIn.renewalHandle().number(), logIndex, checkedIn.next());
+            if (!instances.checkedIn(instance, checkedIn.renewalHandle().number(), logIndex, checkedIn.next())) {
+                return checkedIn.with(checkedIn.extras(), RenewalHandle.NONE);
+            }
             if (command instanceof Command.CheckIn full) {
                 instances.setIncarnation(instance, full.incarnation());
                 instances.setStatesLease(instance, statesLease(full));
             }
         }
+        return checkedIn;
     }
 
     private void commandFailed(long id, Command command, CommandFailure failure) {

@@ -10,6 +10,7 @@ import dev.coordinator.time.Time;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -18,15 +19,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Instances that one session checks in for, up to a limit. Belongs to the session's event loop.
  *
- * <p>An instance that dies doesn't leave, so the session forgets those that have long been silent. That is harmless if
- * one is alive after all: its handle is rejected, and it sends a full check-in.
+ * <p>An instance that dies doesn't leave, so {@link DepartureSearch} finds those that the session may forget. A live
+ * instance always keeps its handle.
  */
 final class SessionInstances {
     /** So many instances are remembered even if other sessions have used up the node's memory. */
     private static final int GUARANTEED_INSTANCES = 4;
-
-    /** A full session looks for silent instances at most this often, because it must read all of them. */
-    private static final long MIN_SEARCH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final NudgeDispatcher nudges;
     private final NudgeListener session;
@@ -35,11 +33,9 @@ final class SessionInstances {
     private final Time time;
     private final Map<InstanceKey, SessionInstance> instances = new HashMap<>();
     private final LongObjectMap<SessionInstance> byHandle = new LongObjectHashMap<>();
-    private long lastSearchNanos;
 
     SessionInstances(NudgeDispatcher nudges, NudgeListener session, int max, SessionMemory memory, Time time) {
         this.memory = memory;
-        this.lastSearchNanos = time.nanoTime() - MIN_SEARCH_INTERVAL_NANOS;
         this.time = time;
         this.nudges = nudges;
         this.session = session;
@@ -52,23 +48,30 @@ final class SessionInstances {
 
     /** Makes room for an instance before its check-in; false: the limit is reached. */
     boolean reserve(InstanceKey key) {
-        if (instances.size() >= maxInstances
-                && !instances.containsKey(key)
-                && time.nanoTime() - lastSearchNanos >= MIN_SEARCH_INTERVAL_NANOS) {
-            forgetSilent();
-        }
         // If only the node's memory is used up, the instance is served without a handle and nudges.
         return getOrAdd(key) != null || instances.size() < maxInstances;
     }
 
-    /** Forgets the instances that have missed several check-ins. */
-    void forgetSilent() {
+    /** Whether this instance is new, while the session or the node's memory has little room for new ones. */
+    boolean lacksRoomSoon(InstanceKey key) {
+        return (instances.size() >= maxInstances - maxInstances / 4 || memory.isFull()) && !instances.containsKey(key);
+    }
+
+    /** Returns the instances that have missed several check-ins. They may still be live. */
+    List<InstanceKey> silent() {
         long now = time.nanoTime();
-        lastSearchNanos = now;
-        instances.values().stream()
+        return instances.values().stream()
                 .filter(instance -> instance.isSilent(now))
-                .toList()
-                .forEach(this::forget);
+                .map(SessionInstance::key)
+                .toList();
+    }
+
+    /** Forgets an instance that was not live after this log entry, unless it has checked in with a later one. */
+    void departed(InstanceKey key, long logIndex) {
+        SessionInstance instance = instances.get(key);
+        if (instance != null && instance.answeredLogIndex <= logIndex) {
+            forget(instance);
+        }
     }
 
     private void forget(SessionInstance instance) {
@@ -95,25 +98,27 @@ final class SessionInstances {
     }
 
     /**
-     * Records a successful check-in. An instance above the limit gets no nudges, and its handle is not accepted, so it
-     * must always send full check-ins.
+     * Records a successful check-in. An instance above the limit gets no nudges, and must always send full check-ins.
      *
      * @param handle 0: none
      * @param next when the next check-in is due
+     * @return whether the session accepts the handle
      */
-    void checkedIn(InstanceKey key, long handle, long logIndex, NextCheckIn next) {
+    boolean checkedIn(InstanceKey key, long handle, long logIndex, NextCheckIn next) {
         SessionInstance instance = byHandle.get(handle);
         if (instance == null) {
             instance = getOrAdd(key);
             if (instance == null) {
-                return;
+                return false;
             }
             assignHandle(instance, handle);
         }
         instance.checkInAnswered(time.nanoTime(), next);
+        instance.answeredLogIndex = logIndex;
         if (!instance.isSubscribed()) {
             subscribe(instance, logIndex);
         }
+        return true;
     }
 
     /** A new subscriber may receive a nudge at once, which may exceed the session's backlog and end the session. */
@@ -233,6 +238,7 @@ final class SessionInstances {
         private @Nullable Object permissionsVersion;
         private NudgeDispatcher.@Nullable NudgeSubscription subscription;
         private long answeredNanos;
+        private long answeredLogIndex;
         private long expectedIntervalNanos;
 
         /** 0: it has had no response yet. */

@@ -18,14 +18,17 @@ import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.NudgeReason;
+import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.Renewal;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.RoleReason;
 import dev.coordinator.v1.SessionRequest;
 import dev.coordinator.v1.SessionResponse;
+import dev.coordinator.v1.UpdatePoolSettingsRequest;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -330,20 +333,49 @@ final class SessionTest {
     }
 
     @Test
-    void silentInstancesMakeWayInAFullSession() {
+    void departedInstancesMakeWayInAFullSession() {
         Client client = new Client();
         for (int i = 1; i <= 3; i++) {
             client.checkIn(i, checkIn("orders", "i" + i, 11, 1));
         }
-        node.time.advance(Duration.ofSeconds(100));
-        client.checkIn(4, checkIn("orders", "i3", 11, 2));
-        node.time.advance(Duration.ofSeconds(30));
+        for (String departed : List.of("i2", "i3")) { // The session learns nothing of this.
+            node.leases()
+                    .leave(LeaveRequest.newBuilder()
+                            .setPool("orders")
+                            .setInstanceId(departed)
+                            .setIncarnation(11)
+                            .setSeq(2)
+                            .build());
+        }
+        node.time.advance(Duration.ofMinutes(5));
 
-        assertThat(client.checkIn(5, checkIn("orders", "i4", 11, 1)).getSeq()).isEqualTo(1);
-        assertThat(client.checkIn(6, checkIn("orders", "i5", 11, 1)).getSeq()).isEqualTo(1);
+        client.send(6, checkIn("orders", "i4", 11, 1)); // It starts the search.
+        client.response(6);
 
-        client.send(7, checkIn("orders", "i6", 11, 1));
-        assertThat(info(client.response(7).getError()).getReason()).isEqualTo("LIMIT_REACHED");
+        assertThat(client.checkIn(7, checkIn("orders", "i4", 11, 2)).getSeq()).isEqualTo(2);
+        assertThat(client.checkIn(8, checkIn("orders", "i5", 11, 1)).getSeq()).isEqualTo(1);
+        client.send(9, checkIn("orders", "i6", 11, 1));
+        assertThat(info(client.response(9).getError()).getReason()).isEqualTo("LIMIT_REACHED");
+    }
+
+    @Test
+    void aSilentInstanceKeepsItsHandleWhileItIsLive() {
+        node.pools()
+                .updatePoolSettings(UpdatePoolSettingsRequest.newBuilder()
+                        .setPool("orders")
+                        .setSettings(PoolSettings.newBuilder().setLeaseTtlMs(3_600_000))
+                        .build());
+        Client client = new Client();
+        CheckInResponse granted = client.checkIn(1, checkIn("orders", "a", 11, 1));
+        client.checkIn(2, checkIn("orders", "b", 11, 1));
+        client.checkIn(3, checkIn("orders", "c", 11, 1));
+        node.time.advance(Duration.ofMinutes(5));
+
+        client.send(4, checkIn("orders", "d", 11, 1));
+        assertThat(info(client.response(4).getError()).getReason()).isEqualTo("LIMIT_REACHED");
+        client.renew(5, granted.getHandle(), 2, granted.getEpoch());
+
+        assertThat(client.response(5).getCheckIn().getReason()).isEqualTo(RoleReason.ROLE_REASON_RENEWED);
     }
 
     @Test
