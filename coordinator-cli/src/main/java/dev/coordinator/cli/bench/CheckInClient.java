@@ -57,6 +57,7 @@ interface CheckInClient {
         private final ResponseListener listener;
         private final LongObjectMap<SimulatedInstance> waiting = new LongObjectHashMap<>();
         private @Nullable ClientCall<SessionRequest, SessionResponse> stream;
+        private int endedStreams;
         private long lastId;
 
         SessionCheckInClient(ManagedChannel channel, EventLoop loop, ResponseListener listener) {
@@ -74,6 +75,7 @@ interface CheckInClient {
             }
             long id = ++lastId;
             waiting.put(id, instance);
+            instance.useStream(endedStreams);
             open.sendMessage(instance.request(id));
         }
 
@@ -106,10 +108,10 @@ interface CheckInClient {
                 return;
             }
             stream = null;
+            endedStreams++;
             List<SimulatedInstance> unanswered = new ArrayList<>(waiting.values());
             waiting.clear();
             for (SimulatedInstance instance : unanswered) {
-                instance.forgetHandle();
                 listener.onFailure(instance, why);
             }
             listener.onDisconnected(why);

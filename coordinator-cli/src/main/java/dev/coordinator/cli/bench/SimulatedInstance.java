@@ -22,6 +22,7 @@ final class SimulatedInstance {
     private final long incarnation;
     private long seq;
     private long handle;
+    private int streamOfHandle;
     private long epoch;
     private long nonce;
     private CheckInResponse lastResponse = CheckInResponse.getDefaultInstance();
@@ -109,6 +110,14 @@ final class SimulatedInstance {
 
     private static boolean holds(Role role) {
         return role == Role.ROLE_PRIMARY || role == Role.ROLE_DRAINING;
+    }
+
+    /** Names the stream of the next check-in. A handle is valid only in the stream that has received it. */
+    void useStream(int number) {
+        if (number != streamOfHandle) {
+            streamOfHandle = number;
+            forgetHandle();
+        }
     }
 
     /** Makes the next check-in a full one. */

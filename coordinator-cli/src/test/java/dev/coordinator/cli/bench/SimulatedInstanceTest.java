@@ -65,4 +65,16 @@ class SimulatedInstanceTest {
                 .setHandle(99)
                 .build();
     }
+
+    @Test
+    void aNewStreamBeginsWithAFullCheckIn() {
+        SimulatedInstance renewing = new SimulatedInstance("orders", "a", 7);
+        renewing.applyResponse(CheckInResponse.newBuilder().setHandle(5).build());
+
+        renewing.useStream(0);
+        assertThat(renewing.request(1).hasRenewal()).isTrue();
+
+        renewing.useStream(1);
+        assertThat(renewing.request(2).hasCheckIn()).isTrue();
+    }
 }
