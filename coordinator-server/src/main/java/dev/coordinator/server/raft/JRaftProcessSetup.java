@@ -53,6 +53,9 @@ public final class JRaftProcessSetup {
         // These two pools can't be replaced and have no queue; a task that they reject stalls replication forever.
         setUnlessGiven("jraft.rpc.closure.threadpool.size.max", LARGE_POOL);
         setUnlessGiven("jraft.internal.closure.threadpool.size.max", LARGE_POOL);
+        // JRaft enlarges the buffer for a piece of a snapshot in steps of this size, and copies it each time. With its
+        // default of 1 KiB, a leader would make 256 bytes of garbage for each byte that it sends.
+        setUnlessGiven("jraft.byte_buf.size", Integer.toString(64 << 10));
         // A peer with a new address is found within seconds.
         setSecurityUnlessGiven("networkaddress.cache.ttl", "5");
         setSecurityUnlessGiven("networkaddress.cache.negative.ttl", "1");

@@ -143,16 +143,21 @@ final class FullClusterRun {
 
     private ListenableFuture<?> fillPool(LeaseServiceFutureStub leases, String pool, Way way) {
         return switch (way) {
-            case LARGEST_INSTANCES ->
-                Futures.allAsList(Stream.of("a", "b", "c")
-                        .map(id -> leases.checkIn(largest(pool, id)))
-                        .toList());
+            case LARGEST_INSTANCES -> joinLargest(leases, pool, 3);
             case RESTARTS_OF_PODS -> restartPods(leases, pool, 3);
             case MANY_POOLS -> leases.checkIn(small(pool, "a").build());
             case FAILING_JOBS ->
                 leases.checkIn(small(pool, "a").setJobReport(failingJobs(pool)).build());
             case MIX -> fillPool(leases, pool, MIXED.get(random.nextInt(MIXED.size())));
         };
+    }
+
+    private static ListenableFuture<?> joinLargest(LeaseServiceFutureStub leases, String pool, int instances) {
+        ListenableFuture<?> joined = leases.checkIn(largest(pool, "host-" + instances));
+        return instances == 1
+                ? joined
+                : Futures.transformAsync(
+                        joined, response -> joinLargest(leases, pool, instances - 1), MoreExecutors.directExecutor());
     }
 
     /** Pods come and leave, and the last one stays. */
