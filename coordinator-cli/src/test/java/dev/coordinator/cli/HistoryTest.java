@@ -109,17 +109,17 @@ class HistoryTest {
     }
 
     @Test
-    void aFailedJobDoesNotHideTheLatestChangeFromAScript() {
+    void eventsOfJobsAreLeftOutOnlyOnRequest() {
         answer(Samples.GRANT.toBuilder(), change("job a: the run failed").setKind(ChangeKind.CHANGE_KIND_JOB_FAILED));
 
         assertThat(cli.run("history", "orders", "-n", "1", "-o", "json").out())
-                .contains("CHANGE_KIND_GRANTED")
-                .doesNotContain("JOB_FAILED");
-        assertThat(cli.run("history", "orders", "-n", "1", "-o", "json", "--with-jobs")
-                        .out())
                 .contains("JOB_FAILED")
                 .doesNotContain("CHANGE_KIND_GRANTED");
-        assertThat(cli.run("history", "orders", "-o", "json").out()).contains("JOB_FAILED", "CHANGE_KIND_GRANTED");
+        assertThat(cli.run("history", "orders", "-n", "1", "-o", "json", "--no-jobs")
+                        .out())
+                .contains("CHANGE_KIND_GRANTED")
+                .doesNotContain("JOB_FAILED");
+        assertThat(cli.run("history", "--no-jobs").status()).isEqualTo(2);
     }
 
     @Test

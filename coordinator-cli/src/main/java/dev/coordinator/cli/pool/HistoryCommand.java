@@ -76,11 +76,8 @@ public final class HistoryCommand extends CliCommand {
     @Nullable
     private Integer latest;
 
-    @Option(
-            names = "--with-jobs",
-            description =
-                    "With POOL, -n and -o json: failed, interrupted and missed runs of jobs count as changes too.")
-    private boolean withJobs;
+    @Option(names = "--no-jobs", description = "With POOL: leave out the failed, interrupted and missed runs of jobs.")
+    private boolean skipsJobs;
 
     @Mixin
     private final EventReport events = new EventReport();
@@ -95,6 +92,9 @@ public final class HistoryCommand extends CliCommand {
         if (from.isPresent() && to.isPresent() && to.get().isBefore(from.get())) {
             throw new UsageException("--until " + until + " is before --since " + since + ".");
         }
+        if (pool == null && skipsJobs) {
+            throw new UsageException("--no-jobs works only with POOL.");
+        }
         if (pool == null) {
             events.print(context, from, to, Optional.ofNullable(latest), read.consistency());
         } else {
@@ -108,8 +108,6 @@ public final class HistoryCommand extends CliCommand {
         if (latest != null) {
             CommonOptions.requireRange("-n", latest, 1, MAX_CHANGES);
         }
-        // Scripts read the latest change to learn the primary, and a job that fails must not hide it.
-        boolean skipsJobs = latest != null && context.json() && !withJobs;
         GetHistoryResponse response = context.read(
                 PoolServiceGrpc.getGetHistoryMethod(),
                 GetHistoryRequest.newBuilder()
