@@ -246,7 +246,7 @@ func (r *scriptedRun) check(s step) error {
 	case s.Written != nil:
 		return r.compareWrites(s.Written)
 	case s.Notices != 0:
-		if strings.Count(r.log.String(), "stated lease") != s.Notices {
+		if strings.Count(r.log.String(), "stated lease")+strings.Count(r.log.String(), "are not stored") != s.Notices {
 			return errors.New(r.log.String())
 		}
 	case s.Unwatched != nil:

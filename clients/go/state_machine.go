@@ -117,6 +117,7 @@ type stateMachine struct {
 	superseded    bool
 	statesLeaseAt time.Duration
 	notices       map[string]bool // that were logged
+	clusterIsFull bool
 
 	first     string // node that was chosen at random
 	patience  nodePatience
@@ -622,6 +623,10 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 		m.nonce, m.challenges = "", 0
 	}
 	m.notice(a.notice)
+	if a.budgetNotice != "" && !m.clusterIsFull { // only when it begins, because its numbers keep changing
+		warnf(m.logger, "%s: new labels, info or jobs are not stored: %s", m.name, a.budgetNotice)
+	}
+	m.clusterIsFull = a.budgetNotice != ""
 	m.applyProcessWatch(r, a.processWatch)
 	if len(m.supersedes) > 0 && !challenged && a.role != "ROLE_SUPERSEDED" {
 		m.supersedes = nil
@@ -797,6 +802,7 @@ type response struct {
 	processWatch                       *processWatch
 	knowsCheckpoints                   bool
 	writeOutcome, writeMessage, notice string
+	budgetNotice                       string
 }
 
 // parse reads the response to a check-in. Values out of range never grant a lease.
@@ -814,6 +820,7 @@ func parse(body []byte) (response, error) {
 		Checkpoints     *Checkpoints
 		CheckpointWrite struct{ Outcome, Message string }
 		LeaseTTLNotice  *string
+		BudgetNotice    string
 		ProcessWatch    *processWatch
 	}
 	if err := json.Unmarshal(body, &raw); err != nil {
@@ -827,7 +834,7 @@ func parse(body []byte) (response, error) {
 		a.notice = *raw.LeaseTTLNotice
 	}
 	a.writeOutcome = strings.TrimPrefix(raw.CheckpointWrite.Outcome, "CHECKPOINT_OUTCOME_")
-	a.writeMessage = raw.CheckpointWrite.Message
+	a.writeMessage, a.budgetNotice = raw.CheckpointWrite.Message, raw.BudgetNotice
 	if epoch, err := strconv.ParseUint(raw.Primary.Epoch, 10, 64); err == nil {
 		a.primary = Primary{raw.Primary.InstanceID, epoch, raw.Primary.Address, raw.Primary.Labels}
 	}

@@ -61,6 +61,7 @@ class MembershipStateMachine {
   #superseded = false;
   #statesLeaseAt = 0;
   #notices = new Set(); // that were logged
+  #clusterIsFull = false;
   #givesUp = Infinity; // when leaving
   #role = ''; // last logged role
   #logged = new Set(); // failures logged since the last response
@@ -415,6 +416,11 @@ class MembershipStateMachine {
     this.#nonce = challenged ? response.nonce : null;
     this.#challenges = challenged ? this.#challenges + 1 : 0;
     this.#notice(response.notice);
+    // Only when it begins, because its numbers keep changing.
+    if (response.budgetNotice && !this.#clusterIsFull) {
+      this.#logger.warn(`${this.#name}: new labels, info or jobs are not stored: ${response.budgetNotice}`);
+    }
+    this.#clusterIsFull = Boolean(response.budgetNotice);
     this.#reportsFailure &&= Boolean(this.grant?.releases);
     if (!challenged && ACCEPTED.includes(response.role)) {
       this.registered = true;
@@ -575,6 +581,7 @@ function parse(text) {
     writeMessage: String(body.checkpointWrite?.message ?? ''),
     processWatch: body.processWatch,
     notice: String(body.leaseTtlNotice ?? ''),
+    budgetNotice: String(body.budgetNotice ?? ''),
   };
 }
 

@@ -131,7 +131,7 @@ class Run {
     } else if (step.written) {
       assert.deepEqual(this.written, step.written);
     } else if (step.notices) {
-      assert.equal(this.warnings.filter((line) => line.includes('stated lease')).length, step.notices);
+      assert.equal(this.warnings.filter((line) => /stated lease|are not stored/.test(line)).length, step.notices);
     } else if (step.shows) {
       const { role, reason, failure, primary } = this.machine.status(this.clock());
       const signedToken = this.machine.grant?.signedToken;

@@ -73,6 +73,7 @@ class Response:
         self.knows_checkpoints = stored is not None or "leaseTtlNotice" in body
         self.write_outcome = str(written.get("outcome", "")).replace("CHECKPOINT_OUTCOME_", "")
         self.write_message, self.notice = str(written.get("message", "")), str(body.get("leaseTtlNotice") or "")
+        self.budget_notice = str(body.get("budgetNotice") or "")
         self.process_watch = None if body.get("processWatch") is None else dict(body["processWatch"])
         self.primary = None
         known = body.get("primary") or {}
@@ -132,6 +133,7 @@ class MembershipStateMachine:
         self._superseded = False
         self._states_lease_at = 0.0
         self._notices: Set[str] = set()  # that were logged
+        self._cluster_is_full = False
         self._gives_up = math.inf  # when leaving
         self._role = ""  # last logged role
         self._logged: Set[Tuple[str, str]] = set()  # failures logged since the last response
@@ -455,6 +457,9 @@ class MembershipStateMachine:
         self._nonce = response.nonce if challenged else 0
         self._challenges = self._challenges + 1 if challenged else 0
         self._notice(response.notice)
+        if response.budget_notice and not self._cluster_is_full:  # only when it begins, because its numbers keep changing
+            self._log.warning("%s: new labels, info or jobs are not stored: %s", self._name, response.budget_notice)
+        self._cluster_is_full = bool(response.budget_notice)
         self._reports_failure = self._reports_failure and self.grant is not None and self.grant.releases
         if not challenged and response.role in ("ROLE_PRIMARY", "ROLE_DRAINING", "ROLE_STANDBY", "ROLE_UNELECTABLE"):
             self.registered = True

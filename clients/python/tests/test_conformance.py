@@ -139,7 +139,8 @@ class Run:
             results = [each.error.reason if each.error else "CONFIRMED" if each.ended else "PENDING" for each in self.writes]
             assert results == step["written"], results
         elif "notices" in step:
-            assert sum("stated lease" in call[0][0] for call in self.log.warning.call_args_list) == step["notices"]
+            lines = [call[0][0] for call in self.log.warning.call_args_list]
+            assert sum("stated lease" in line or "are not stored" in line for line in lines) == step["notices"]
         elif "shows" in step:
             status = self.machine.status(self.clock())
             shown = {"role": status.role, "reason": status.reason, "fails": status.failure is not None}

@@ -87,6 +87,7 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
     private final Set<String> loggedRejections = new HashSet<>();
 
     private final Set<String> loggedNotices = new HashSet<>();
+    private boolean isClusterFull;
 
     private final EpochRegression epochRegression = new EpochRegression();
     private Optional<CheckInConnection> latestConnection = Optional.empty();
@@ -189,6 +190,15 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
             leaseTtlNotice = notice;
             LOG.log(Level.WARNING, "{0} the stated lease is not used: {1}", instanceIncarnation, notice);
         }
+        // The numbers in the notice keep changing, so it is logged only when it begins.
+        if (!response.getBudgetNotice().isEmpty() && !isClusterFull) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} new labels, info or jobs are not stored: {1}",
+                    instanceIncarnation,
+                    response.getBudgetNotice());
+        }
+        isClusterFull = !response.getBudgetNotice().isEmpty();
         jobChannel.responded(response);
         epochRegression
                 .check(seq, response.getEpoch())

@@ -111,6 +111,31 @@ final class OutageLogTest {
     }
 
     @Test
+    void aFullClusterIsLoggedOnceAlthoughItsNoticeChanges() throws Exception {
+        try (FakeNode node = new FakeNode();
+                Coordinator coordinator =
+                        client.connect(Coordinator.to(List.of(node.endpoint())).closeTimeout(Duration.ofMillis(100)))) {
+            node.script = request -> Optional.of(
+                    Scenario.standby().toBuilder().setBudgetNotice("full at 1").build());
+            Membership billing = coordinator.join(MEMBER);
+            await().until(() -> logged.stream().anyMatch(line -> line.endsWith("are not stored: full at 1")));
+
+            node.script = request -> Optional.of(Scenario.primary(7, 600_000).toBuilder()
+                    .setBudgetNotice("full at 2")
+                    .build());
+            await().until(() -> {
+                client.advance(Duration.ofSeconds(5));
+                return billing.isPrimary();
+            });
+            flushLog();
+
+            assertThat(logged)
+                    .filteredOn(line -> line.contains("are not stored"))
+                    .hasSize(1);
+        }
+    }
+
+    @Test
     void oneNodeOfSeveralMayBeDown() {
         List<Endpoint> endpoints = Endpoint.parseAll("n1,n2");
         OutageLog log = new OutageLog(endpoints);
