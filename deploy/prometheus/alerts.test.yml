@@ -795,6 +795,53 @@ tests:
         exp_samples:
           - {labels: '{alertname="CoordinatorDiskFull"}', value: 1}
 
+  # Disks that page: n1 is full, n2 fills quickly. The large disk of n3 has 40 GB left.
+  - interval: 1m
+    input_series:
+      - series: 'coordinator_disk_free_bytes{job="coordinator", instance="n1"}'
+        values: '0x10'
+      - series: 'coordinator_disk_bytes{job="coordinator", instance="n1"}'
+        values: '1e10x10'
+      - series: 'coordinator_disk_free_bytes{job="coordinator", instance="n2"}'
+        values: '90000000000-2000000000x10'
+      - series: 'coordinator_disk_bytes{job="coordinator", instance="n2"}'
+        values: '1e12x10'
+      - series: 'coordinator_disk_free_bytes{job="coordinator", instance="n3"}'
+        values: '4e10x10'
+      - series: 'coordinator_disk_bytes{job="coordinator", instance="n3"}'
+        values: '4e12x10'
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing", severity="page"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorDiskFull", instance="n1"}', value: 1}
+          - {labels: '{alertname="CoordinatorDiskFull", instance="n2"}', value: 1}
+
+  # Certificates that page: n1 has six days left of a year, n2 one hour of a day, and n3 has expired. n4 has four hours of a day.
+  - interval: 1m
+    input_series:
+      - series: 'coordinator_certificate_end_timestamp_seconds{job="coordinator", instance="n1", listener="api"}'
+        values: '518400x5'
+      - series: 'coordinator_certificate_warning_timestamp_seconds{job="coordinator", instance="n1", listener="api"}'
+        values: '-2073600x5'
+      - series: 'coordinator_certificate_end_timestamp_seconds{job="coordinator", instance="n2", listener="api"}'
+        values: '3600x5'
+      - series: 'coordinator_certificate_warning_timestamp_seconds{job="coordinator", instance="n2", listener="api"}'
+        values: '-18000x5'
+      - series: 'coordinator_certificate_end_timestamp_seconds{job="coordinator", instance="n3", listener="api"}'
+        values: '1x5'
+      - series: 'coordinator_certificate_end_timestamp_seconds{job="coordinator", instance="n4", listener="api"}'
+        values: '14400x5'
+      - series: 'coordinator_certificate_warning_timestamp_seconds{job="coordinator", instance="n4", listener="api"}'
+        values: '-7200x5'
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing", severity="page"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorCertificateExpires", instance="n1"}', value: 1}
+          - {labels: '{alertname="CoordinatorCertificateExpires", instance="n2"}', value: 1}
+          - {labels: '{alertname="CoordinatorCertificateExpires", instance="n3"}', value: 1}
+
   # A snapshot that failed, and a log that is never truncated.
   - interval: 1m
     input_series:

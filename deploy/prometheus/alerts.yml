@@ -361,6 +361,19 @@ groups:
             A node that can't write its log stops. Free space; never delete the data directory. See
             docs/operate/troubleshoot.md#a-node-has-stopped.
 
+      - alert: CoordinatorDiskFull
+        # Less than 5 % and 1 GiB are free, or the last tenth will be used up within an hour.
+        expr: >-
+          coordinator_disk_free_bytes / (coordinator_disk_bytes > 0) < 0.05 and coordinator_disk_free_bytes < 2 ^ 30
+          or coordinator_disk_free_bytes / (coordinator_disk_bytes > 0) < 0.1
+          and predict_linear(coordinator_disk_free_bytes[30m], 3600) < 0
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }}: only {{ $value | humanizePercentage }} of the disk is free"
+          description: >-
+            The disk is about to be full: it has less than 5 % and 1 GiB, or its last tenth will be used up within an hour.
+
       - alert: CoordinatorSnapshotsFail
         expr: increase(coordinator_snapshots_total{result="failed"}[1h]) > 0
         labels: {severity: ticket}
@@ -390,6 +403,20 @@ groups:
           description: >-
             When it expires, new connections fail. coordctl doctor says whether it is the node's own, an intermediate or an
             authority. Replace the files; no restart is needed. See docs/operate/tls.md#rotate.
+
+      - alert: CoordinatorCertificateExpires
+        # A short-lived certificate counts only in the last quarter of its warning.
+        expr: >-
+          coordinator_certificate_end_timestamp_seconds - time() < 7 * 86400
+          unless coordinator_certificate_end_timestamp_seconds - time()
+          > (coordinator_certificate_end_timestamp_seconds - coordinator_certificate_warning_timestamp_seconds) / 4
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }}: a certificate of {{ $labels.listener }} ends in {{ $value | humanizeDuration }}"
+          description: >-
+            The certificate is about to expire, or has expired. Renew it now, or remove it if it is an unused authority. See
+            docs/operate/tls.md#rotate.
 
       - alert: CoordinatorCertificateFailing
         expr: coordinator_certificate_failing == 1

@@ -23,7 +23,11 @@ final class MetricsReferenceTest {
     void pageHasEveryAlert() throws IOException {
         List<String> lines = new ArrayList<>();
         for (AlertRulesTest.Rule rule : AlertRulesTest.rules()) {
-            lines.addAll(List.of("### " + rule.name(), "", rule.description() + " (`" + rule.severity() + "`)", ""));
+            // An alert has one rule for each of its severities.
+            if (!lines.contains("### " + rule.name())) {
+                lines.addAll(List.of("### " + rule.name(), ""));
+            }
+            lines.addAll(List.of(rule.description() + " (`" + rule.severity() + "`)", ""));
         }
         GeneratedPart.of("metrics.md", "alerts").check(String.join("\n", lines).stripTrailing());
     }

@@ -52,7 +52,7 @@ public final class MemoryFindings {
             return Optional.empty();
         }
         return Optional.of(NodeFindings.finding(
-                severity(percent >= BUDGET_PROBLEM_PERCENT),
+                NodeFindings.severity(percent >= BUDGET_PROBLEM_PERCENT),
                 "state-budget",
                 "",
                 "the state needs " + percent + " % of its budget of " + mebibytes(memory.getBudgetBytes())
@@ -67,7 +67,7 @@ public final class MemoryFindings {
             return Optional.empty();
         }
         return Optional.of(NodeFindings.finding(
-                severity(2 * memory.getStateBytes() > heap),
+                NodeFindings.severity(2 * memory.getStateBytes() > heap),
                 "heap",
                 node,
                 "its heap of " + mebibytes(heap) + " is too small for the state of " + mebibytes(memory.getStateBytes())
@@ -95,16 +95,12 @@ public final class MemoryFindings {
             return Optional.empty();
         }
         return Optional.of(NodeFindings.finding(
-                severity(percent >= HEAP_PROBLEM_PERCENT),
+                NodeFindings.severity(percent >= HEAP_PROBLEM_PERCENT),
                 "heap",
                 node,
                 "its heap of " + mebibytes(memory.getHeapMaxBytes()) + " is " + percent
                         + " % full after garbage collection; the node stops when it runs out of memory",
                 RAISE_HEAP + ", and restart the node" + GUIDE));
-    }
-
-    private static Severity severity(boolean isProblem) {
-        return isProblem ? Severity.SEVERITY_PROBLEM : Severity.SEVERITY_WARNING;
     }
 
     private static String mebibytes(long bytes) {

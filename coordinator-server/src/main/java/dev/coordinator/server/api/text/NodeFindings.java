@@ -1,6 +1,7 @@
 package dev.coordinator.server.api.text;
 
 import dev.coordinator.common.text.DurationText;
+import dev.coordinator.common.text.TypicalLatency;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.PoolPattern;
@@ -13,6 +14,7 @@ import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.NodeStanding;
 import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.StatusResponseOrBuilder;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,6 +28,14 @@ public final class NodeFindings {
 
     private static final int MIN_FREE_PERCENT = 10;
 
+    /** A disk is about to be full if it has less than both. So neither a large nor a small disk is a problem too early. */
+    private static final int LAST_FREE_PERCENT = 5;
+
+    private static final long LAST_FREE_BYTES = 1L << 30;
+
+    /** A certificate's end is a problem in the last quarter of its warning, and at most for so long. */
+    private static final Duration MAX_EXPIRY_PROBLEM = Duration.ofDays(7);
+
     /**
      * A solid-state disk needs a few milliseconds at most, a hard disk some tens. A disk that needs this long is
      * overloaded or failing, and a few such writes in a row use up the second that elections and check-ins have.
@@ -34,9 +44,6 @@ public final class NodeFindings {
 
     /** The default election timeout: a node must write to disk before it votes, and such a vote comes too late. */
     private static final long STALLED_WRITE_MILLIS = 1_000;
-
-    /** With fewer writes the 99th percentile is the longest write, and a single one means little. */
-    private static final int MIN_WRITES_FOR_P99 = 100;
 
     private static final String RELOADED = "fix the file; it is read again every second";
 
@@ -205,27 +212,30 @@ public final class NodeFindings {
     }
 
     private void checkDisk() {
-        if (status.getDiskFreeBytes() < status.getDiskTotalBytes() / 100 * MIN_FREE_PERCENT) {
-            warn(
+        long free = status.getDiskFreeBytes();
+        long onePercent = status.getDiskTotalBytes() / 100;
+        if (free < onePercent * MIN_FREE_PERCENT) {
+            add(
+                    severity(free < Math.min(onePercent * LAST_FREE_PERCENT, LAST_FREE_BYTES)),
                     "disk-space",
                     self,
                     String.format(
                             Locale.ROOT,
                             "has %.1f of %.1f GiB free on its data disk; the node stops when the disk is full",
-                            status.getDiskFreeBytes() / (double) (1 << 30),
+                            free / (double) (1 << 30),
                             status.getDiskTotalBytes() / (double) (1 << 30)),
                     "on its machine, check the free space with df -h, and the size of node.data_dir with du -sh");
         }
         LogWrites writes = status.getLogWrites();
-        boolean hasP99 = writes.getCount() >= MIN_WRITES_FOR_P99;
-        long typical = (hasP99 ? writes.getP99Us() : writes.getMedianUs()) / 1000;
+        TypicalLatency latency = TypicalLatency.of(writes.getCount(), writes.getMedianUs(), writes.getP99Us());
+        long typical = latency.micros() / 1000;
         long max = writes.getMaxUs() / 1000;
         if (typical >= SLOW_WRITE_MILLIS || max >= STALLED_WRITE_MILLIS) {
             add(
-                    typical >= STALLED_WRITE_MILLIS ? Severity.SEVERITY_PROBLEM : Severity.SEVERITY_WARNING,
+                    severity(typical >= STALLED_WRITE_MILLIS),
                     "disk-latency",
                     self,
-                    "has a slow disk: " + (hasP99 ? "p99" : "median") + " write latency " + DurationText.rough(typical)
+                    "has a slow disk: " + latency.statistic() + " write latency " + DurationText.rough(typical)
                             + ", max " + DurationText.rough(max) + "; every commit waits for the disks of a majority",
                     "on its machine run: iostat -x 5 2; use a faster disk for node.data_dir, or a dedicated one");
         }
@@ -237,6 +247,7 @@ public final class NodeFindings {
                 "its " + listener + " certificate",
                 certificate.getNotAfterMs(),
                 certificate.getWarnFromMs(),
+                true,
                 SetupRemedies.renewal(status, certificate.getNotAfterMs())
                         .orElse(
                                 "renew it with the tool that issued it, such as coordctl certs DIR --renew, then replace the files of "
@@ -248,6 +259,7 @@ public final class NodeFindings {
                             : "the intermediate " + issuer.getSubject() + " in its " + listener + " certificate chain",
                     issuer.getNotAfterMs(),
                     issuer.getWarnFromMs(),
+                    !hasSuccessor(issuer, certificate),
                     issuer.getTrusted()
                             ? SetupRemedies.caReplacement(status)
                                     .orElse(
@@ -265,13 +277,27 @@ public final class NodeFindings {
         }
     }
 
-    private void checkExpiry(String what, long notAfterMillis, long warnFromMillis, String remedy) {
+    /** Whether the listener also trusts a CA that lasts longer, so that this one may be unused. */
+    private static boolean hasSuccessor(IssuerCertificate issuer, ListenerCertificate certificate) {
+        return issuer.getTrusted()
+                && certificate.getIssuersList().stream()
+                        .anyMatch(other -> other.getTrusted() && other.getNotAfterMs() > issuer.getNotAfterMs());
+    }
+
+    /** @param isNeeded whether connections certainly fail when it expires */
+    private void checkExpiry(String what, long notAfterMillis, long warnFromMillis, boolean isNeeded, String remedy) {
         long left = notAfterMillis - status.getWallTimeMs();
         String end = ChangeText.time(notAfterMillis);
         if (left <= 0) {
             problem("certificates", self, what + " expired at " + end + "; new connections fail", remedy);
         } else if (status.getWallTimeMs() > warnFromMillis) {
-            warn("certificates", self, what + " expires in " + DurationText.rough(left) + ", at " + end, remedy);
+            boolean isNear = left <= Math.min(MAX_EXPIRY_PROBLEM.toMillis(), (notAfterMillis - warnFromMillis) / 4);
+            add(
+                    severity(isNeeded && isNear),
+                    "certificates",
+                    self,
+                    what + " expires in " + DurationText.rough(left) + ", at " + end,
+                    remedy);
         }
     }
 
@@ -308,6 +334,10 @@ public final class NodeFindings {
 
     private void add(Severity severity, String check, String node, String text, String remedy) {
         found.add(finding(severity, check, node, text, remedy));
+    }
+
+    static Severity severity(boolean isProblem) {
+        return isProblem ? Severity.SEVERITY_PROBLEM : Severity.SEVERITY_WARNING;
     }
 
     static Finding finding(Severity severity, String check, String node, String text, String remedy) {

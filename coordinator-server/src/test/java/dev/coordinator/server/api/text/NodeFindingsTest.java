@@ -97,6 +97,56 @@ final class NodeFindingsTest {
                 "WARNING disk-space n1: has 0.5 of 10.0 GiB free on its data disk; the node stops when the disk is full");
     }
 
+    @ParameterizedTest(name = "{1} of {0} MiB free")
+    @CsvSource({
+        "10240, 500, PROBLEM",
+        "10240, 0, PROBLEM",
+        "4000000, 40000, WARNING",
+        "4000000, 1000, PROBLEM",
+        "1000, 80, WARNING"
+    })
+    void aDiskThatIsAboutToBeFullIsAProblem(long totalMebibytes, long freeMebibytes, String severity) {
+        assertThat(NodeFindings.of(
+                        status().setDiskTotalBytes(totalMebibytes << 20).setDiskFreeBytes(freeMebibytes << 20)))
+                .extracting(finding -> finding.getSeverity().name())
+                .containsExactly("SEVERITY_" + severity);
+    }
+
+    @ParameterizedTest(name = "{1} minutes left of a warning of {0} hours")
+    @CsvSource({"720, 10081, WARNING", "720, 10080, PROBLEM", "720, 1, PROBLEM", "6, 91, WARNING", "6, 90, PROBLEM"})
+    void aCertificateThatIsAboutToExpireIsAProblem(long warningHours, long minutesLeft, String severity) {
+        long end = NOW + minutesLeft * 60_000;
+        ListenerCertificate.Builder certificate =
+                ListenerCertificate.newBuilder().setNotAfterMs(end).setWarnFromMs(end - warningHours * 3_600_000);
+
+        assertThat(NodeFindings.of(status().addCertificates(certificate)))
+                .extracting(finding -> finding.getSeverity().name())
+                .containsExactly("SEVERITY_" + severity);
+    }
+
+    @Test
+    void aCaThatIsAboutToExpireIsAProblemUnlessALaterOneIsTrusted() {
+        ListenerCertificate.Builder certificate =
+                ListenerCertificate.newBuilder().setNotAfterMs(NOW + 90 * DAY).setWarnFromMs(NOW + 60 * DAY);
+        certificate
+                .addIssuersBuilder()
+                .setTrusted(true)
+                .setNotAfterMs(NOW + DAY)
+                .setWarnFromMs(NOW - 29 * DAY);
+        assertThat(NodeFindings.of(status().addCertificates(certificate)))
+                .extracting(finding -> finding.getSeverity().name())
+                .containsExactly("SEVERITY_PROBLEM");
+
+        certificate
+                .addIssuersBuilder()
+                .setTrusted(true)
+                .setNotAfterMs(NOW + 90 * DAY)
+                .setWarnFromMs(NOW + 60 * DAY);
+        assertThat(NodeFindings.of(status().addCertificates(certificate)))
+                .extracting(finding -> finding.getSeverity().name())
+                .containsExactly("SEVERITY_WARNING");
+    }
+
     @Test
     void certificatesAreReportedBeforeTheyExpire() {
         ListenerCertificate.Builder certificate =
@@ -106,8 +156,8 @@ final class NodeFindingsTest {
                         certificate.setNotAfterMs(NOW + 30 * DAY).setWarnFromMs(NOW)));
         assertFindings(
                 status().addCertificates(
-                                certificate.setNotAfterMs(NOW + 2 * DAY).setWarnFromMs(NOW - 28 * DAY)),
-                "WARNING certificates n1: its api certificate expires in 2d, at 2026-03-03T12:00:00Z");
+                                certificate.setNotAfterMs(NOW + 8 * DAY).setWarnFromMs(NOW - 22 * DAY)),
+                "WARNING certificates n1: its api certificate expires in 8d, at 2026-03-09T12:00:00Z");
         assertFindings(
                 status().addCertificates(certificate.setNotAfterMs(NOW)),
                 "PROBLEM certificates n1: its api certificate expired at 2026-03-01T12:00:00Z; new connections fail");
