@@ -47,6 +47,30 @@ class CheckInTest {
     }
 
     @Test
+    void theSiteOfTheMachineIsSentUnlessALabelNamesOne() {
+        answer(CheckInResponse.newBuilder().setRole(Role.ROLE_STANDBY));
+        cli.with("COORDINATOR_SITE", "fra");
+
+        cli.run("check-in", "orders", "app-1");
+        cli.run("check-in", "orders", "app-1", "--label", "site=ams");
+
+        assertThat(node.requests(CheckInRequest.class))
+                .extracting(request -> request.getLabelsMap().get("site"))
+                .containsExactly("fra", "ams");
+        assertThat(cli.with("COORDINATOR_SITE", "f r a")
+                        .run("check-in", "orders", "app-1")
+                        .status())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void aFullClusterSaysWhatItHasNotStored() {
+        answer(CheckInResponse.newBuilder().setRole(Role.ROLE_STANDBY).setBudgetNotice("the cluster is full"));
+
+        assertThat(cli.run("check-in", "orders", "app-1").out()).contains("the cluster is full");
+    }
+
+    @Test
     void aDrainingPrimaryIsAskedToStop() {
         answer(CheckInResponse.newBuilder()
                 .setRole(Role.ROLE_DRAINING)

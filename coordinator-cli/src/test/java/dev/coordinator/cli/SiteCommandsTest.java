@@ -45,6 +45,14 @@ class SiteCommandsTest {
     }
 
     @Test
+    void aDrainOfASiteWarnsOfItsOtherSpelling() {
+        pools.addInSites("billing", "fra1", "FRA2", "ams1");
+
+        assertThat(cli.run("drain", "--label", "site=fra", "--dry-run").err())
+                .contains("The sites FRA and fra are probably one place");
+    }
+
+    @Test
     void thePreferenceIsStoredBeforeThePrimariesMoveToTheBestInstancesOfTheSite() {
         pools.addInSites("billing", "fra1", "ams1", "ams2");
         pools.instance("billing", "ams2").setPriority(1);

@@ -7,6 +7,7 @@ import dev.coordinator.cli.command.RequesterOptions;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.fleet.PoolStep.StepResult;
 import dev.coordinator.cli.text.Formats;
+import dev.coordinator.common.text.SiteName;
 import dev.coordinator.common.text.SpellingSuggestion;
 import dev.coordinator.v1.HoldJobsRequest;
 import dev.coordinator.v1.Instance;
@@ -169,6 +170,7 @@ abstract class FleetCommand extends CliCommand {
             return ExitStatus.NOT_FOUND.code();
         }
         warnOfMissingLabels(pools);
+        warnOfSpellings(pools);
         boolean hasWarned = warnBeforePlan(workers);
         List<PoolStep> plan = plan(workers, pools, Set.of());
         FleetReport report = new FleetReport(context, label(), instancesHeading(), pools);
@@ -299,6 +301,22 @@ abstract class FleetCommand extends CliCommand {
         if (!unlabelled.isEmpty()) {
             context.printError("The label " + label() + " is missing on " + Formats.count(unlabelled.size(), "instance")
                     + ", such as " + unlabelled.get(0) + ". They count for no " + label() + ".");
+        }
+    }
+
+    /** Labels are matched exactly, so a drain of {@code fra} leaves the instances of {@code FRA} where they are. */
+    private void warnOfSpellings(List<PoolMembers> pools) {
+        if (!label().equals(SiteName.LABEL)) {
+            return;
+        }
+        Map<String, String> firstSpellings = new TreeMap<>(SiteName.SAME_PLACE);
+        for (String site :
+                PoolMembers.hosts(instances(pools).filter(Instance::getLive).toList(), label())) {
+            String first = firstSpellings.putIfAbsent(site, site);
+            if (first != null) {
+                context.printError("The sites " + first + " and " + site + " are probably one place, but this command"
+                        + " treats them as two. Use one spelling in COORDINATOR_SITE.");
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import dev.coordinator.cli.command.UnsignedLongConverter;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.KeyValueList;
 import dev.coordinator.cli.text.Style;
+import dev.coordinator.client.internal.OwnSite;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
@@ -50,8 +51,8 @@ public final class CheckInCommand extends CliCommand {
 
     @Override
     public Integer call() {
-        CheckInRequest request =
-                report.request().setPool(pool).setInstanceId(instance).build();
+        CheckInRequest request = OwnSite.labelled(
+                report.request().setPool(pool).setInstanceId(instance).build(), context.site());
         CheckInResponse response =
                 context.withCluster(cluster -> cluster.writeOnce(LeaseServiceGrpc.getCheckInMethod(), request));
         context.printResult(response, describe(response).lines(context.layout()));
@@ -86,6 +87,7 @@ public final class CheckInCommand extends CliCommand {
         list.add("Primary", response.hasPrimary() ? primary(response.getPrimary()) : "none")
                 .add("Next in line", String.join(", ", response.getNextInLineList()))
                 .add("Paused", response.getPaused() ? "yes, by an operator" : "", Style.WARNING);
+        list.add("Not stored", response.getBudgetNotice(), Style.WARNING);
         if (response.hasSupersededBy()) {
             list.add("Superseded by", successor(response), Style.BAD);
         }

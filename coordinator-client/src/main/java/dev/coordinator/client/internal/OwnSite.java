@@ -1,5 +1,6 @@
 package dev.coordinator.client.internal;
 
+import dev.coordinator.v1.CheckInRequest;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -14,7 +15,17 @@ public final class OwnSite {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,63}");
 
+    /** A node rejects a check-in with more. */
+    private static final int MAX_LABELS = 16;
+
     private OwnSite() {}
+
+    /** Returns the check-in with the label of this site, unless it names a site or has no room for another label. */
+    public static CheckInRequest labelled(CheckInRequest checkIn, Optional<String> site) {
+        return site.isEmpty() || checkIn.containsLabels(LABEL) || checkIn.getLabelsCount() >= MAX_LABELS
+                ? checkIn
+                : checkIn.toBuilder().putLabels(LABEL, site.get()).build();
+    }
 
     /**
      * Returns the site of the variable, or else that of the file.

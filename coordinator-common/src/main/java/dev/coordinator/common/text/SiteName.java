@@ -42,6 +42,10 @@ public record SiteName(String value) implements Comparable<SiteName> {
         return isValid(text) ? Optional.of(new SiteName(text)) : Optional.empty();
     }
 
+    public boolean isSamePlace(SiteName other) {
+        return SAME_PLACE.compare(value, other.value) == 0;
+    }
+
     @Override
     public int compareTo(SiteName other) {
         return value.compareTo(other.value);

@@ -35,7 +35,8 @@ public record QuorumForecast(QuorumOutlook outlook, List<NodeId> survivors, Opti
     /** Forecast for the loss of all nodes in a site. A node that names no site may or may not be among them. */
     public static QuorumForecast without(SiteName site, LinkMatrix links, Optional<NodeId> leader) {
         List<NodeId> survivors = links.voters().stream()
-                .filter(node -> links.runs(node) && !links.siteOf(node).equals(Optional.of(site)))
+                .filter(node -> links.runs(node)
+                        && links.siteOf(node).filter(site::isSamePlace).isEmpty())
                 .filter(node -> links.abilityOf(node) != VotingAbility.DATA_LOST)
                 .toList();
         List<NodeId> elsewhere = survivors.stream()

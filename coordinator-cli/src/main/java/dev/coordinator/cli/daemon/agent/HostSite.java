@@ -1,6 +1,6 @@
 package dev.coordinator.cli.daemon.agent;
 
-import dev.coordinator.common.text.SiteName;
+import dev.coordinator.client.internal.OwnSite;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.SessionRequest;
 import io.grpc.CallOptions;
@@ -23,9 +23,6 @@ import java.util.Optional;
  * <p>It intercepts the calls that the agent serves, and those that it makes for programs written for Cycle.
  */
 record HostSite(Optional<String> name) implements ServerInterceptor, ClientInterceptor {
-
-    /** A node rejects a check-in with more. */
-    private static final int MAX_LABELS = 16;
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -50,22 +47,14 @@ record HostSite(Optional<String> name) implements ServerInterceptor, ClientInter
 
     @SuppressWarnings("unchecked") // Each message is replaced by one of its own class.
     private <Q> Q labelled(Q message) {
-        if (message instanceof CheckInRequest checkIn && lacksSite(checkIn)) {
-            return (Q) withSite(checkIn);
+        if (message instanceof CheckInRequest checkIn) {
+            return (Q) OwnSite.labelled(checkIn, name);
         }
-        if (message instanceof SessionRequest request && request.hasCheckIn() && lacksSite(request.getCheckIn())) {
+        if (message instanceof SessionRequest request && request.hasCheckIn() && name.isPresent()) {
             return (Q) request.toBuilder()
-                    .setCheckIn(withSite(request.getCheckIn()))
+                    .setCheckIn(OwnSite.labelled(request.getCheckIn(), name))
                     .build();
         }
         return message;
-    }
-
-    private boolean lacksSite(CheckInRequest checkIn) {
-        return name.isPresent() && !checkIn.containsLabels(SiteName.LABEL) && checkIn.getLabelsCount() < MAX_LABELS;
-    }
-
-    private CheckInRequest withSite(CheckInRequest checkIn) {
-        return checkIn.toBuilder().putLabels(SiteName.LABEL, name.orElseThrow()).build();
     }
 }

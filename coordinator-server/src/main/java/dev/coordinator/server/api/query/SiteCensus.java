@@ -15,25 +15,32 @@ import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.v1.ListSitesResponse;
 import dev.coordinator.v1.Site;
 import dev.coordinator.v1.SiteQuorum;
-import java.util.HashSet;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
-/** Count of nodes, instances and primaries by site, and of the pools that depend on a single site. */
+/**
+ * Count of nodes, instances and primaries by site, and of the pools that depend on a single site. Names that differ only
+ * in case are one site, which is shown as its first node or instance spells it.
+ */
 public final class SiteCensus implements PoolScanner.PoolVisitor {
 
     /** Of sites without nodes. Any instance may name a new one. */
     static final int MAX_OTHER_SITES = 100;
 
     private static final int MAX_NAMES = 10;
+    private static final int MAX_SPELLINGS = 3;
+    private static final Comparator<SiteName> BY_PLACE = Comparator.comparing(SiteName::value, SiteName.SAME_PLACE);
 
     private final LinkMatrix links;
-    private final Map<SiteName, CountedSite> withNodes = new TreeMap<>();
-    private final NavigableMap<SiteName, CountedSite> others = new TreeMap<>();
+    private final Map<SiteName, CountedSite> withNodes = new TreeMap<>(BY_PLACE);
+    private final NavigableMap<SiteName, CountedSite> others = new TreeMap<>(BY_PLACE);
     private final CountedSite unlabeled = new CountedSite();
     private boolean isTruncated;
     private int pools;
@@ -43,6 +50,15 @@ public final class SiteCensus implements PoolScanner.PoolVisitor {
 
         /** Pools whose only candidates outside this site name no site. */
         private int unknownPools;
+
+        private final Set<String> spellings = new LinkedHashSet<>();
+
+        private CountedSite spelled(SiteName name) {
+            if (spellings.size() < MAX_SPELLINGS) {
+                spellings.add(name.value());
+            }
+            return this;
+        }
     }
 
     public SiteCensus(LinkMatrix links) {
@@ -51,6 +67,7 @@ public final class SiteCensus implements PoolScanner.PoolVisitor {
             links.siteOf(node)
                     .ifPresent(name -> withNodes
                             .computeIfAbsent(name, first -> new CountedSite())
+                            .spelled(name)
                             .site
                             .addNodeIds(node.value()));
         }
@@ -87,7 +104,7 @@ public final class SiteCensus implements PoolScanner.PoolVisitor {
 
     @Override
     public void visit(PoolView pool, List<InstanceView> instances) {
-        Set<SiteName> candidateSites = new HashSet<>();
+        Set<SiteName> candidateSites = new TreeSet<>(BY_PLACE);
         boolean hasUnlabeledCandidate = false;
         for (InstanceView instance : instances) {
             boolean isPrimary = instance.role() == Role.PRIMARY || instance.role() == Role.DRAINING;
@@ -132,14 +149,14 @@ public final class SiteCensus implements PoolScanner.PoolVisitor {
     private CountedSite tally(SiteName name) {
         CountedSite tally = withNodes.get(name);
         if (tally != null) {
-            return tally;
+            return tally.spelled(name);
         }
         tally = others.computeIfAbsent(name, first -> new CountedSite());
         if (others.size() > MAX_OTHER_SITES) {
             others.pollLastEntry();
             isTruncated = true;
         }
-        return tally;
+        return tally.spelled(name);
     }
 
     /** Creates what the metrics need of a site. */
@@ -186,6 +203,8 @@ public final class SiteCensus implements PoolScanner.PoolVisitor {
                 });
         forecast.roundTrip().ifPresent(time -> site.setQuorumRoundTripUs(Math.max(1, time.toNanos() / 1_000)));
         site.setSurvives(site.getQuorum() == SiteQuorum.SITE_QUORUM_KEPT && site.getPoolsWithStandby() == pools);
-        return site.setVerdict(SiteVerdict.of(site, forecast, links)).build();
+        List<String> otherSpellings = tally.spellings.stream().skip(1).toList();
+        return site.setVerdict(SiteVerdict.of(site, otherSpellings, forecast, links))
+                .build();
     }
 }

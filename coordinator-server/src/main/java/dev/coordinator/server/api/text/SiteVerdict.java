@@ -1,6 +1,7 @@
 package dev.coordinator.server.api.text;
 
 import dev.coordinator.common.text.DurationText;
+import dev.coordinator.common.text.SiteName;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.link.LinkMatrix;
 import dev.coordinator.server.link.LinkState.VotingAbility;
@@ -12,6 +13,8 @@ import dev.coordinator.v1.SiteOrBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** What the loss of a site would mean, in one sentence for people, with the remedy. */
 public final class SiteVerdict {
@@ -30,8 +33,13 @@ public final class SiteVerdict {
         this.links = links;
     }
 
-    /** Returns the verdict for a site whose pools have been counted. */
-    public static Finding of(SiteOrBuilder site, QuorumForecast forecast, LinkMatrix links) {
+    /**
+     * Returns the verdict for a site whose pools have been counted.
+     *
+     * @param otherSpellings names that differ from that of the site only in case
+     */
+    public static Finding of(
+            SiteOrBuilder site, List<String> otherSpellings, QuorumForecast forecast, LinkMatrix links) {
         SiteVerdict verdict = new SiteVerdict(site, forecast, links);
         if (forecast.outlook() == QuorumOutlook.KEPT) {
             verdict.describeKeptQuorum();
@@ -39,6 +47,7 @@ public final class SiteVerdict {
             verdict.describeLostQuorum();
         }
         verdict.describePools();
+        verdict.describeSpellings(otherSpellings);
         return NodeFindings.finding(
                 verdict.severity(),
                 "site-loss",
@@ -168,6 +177,14 @@ public final class SiteVerdict {
         }
     }
 
+    private void describeSpellings(List<String> others) {
+        if (!others.isEmpty()) {
+            parts.add(site.getName() + " is also spelled " + list(others));
+            remedy(
+                    "use one spelling in node.site and COORDINATOR_SITE, because preferences and drains match it exactly");
+        }
+    }
+
     private void remedy(String text) {
         if (!remedies.contains(text)) {
             remedies.add(text);
@@ -175,12 +192,9 @@ public final class SiteVerdict {
     }
 
     private List<String> sitesOf(List<NodeId> nodes) {
-        return nodes.stream()
-                .flatMap(node -> links.siteOf(node).stream())
-                .distinct()
-                .sorted()
-                .map(Object::toString)
-                .toList();
+        Set<String> places = new TreeSet<>(SiteName.SAME_PLACE);
+        nodes.forEach(node -> links.siteOf(node).ifPresent(name -> places.add(name.value())));
+        return List.copyOf(places);
     }
 
     private static List<String> names(List<NodeId> nodes) {

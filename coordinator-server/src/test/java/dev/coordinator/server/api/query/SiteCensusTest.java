@@ -136,6 +136,23 @@ final class SiteCensusTest {
     }
 
     @Test
+    void nodesThatSpellOneSiteDifferentlyAreLostTogether() {
+        assertThat(verdicts(new LinkedNodes("fra", "FRA", "ams")))
+                .containsExactly(
+                        "INFO without ams: fra keeps a quorum (1.0ms)",
+                        "WARNING without fra: no quorum, because 1 of 3 voters remains; fra is also spelled FRA");
+    }
+
+    @Test
+    void instanceThatSpellsTheSiteDifferentlyIsNoStandby() throws IOException {
+        try (TestNode node = TestNode.start()) {
+            checkIn(node, "orders", "AMS", "Ams");
+
+            assertThat(survivesLossOfAms(node)).isFalse();
+        }
+    }
+
+    @Test
     void standbyThatDoubtsItsStartDoesNotCount() throws IOException {
         try (TestNode node = TestNode.start()) {
             node.log.finalizeUpgrade();
