@@ -222,4 +222,18 @@ class ClusterTest extends ThreeNodeTestCase {
             golden.check(0, cli.run("cluster", "finalize-upgrade"));
         }
     }
+
+    @Test
+    void finalizeUpgradeFailsUnderALeaderThatIsOlderThanAnotherNode() {
+        answer(one, status("n1", NodeRole.NODE_ROLE_FOLLOWER).setNewestRulesVersion(5));
+        answer(two, status("n2", NodeRole.NODE_ROLE_LEADER).setNewestRulesVersion(4));
+        two.answers(
+                ClusterUpgradeServiceGrpc.getFinalizeUpgradeMethod(),
+                question -> FinalizeUpgradeResponse.newBuilder()
+                        .setPreviousRulesVersion(4)
+                        .setRulesVersion(4)
+                        .build());
+
+        golden.check(1, cli.run("cluster", "finalize-upgrade"));
+    }
 }

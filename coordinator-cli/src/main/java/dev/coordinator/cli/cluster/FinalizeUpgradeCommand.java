@@ -1,8 +1,11 @@
 package dev.coordinator.cli.cluster;
 
+import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
 import dev.coordinator.v1.FinalizeUpgradeRequest;
 import dev.coordinator.v1.FinalizeUpgradeResponse;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -23,20 +26,52 @@ public final class FinalizeUpgradeCommand extends ClusterOperation {
 
     @Override
     public Integer call() {
-        FinalizeUpgradeResponse response = new ClusterAdminClient(context)
-                .callLeader(
-                        ClusterUpgradeServiceGrpc.getFinalizeUpgradeMethod(),
-                        FinalizeUpgradeRequest.newBuilder()
-                                .setRequestedBy(requester.requestedBy(context))
-                                .setComment(requester.comment())
-                                .build());
+        ClusterAdminClient admin = new ClusterAdminClient(context);
+        ClusterStatus status = admin.initialStatus();
+        FinalizeUpgradeResponse response = admin.callLeader(
+                status,
+                ClusterUpgradeServiceGrpc.getFinalizeUpgradeMethod(),
+                FinalizeUpgradeRequest.newBuilder()
+                        .setRequestedBy(requester.requestedBy(context))
+                        .setComment(requester.comment())
+                        .build());
         int version = response.getRulesVersion();
+        // The leader activates the newest version that it knows itself.
+        String ahead = names(
+                status,
+                node -> node.status()
+                        .filter(own -> own.getNewestRulesVersion() > version)
+                        .isPresent());
+        String unfinished = "The upgrade is not finished: the leader supports no later rules version than " + version
+                + ", unlike " + ahead + ". Upgrade all nodes, and run this command again.";
+        if (response.getPreviousRulesVersion() != version) {
+            context.printResult(
+                    response,
+                    "Rules version " + version
+                            + " is active. Nodes of older releases can no longer run in this cluster."
+                            + (ahead.isEmpty() ? "" : " " + unfinished));
+            return ExitStatus.OK.code();
+        }
+        if (!ahead.isEmpty()) {
+            context.printIfJson(response);
+            context.printError(unfinished);
+            return ExitStatus.FAILED.code();
+        }
+        String silent = names(status, node -> node.status().isEmpty());
         context.printResult(
                 response,
-                response.getPreviousRulesVersion() == version
+                silent.isEmpty()
                         ? "Nothing to do: rules version " + version + " is active already."
-                        : "Rules version " + version
-                                + " is active. Nodes of older releases can no longer run in this cluster.");
-        return 0;
+                        : "Rules version " + version + " is active already. The release of " + silent
+                                + " is unknown, because there was no response.");
+        return ExitStatus.OK.code();
+    }
+
+    private static String names(ClusterStatus status, Predicate<NodeView> condition) {
+        return status.nodes().stream()
+                .filter(node -> node.listed().isPresent())
+                .filter(condition)
+                .map(NodeView::name)
+                .collect(Collectors.joining(", "));
     }
 }
