@@ -87,6 +87,7 @@ final class ClockRulesTest {
                         "ServerCommand",
                         "CoordinatorNode",
                         "ServerCdsWarmup",
+                        "ClassArchiveWriter",
                         "LogQueue",
                         "PeerRpcFactory",
                         "ProcessEnvironment",

@@ -1,6 +1,7 @@
 package dev.coordinator.common.launch;
 
 import com.sun.management.OperatingSystemMXBean;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
@@ -37,7 +38,9 @@ public final class ClassArchiveWriter {
         Path archive = Path.of(arguments[1]);
         try {
             if (arguments[2].equals("automatic")) {
+                ClassArchiveCache.makeRoomFor(archive, Time.system().instant());
                 requireRoom(archive.resolveSibling(""));
+                ClassArchiveCache.recordJars(archive, System.getProperty("java.class.path"));
             }
             write(arguments[0], archive);
         } catch (IOException failed) {
