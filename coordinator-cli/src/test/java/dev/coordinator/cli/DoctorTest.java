@@ -6,17 +6,22 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.cli.doctor.DoctorCommand;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.Consistency;
+import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.ListInstancesResponse;
 import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeRole;
+import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
+import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.StatusResponse;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -67,6 +72,32 @@ class DoctorTest {
                 .startsWith("{ \"problems\": \"1\", \"warnings\": \"")
                 .contains("\"findings\": [{ \"level\": \"problem\", \"check\": \"primary\", \"where\": \"pool"
                         + " billing\",");
+    }
+
+    @Test
+    void aProblemIsFoundBehindMorePoolsWithWarningsThanTheReportLists() {
+        answer("n1");
+        Pool warned = Pool.newBuilder()
+                .setName("a")
+                .addFindings(Finding.newBuilder().setCheck("successor").setSeverity(Severity.SEVERITY_WARNING))
+                .build();
+        node.answers(
+                PoolServiceGrpc.getListPoolsMethod(),
+                question -> question.getPageToken().isEmpty() && question.getPageSize() > 1
+                        ? ListPoolsResponse.newBuilder()
+                                .addAllPools(Collections.nCopies(DoctorCommand.MAX_LISTED_POOLS + 2, warned))
+                                .setNextPageToken("a")
+                                .build()
+                        : ListPoolsResponse.newBuilder()
+                                .addPools(Samples.VACANT)
+                                .build());
+
+        Result result = cli.run("doctor", "--observe", "1ms");
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.out())
+                .contains("problem  pool billing", "so 2 of them are not listed")
+                .doesNotContain("ok       pools");
     }
 
     @Test

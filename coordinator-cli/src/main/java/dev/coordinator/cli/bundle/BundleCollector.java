@@ -122,7 +122,7 @@ final class BundleCollector {
             return;
         }
         List<Pool> pools = data.pools().pools();
-        if (pools.size() > MAX_POOLS || data.pools().truncated()) {
+        if (data.pools().checked() > Math.min(MAX_POOLS, pools.size())) {
             contents.omit("pools.json: only the first " + Math.min(MAX_POOLS, pools.size()) + " pools are included");
         }
         contents.add(

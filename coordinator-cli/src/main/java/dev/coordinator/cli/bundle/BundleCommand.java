@@ -1,6 +1,7 @@
 package dev.coordinator.cli.bundle;
 
 import dev.coordinator.cli.command.CliCommand;
+import dev.coordinator.cli.command.ConnectionAdvice;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.OutputTarget;
 import dev.coordinator.cli.command.UsageException;
@@ -89,12 +90,18 @@ public final class BundleCommand extends CliCommand {
         addHostsFiles(contents);
         contents.add("version.txt", "Versions of coordctl, Java and the operating system.", versions());
         context.printNotice("Inspecting the cluster for " + SPAN.toSeconds() + "s ...");
+        InspectionData data;
         try (ClusterClient cluster = context.clusterClient()) {
-            InspectionData data = new ClusterInspector(cluster, SPAN, DoctorCommand.MAX_POOLS)
+            data = new ClusterInspector(cluster, SPAN, DoctorCommand.MAX_LISTED_POOLS)
                     .inspect(context.version(), context.endpointsSource());
             new BundleCollector(cluster, contents).collect(data);
         }
-        return write(file, contents, now).code();
+        ExitStatus status = write(file, contents, now);
+        if (data.quorum().responding() == 0) {
+            context.printError("No node responded, so the bundle has no status, metrics or pools.");
+            ConnectionAdvice.print(context);
+        }
+        return status.code();
     }
 
     private ExitStatus write(OutputTarget file, BundleContents contents, Instant now) {

@@ -6,6 +6,7 @@ import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.GetPoolRequest;
+import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Reader for diagnosis, which also works without a quorum. It tries a linearizable read on one node after another. If
@@ -41,13 +44,30 @@ public record FallbackReader(
     public record NodeRead<A>(
             Optional<A> response, boolean notFound, String node, Endpoint endpoint, boolean isStale, String errors) {}
 
-    /** Only the first page needs a quorum: the others come from the same node, which has applied as much by then. */
     public NodeRead<ListPoolsResponse> listPools(String prefix, int limit) {
-        return read((node, consistency) -> PoolQueries.listPools(prefix, PAGE_SIZE, limit, page -> {
-            page.setConsistency(page.getPageToken().isEmpty() ? consistency : Consistency.CONSISTENCY_STALE);
-            return cluster.callNode(node, PoolServiceGrpc.getListPoolsMethod(), page.build(), timeout)
-                    .orThrow();
-        }));
+        return read((node, consistency) ->
+                PoolQueries.listPools(prefix, PAGE_SIZE, limit, page -> readPage(node, consistency, page)));
+    }
+
+    /** Gives all pools to a collector, one page at a time. Each attempt begins with a new collector. */
+    public <C extends Consumer<Pool>> NodeRead<C> scanPools(Supplier<C> newCollector) {
+        return read((node, consistency) -> {
+            C collector = newCollector.get();
+            ListPoolsRequest.Builder request = ListPoolsRequest.newBuilder().setPageSize(PAGE_SIZE);
+            do {
+                ListPoolsResponse page = readPage(node, consistency, request);
+                page.getPoolsList().forEach(collector);
+                request.setPageToken(page.getNextPageToken());
+            } while (!request.getPageToken().isEmpty());
+            return collector;
+        });
+    }
+
+    /** Only the first page needs a quorum: the others come from the same node, which has applied as much by then. */
+    private ListPoolsResponse readPage(Endpoint node, Consistency consistency, ListPoolsRequest.Builder page) {
+        page.setConsistency(page.getPageToken().isEmpty() ? consistency : Consistency.CONSISTENCY_STALE);
+        return cluster.callNode(node, PoolServiceGrpc.getListPoolsMethod(), page.build(), timeout)
+                .orThrow();
     }
 
     public NodeRead<Pool> getPool(String name) {

@@ -62,12 +62,14 @@ public final class ErrorReporter {
             context.printError("No node responded (endpoints from " + context.endpointsSource() + ").");
             printAttempts(failure.attempts());
             context.printDiagnostic("Check --ca, --cert and --key, and the endpoints; see docs/operate/tls.md.");
+            ConnectionAdvice.print(context);
         } else {
             context.printError("No node responded (endpoints from " + context.endpointsSource() + ").");
             printAttempts(failure.attempts());
             context.printDiagnostic(
                     "Check that the nodes are running, and that --endpoints HOST:PORT,... or COORDCTL_ENDPOINTS"
                             + " names them.");
+            ConnectionAdvice.print(context);
         }
         return ExitStatus.UNAVAILABLE;
     }
@@ -193,8 +195,8 @@ public final class ErrorReporter {
                 Optional.of("'coordctl cluster status' shows the state of each node.");
             case "UNKNOWN_NODE" -> Optional.of("'coordctl status' lists the nodes.");
             case "NO_CREDENTIAL" ->
-                Optional.of("Authenticate with --token-file FILE, COORDCTL_TOKEN_FILE or token-file in a profile, or"
-                        + " with --cert and --key.");
+                Optional.of("Authenticate with a connection file (--connection FILE), with --token-file FILE,"
+                        + " COORDCTL_TOKEN_FILE or token-file in a profile, or with --cert and --key.");
             case "BAD_CREDENTIAL", "CREDENTIAL_EXPIRED" ->
                 Optional.of("Create another token with 'coordctl token', and add its hash to the nodes' access file"
                         + " (api.access).");

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class ResolvedOptions {
 
     private static final OptionValue DEFAULT_ENDPOINTS =
-            new OptionValue("localhost:" + Endpoint.DEFAULT_PORT, "the default");
+            new OptionValue("localhost:" + Endpoint.DEFAULT_PORT, ConnectionAdvice.DEFAULT_SOURCE);
     private static final OptionValue DEFAULT_TIMEOUT = new OptionValue("5s", "the default");
     private static final OptionValue DEFAULT_OUTPUT = new OptionValue("table", "the default");
 

@@ -10,11 +10,9 @@ import dev.coordinator.cli.doctor.ClockRateProbe.ClockRateMeasurement;
 import dev.coordinator.cli.doctor.InspectionData.PoolReadResult;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.Consistency;
-import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.ListSitesRequest;
 import dev.coordinator.v1.ListSitesResponse;
 import dev.coordinator.v1.OverviewServiceGrpc;
-import dev.coordinator.v1.Site;
 import dev.coordinator.v1.StatusResponse;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,7 +35,7 @@ public final class ClusterInspector {
      * Sends nothing yet.
      *
      * @param span minimum duration; a longer one compares clock rates more precisely
-     * @param maxPools maximum number of pools to read
+     * @param maxPools maximum number of pools to keep of each severity; all are read
      */
     public ClusterInspector(ClusterClient cluster, Duration span, int maxPools) {
         this.cluster = cluster;
@@ -84,11 +82,11 @@ public final class ClusterInspector {
     }
 
     /** Asks the node that knows the most links first. The read is stale, because it matters most without a quorum. */
-    private List<Site> readSites(ClusterStatus status) {
+    private ListSitesResponse readSites(ClusterStatus status) {
         List<NodeView> nodes = status.nodes();
         if (nodes.stream().allMatch(node -> node.site().isEmpty())
                 || QuorumStatus.of(nodes).unreadableReason().isPresent()) {
-            return List.of();
+            return ListSitesResponse.getDefaultInstance();
         }
         ListSitesRequest request = ListSitesRequest.newBuilder()
                 .setConsistency(Consistency.CONSISTENCY_STALE)
@@ -107,10 +105,10 @@ public final class ClusterInspector {
                                     endpoint, OverviewServiceGrpc.getListSitesMethod(), request, cluster.timeout())
                             .response());
             if (response.isPresent()) {
-                return response.get().getSitesList();
+                return response.get();
             }
         }
-        return List.of();
+        return ListSitesResponse.getDefaultInstance();
     }
 
     private PoolReadResult readPools(ClusterStatus status) {
@@ -120,11 +118,10 @@ public final class ClusterInspector {
         }
         List<String> nodes =
                 quorum.hasQuorum() ? List.copyOf(status.endpointsByNode().keySet()) : List.of();
-        NodeRead<ListPoolsResponse> read =
-                new FallbackReader(cluster, status, nodes, cluster.timeout(), () -> {}).listPools("", maxPools);
+        NodeRead<PoolSelection> read = new FallbackReader(cluster, status, nodes, cluster.timeout(), () -> {})
+                .scanPools(() -> new PoolSelection(maxPools));
         return read.response()
-                .map(all -> new PoolReadResult(
-                        all.getPoolsList(), !all.getNextPageToken().isEmpty(), read.isStale() ? read.node() : "", ""))
+                .map(selection -> selection.result(read.isStale() ? read.node() : ""))
                 .orElseGet(() -> PoolReadResult.failed(read.errors()));
     }
 }

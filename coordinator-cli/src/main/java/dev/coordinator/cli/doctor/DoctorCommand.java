@@ -25,8 +25,8 @@ import picocli.CommandLine.Option;
         })
 public final class DoctorCommand extends CliCommand {
 
-    /** Maximum number of pools that are read; in a larger cluster the first by name. */
-    public static final int MAX_POOLS = 10_000;
+    /** All pools are checked. The report lists so many with problems, and as many with warnings. */
+    public static final int MAX_LISTED_POOLS = 10_000;
 
     private static final Duration MAX_OBSERVE = Duration.ofMinutes(5);
 
@@ -40,7 +40,7 @@ public final class DoctorCommand extends CliCommand {
     @Override
     public Integer call() {
         CommonOptions.requireRange("--observe", observe, Duration.ZERO, MAX_OBSERVE);
-        InspectionData data = context.withCluster(cluster -> new ClusterInspector(cluster, observe, MAX_POOLS)
+        InspectionData data = context.withCluster(cluster -> new ClusterInspector(cluster, observe, MAX_LISTED_POOLS)
                 .inspect(context.version(), context.endpointsSource()));
         DoctorReport report = DoctorReport.of(data);
         context.printResult(report.json(), report.lines(context.layout()));

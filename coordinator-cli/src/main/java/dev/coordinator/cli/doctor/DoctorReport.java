@@ -39,14 +39,14 @@ public record DoctorReport(List<CheckFinding> entries) {
             new DoctorCheck("same-log", NodeChecks::divergedLogs),
             new DoctorCheck("elections", NodeChecks::elections),
             new DoctorCheck("membership", NodeChecks::membership),
-            new DoctorCheck("lag", NodeChecks::lag),
+            new DoctorCheck("lag", ofAllNodes(NodeChecks::lag)),
             new DoctorCheck("clock-rate", ClockRateProbe::rate),
-            new DoctorCheck("versions", NodeChecks::versions),
+            new DoctorCheck("versions", ofAllNodes(NodeChecks::versions)),
             new DoctorCheck("versions", NodeChecks::olderReleases),
             new DoctorCheck("change", HostChecks::membership),
-            new DoctorCheck("disk-latency", HostChecks::diskLatency),
+            new DoctorCheck("disk-latency", ofAllNodes(HostChecks::diskLatency)),
             new DoctorCheck("wall-clock", HostChecks::wallClocks),
-            new DoctorCheck("certificates", HostChecks::expiry),
+            new DoctorCheck("certificates", ofAllNodes(HostChecks::expiry)),
             new DoctorCheck("access", AccessChecks::sameRules),
             new DoctorCheck("pools-readable", PoolChecks::readability));
 
@@ -55,6 +55,12 @@ public record DoctorReport(List<CheckFinding> entries) {
 
     public DoctorReport {
         entries = List.copyOf(entries);
+    }
+
+    /** Returns a check that says ok only if every node has responded. A node that hasn't is a problem of its own. */
+    private static Function<InspectionData, Stream<Finding>> ofAllNodes(
+            Function<InspectionData, Stream<Finding>> check) {
+        return data -> check.apply(data).filter(finding -> finding.severity() != Severity.OK || !data.missesNode());
     }
 
     public static DoctorReport of(InspectionData data) {

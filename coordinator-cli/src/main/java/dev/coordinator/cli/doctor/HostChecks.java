@@ -5,7 +5,9 @@ import dev.coordinator.cli.cluster.ClusterWarnings;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.doctor.DoctorReport.CheckFinding;
 import dev.coordinator.common.text.DurationText;
+import dev.coordinator.common.text.TypicalLatency;
 import dev.coordinator.v1.ListenerCertificate;
+import dev.coordinator.v1.LogWrites;
 import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.StatusResponse;
 import java.time.Instant;
@@ -39,7 +41,7 @@ final class HostChecks {
         };
     }
 
-    /** The slowest disk, if none is slow. */
+    /** The slowest disk, if none is slow. It is shown by the figure that its node has judged. */
     static Stream<Finding> diskLatency(InspectionData data) {
         return has(data, "disk-latency")
                 ? Stream.empty()
@@ -47,14 +49,22 @@ final class HostChecks {
                         .respondingNodes()
                         .filter(status -> status.getLogWrites().getCount() > 0)
                         .max(Comparator.comparingLong(
-                                status -> status.getLogWrites().getP99Us()))
-                        .map(slowest -> Finding.ok(
-                                Finding.CLUSTER,
-                                "p99 disk write latency in the last minute: "
-                                        + DurationText.ofMicros(
-                                                slowest.getLogWrites().getP99Us())
-                                        + " on the slowest node, " + slowest.getNodeId()))
+                                status -> latencyOf(status).micros()))
+                        .map(HostChecks::describeSlowestDisk)
                         .stream();
+    }
+
+    private static TypicalLatency latencyOf(StatusResponse node) {
+        LogWrites writes = node.getLogWrites();
+        return TypicalLatency.of(writes.getCount(), writes.getMedianUs(), writes.getP99Us());
+    }
+
+    private static Finding describeSlowestDisk(StatusResponse node) {
+        TypicalLatency latency = latencyOf(node);
+        return Finding.ok(
+                Finding.CLUSTER,
+                latency.statistic() + " disk write latency in the last minute: "
+                        + DurationText.ofMicros(latency.micros()) + " on the slowest node, " + node.getNodeId());
     }
 
     /** The first certificate to expire, if no node has reported one. Nodes of older releases report none. */

@@ -4,9 +4,9 @@ import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
 import dev.coordinator.cli.doctor.ClockRateProbe.ClockRateMeasurement;
 import dev.coordinator.cli.doctor.InspectionData.PoolReadResult;
+import dev.coordinator.v1.ListSitesResponse;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.Pool;
-import dev.coordinator.v1.Site;
 import dev.coordinator.v1.StatusResponse;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,12 +37,11 @@ public record InspectionData(
         Duration elapsed,
         Optional<ClockRateMeasurement> clock,
         PoolReadResult pools,
-        List<Site> sites) {
+        ListSitesResponse sites) {
 
     public InspectionData {
         earlier = List.copyOf(earlier);
         later = List.copyOf(later);
-        sites = List.copyOf(sites);
     }
 
     /** The quorum status, from the second status of the nodes. */
@@ -58,6 +57,11 @@ public record InspectionData(
     /** The second status of all nodes of the cluster that responded. */
     Stream<StatusResponse> respondingMembers() {
         return later.stream().filter(node -> !node.isOutsideCluster()).flatMap(node -> node.status().stream());
+    }
+
+    /** Whether a node of the cluster has not responded. */
+    boolean missesNode() {
+        return later.stream().anyMatch(node -> node.status().isEmpty() && !node.isUnknownEndpoint());
     }
 
     Optional<StatusResponse> earlierStatus(StatusResponse node) {
@@ -80,19 +84,20 @@ public record InspectionData(
     /**
      * Result of reading the pools.
      *
-     * @param pools sorted by name; empty if none could be read
-     * @param truncated whether there are more than were read
+     * @param pools the first ones of each severity, sorted by name; empty if none could be read
+     * @param checked number of pools that were read
+     * @param unlisted number of pools that need attention, and are missing in {@code pools}
      * @param staleSource the node whose possibly outdated data was read without a quorum; otherwise empty
      * @param error why the pools couldn't be read; empty if they could
      */
-    public record PoolReadResult(List<Pool> pools, boolean truncated, String staleSource, String error) {
+    public record PoolReadResult(List<Pool> pools, int checked, int unlisted, String staleSource, String error) {
 
         public PoolReadResult {
             pools = List.copyOf(pools);
         }
 
         static PoolReadResult failed(String problem) {
-            return new PoolReadResult(List.of(), false, "", problem);
+            return new PoolReadResult(List.of(), 0, 0, "", problem);
         }
     }
 }

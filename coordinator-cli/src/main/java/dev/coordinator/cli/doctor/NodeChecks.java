@@ -3,6 +3,7 @@ package dev.coordinator.cli.doctor;
 import dev.coordinator.cli.cluster.LinkTable;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
+import dev.coordinator.cli.command.ConnectionAdvice;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Node;
@@ -33,7 +34,10 @@ final class NodeChecks {
             Finding nothing = Finding.problem(
                     Finding.CLUSTER,
                     "no node responds; the endpoints are from " + data.endpointsSource(),
-                    "check the endpoints (coordctl --endpoints HOST:PORT,... doctor), or start the nodes");
+                    ConnectionAdvice.of(data.endpointsSource())
+                                    .map(advice -> advice + "; otherwise ")
+                                    .orElse("")
+                            + "check the endpoints (coordctl --endpoints HOST:PORT,... doctor), or start the nodes");
             return Stream.concat(Stream.of(nothing), silent.stream().map(node -> unreachable(node, links)));
         }
         Stream<Finding> unreachable = silent.stream().map(node -> unreachable(node, links));
@@ -328,8 +332,7 @@ final class NodeChecks {
                 .toList();
         return late.isEmpty()
                 ? Stream.of(Finding.ok(
-                        Finding.CLUSTER,
-                        "every responding node has applied what was committed " + rough(data) + " earlier"))
+                        Finding.CLUSTER, "every node has applied what was committed " + rough(data) + " earlier"))
                 : late.stream();
     }
 

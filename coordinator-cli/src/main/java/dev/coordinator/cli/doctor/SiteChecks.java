@@ -67,13 +67,19 @@ final class SiteChecks {
                         node,
                         "names no site, although other nodes do",
                         "set node.site in its configuration, and restart it"));
-        Stream<Finding> verdicts = data.sites().isEmpty()
+        Stream<Finding> verdicts = data.sites().getSitesCount() == 0
                 ? Stream.of(Finding.warning(
                         Finding.CLUSTER,
                         "no node has answered what the loss of a site would mean",
                         "run coordctl doctor again"))
-                : data.sites().stream().filter(Site::hasVerdict).map(SiteChecks::verdict);
-        return Stream.concat(unnamed, verdicts);
+                : data.sites().getSitesList().stream().filter(Site::hasVerdict).map(SiteChecks::verdict);
+        Stream<Finding> unchecked = data.sites().getTruncated()
+                ? Stream.of(Finding.warning(
+                        Finding.CLUSTER,
+                        "instances name too many sites, so the loss of some was not checked",
+                        "set COORDINATOR_SITE to the data centre, not the host; coordctl site lists the first ones"))
+                : Stream.empty();
+        return Stream.of(unnamed, verdicts, unchecked).flatMap(findings -> findings);
     }
 
     private static Finding verdict(Site site) {

@@ -14,6 +14,7 @@ import dev.coordinator.cli.doctor.ClockRateProbe.ClockRateMeasurement;
 import dev.coordinator.cli.doctor.Finding.Severity;
 import dev.coordinator.cli.doctor.InspectionData.PoolReadResult;
 import dev.coordinator.cli.text.TextLayout;
+import dev.coordinator.v1.ListSitesResponse;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeLink;
 import dev.coordinator.v1.NodeRole;
@@ -39,7 +40,7 @@ class DoctorChecksTest {
     private List<NodeView> earlier = nodes(status("n1"), status("n2"), status("n3"));
     private List<NodeView> later = earlier;
     private final List<Pool> pools = new ArrayList<>(List.of(Samples.HELD));
-    private final List<Site> sites = new ArrayList<>();
+    private final ListSitesResponse.Builder sites = ListSitesResponse.newBuilder();
     private Optional<ClockRateMeasurement> clock = Optional.empty();
 
     @Test
@@ -129,7 +130,7 @@ class DoctorChecksTest {
         StatusResponse.Builder named = status("n1");
         named.getNodesBuilder(0).setSite("fra");
         later = nodes(named, status("n2"), status("n3"));
-        sites.add(Site.newBuilder()
+        sites.addSites(Site.newBuilder()
                 .setName("fra")
                 .setVerdict(dev.coordinator.v1.Finding.newBuilder()
                         .setSeverity(dev.coordinator.v1.Severity.SEVERITY_PROBLEM)
@@ -374,11 +375,68 @@ class DoctorChecksTest {
     @Test
     void poolsReadWithoutAQuorumAreAWarningAndUnreadableOnesAProblem() {
         assertFindings(
-                DoctorReport.of(inspectionData(new PoolReadResult(pools, false, "n1", ""))),
+                DoctorReport.of(inspectionData(new PoolReadResult(pools, pools.size(), 0, "n1", ""))),
                 "warning pools-readable pools");
         assertFindings(
                 DoctorReport.of(inspectionData(PoolReadResult.failed("n1 connection lost"))),
                 "problem pools-readable pools");
+    }
+
+    @Test
+    void poolsThatTheCallerMayNotReadAreAWarning() {
+        earlier = nodes(
+                status("n1").setPools(40),
+                status("n2").setPools(40),
+                status("n3").setPools(40));
+        later = earlier;
+
+        assertFindings("warning pools-readable pools");
+    }
+
+    @Test
+    void sitesBeyondTheLimitOfTheNodesAreAWarning() {
+        StatusResponse.Builder named = status("n1");
+        named.getNodesBuilderList().forEach(node -> node.setSite("fra"));
+        later = nodes(named, named.clone().setNodeId("n2"), named.clone().setNodeId("n3"));
+        sites.setTruncated(true).addSitesBuilder().setName("fra");
+
+        assertThat(SiteChecks.siteLoss(inspectionData(PoolReadResult.failed("unread"))))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.message()).contains("the loss of some was not checked"));
+    }
+
+    @Test
+    void checksOfAllNodesAreNotOkWhileOneDoesNotRespond() {
+        assertThat(report().entries())
+                .extracting(DoctorReport.CheckFinding::check)
+                .contains("versions", "lag");
+
+        later = nodes(status("n1"), status("n2"), silent("n3", "connection refused"));
+
+        assertThat(report().entries())
+                .extracting(DoctorReport.CheckFinding::check)
+                .contains("reachability")
+                .doesNotContain("versions", "lag");
+    }
+
+    @Test
+    void withoutEndpointsTheRemedyIsAConnectionFile() {
+        List<NodeView> none = List.of();
+        InspectionData data = new InspectionData(
+                NOON,
+                "1.2.3",
+                "the default",
+                none,
+                none,
+                Duration.ZERO,
+                Duration.ZERO,
+                Optional.empty(),
+                PoolReadResult.failed("unread"),
+                sites.build());
+
+        assertThat(NodeChecks.reachability(data))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.remedy()).contains("--connection DIR/admin.connection"));
     }
 
     private static Optional<ClockRateMeasurement> clock(long clusterMillis) {
@@ -403,7 +461,7 @@ class DoctorChecksTest {
     }
 
     private DoctorReport report() {
-        return DoctorReport.of(inspectionData(new PoolReadResult(pools, false, "", "")));
+        return DoctorReport.of(inspectionData(new PoolReadResult(pools, pools.size(), 0, "", "")));
     }
 
     private InspectionData inspectionData(PoolReadResult reading) {
@@ -417,6 +475,6 @@ class DoctorChecksTest {
                 Duration.ofSeconds(2),
                 clock,
                 reading,
-                sites);
+                sites.build());
     }
 }

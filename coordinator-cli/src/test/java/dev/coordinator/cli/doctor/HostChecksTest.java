@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.doctor.Finding.Severity;
 import dev.coordinator.cli.doctor.InspectionData.PoolReadResult;
+import dev.coordinator.v1.ListSitesResponse;
 import dev.coordinator.v1.LogWrites;
 import dev.coordinator.v1.StatusResponse;
 import java.time.Duration;
@@ -30,6 +31,19 @@ final class HostChecksTest {
                 .isEmpty();
     }
 
+    @Test
+    void aDiskWithFewWritesIsShownByTheMedianThatItsNodeJudges() {
+        LogWrites few = writes(304_000, 304_000).toBuilder()
+                .setCount(12)
+                .setMedianUs(900)
+                .build();
+
+        assertThat(HostChecks.diskLatency(disks(few)))
+                .singleElement()
+                .satisfies(finding ->
+                        assertThat(finding.message()).startsWith("median").doesNotContain("304"));
+    }
+
     private static LogWrites writes(long p99Micros, long maxMicros) {
         return LogWrites.newBuilder()
                 .setCount(900)
@@ -48,7 +62,7 @@ final class HostChecksTest {
                                 .build(),
                         "h:1"))
                 .toList();
-        PoolReadResult noPools = new PoolReadResult(List.of(), false, "", "");
+        PoolReadResult noPools = new PoolReadResult(List.of(), 0, 0, "", "");
         return new InspectionData(
                 Instant.EPOCH,
                 "1.2.3",
@@ -59,6 +73,6 @@ final class HostChecksTest {
                 Duration.ofSeconds(2),
                 Optional.empty(),
                 noPools,
-                List.of());
+                ListSitesResponse.getDefaultInstance());
     }
 }
