@@ -123,10 +123,8 @@ final class OutageLogTest {
             node.script = request -> Optional.of(Scenario.primary(7, 600_000).toBuilder()
                     .setBudgetNotice("full at 2")
                     .build());
-            await().until(() -> {
-                client.advance(Duration.ofSeconds(5));
-                return billing.isPrimary();
-            });
+            node.nudge(MEMBER.pool(), MEMBER.instanceId());
+            await().until(billing::isPrimary);
             flushLog();
 
             assertThat(logged)
