@@ -361,6 +361,19 @@ groups:
             A node that can't write its log stops. Free space; never delete the data directory. See
             docs/operate/troubleshoot.md#a-node-has-stopped.
 
+      - alert: CoordinatorDiskFull
+        # Less than 5 % and 1 GiB are free, or the last tenth will be used up within an hour.
+        expr: >-
+          coordinator_disk_free_bytes / (coordinator_disk_bytes > 0) < 0.05 and coordinator_disk_free_bytes < 2 ^ 30
+          or coordinator_disk_free_bytes / (coordinator_disk_bytes > 0) < 0.1
+          and predict_linear(coordinator_disk_free_bytes[30m], 3600) < 0
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }}: only {{ $value | humanizePercentage }} of the disk is free"
+          description: >-
+            The disk is about to be full: it has less than 5 % and 1 GiB, or its last tenth will be used up within an hour.
+
       - alert: CoordinatorSnapshotsFail
         expr: increase(coordinator_snapshots_total{result="failed"}[1h]) > 0
         labels: {severity: ticket}
@@ -390,6 +403,20 @@ groups:
           description: >-
             When it expires, new connections fail. coordctl doctor says whether it is the node's own, an intermediate or an
             authority. Replace the files; no restart is needed. See docs/operate/tls.md#rotate.
+
+      - alert: CoordinatorCertificateExpires
+        # A short-lived certificate counts only in the last quarter of its warning.
+        expr: >-
+          coordinator_certificate_end_timestamp_seconds - time() < 7 * 86400
+          unless coordinator_certificate_end_timestamp_seconds - time()
+          > (coordinator_certificate_end_timestamp_seconds - coordinator_certificate_warning_timestamp_seconds) / 4
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }}: a certificate of {{ $labels.listener }} ends in {{ $value | humanizeDuration }}"
+          description: >-
+            The certificate is about to expire, or has expired. Renew it now, or remove it if it is an unused authority. See
+            docs/operate/tls.md#rotate.
 
       - alert: CoordinatorCertificateFailing
         expr: coordinator_certificate_failing == 1
@@ -471,3 +498,62 @@ groups:
           description: >-
             The receiver rejected them or was away for too long. event=webhook-dead-letter names each. The receiver
             gets a "missed" event and should read the current state.
+
+  - name: coordinator-memory
+    rules:
+      - alert: CoordinatorStateGrows
+        expr: max by (job) (coordinator_state_needed_bytes / (coordinator_state_budget_bytes > 0)) >= 0.7 < 0.85
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.job }}: the state needs {{ $value | humanizePercentage }} of its budget"
+          description: >-
+            Delete pools that are no longer needed, or raise -Xmx on all nodes. See docs/operate/sizing.md#the-budget-of-the-state.
+
+      - alert: CoordinatorStateFull
+        expr: max by (job) (coordinator_state_needed_bytes / (coordinator_state_budget_bytes > 0)) >= 0.85
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.job }}: the state needs {{ $value | humanizePercentage }} of its budget"
+          description: >-
+            From 90 % on, the cluster may refuse new pools and additional instances. Existing ones continue. Delete pools that are no
+            longer needed, or raise -Xmx on all nodes. See docs/operate/sizing.md#the-budget-of-the-state.
+
+      - alert: CoordinatorHeapFills
+        expr: coordinator_heap_retained_ratio >= 0.8 < 0.9
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The heap of {{ $labels.instance }} is {{ $value | humanizePercentage }} full after garbage collection"
+          description: >-
+            Connections and the state use most of it. Raise -Xmx on all nodes, and restart one after the other. See docs/operate/sizing.md.
+
+      - alert: CoordinatorHeapFull
+        expr: coordinator_heap_retained_ratio >= 0.9
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "The heap of {{ $labels.instance }} is {{ $value | humanizePercentage }} full after garbage collection"
+          description: >-
+            The node is about to run out of memory, and the others hold the same state. Raise -Xmx on all nodes, and restart one after
+            the other. See docs/operate/sizing.md.
+
+      - alert: CoordinatorLimitReached
+        expr: sum by (job, limit) (increase(coordinator_limit_reached_total{limit!~"state|session_instances"}[10m])) > 0
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.job }} keeps refusing requests at the limit {{ $labels.limit }}"
+          description: >-
+            The errors that the callers receive name the limit and the value. See docs/reference/limits.md.
+
+      - alert: CoordinatorInstancesRefused
+        expr: sum by (job, limit) (increase(coordinator_limit_reached_total{limit=~"state|session_instances"}[3m])) > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.job }} keeps refusing instances at the limit {{ $labels.limit }}"
+          description: >-
+            The cluster, a pool or the session of an agent is full, so an application may have no primary. coordctl doctor names a full
+            cluster or pool. See docs/reference/limits.md.

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -44,6 +45,10 @@ public final class HistoryCommand extends CliCommand {
     private static final int MAX_CHANGES = 1000;
     private static final int MAX_GRANTS_KEPT = 64;
     private static final int MAX_CHANGES_KEPT = 128;
+    private static final Set<ChangeKind> JOB_EVENTS = Set.of(
+            ChangeKind.CHANGE_KIND_JOB_FAILED,
+            ChangeKind.CHANGE_KIND_JOB_INTERRUPTED,
+            ChangeKind.CHANGE_KIND_JOB_MISSED);
 
     @Parameters(paramLabel = "POOL", arity = "0..1", description = "The pool. Default: all pools.")
     @Nullable
@@ -71,6 +76,9 @@ public final class HistoryCommand extends CliCommand {
     @Nullable
     private Integer latest;
 
+    @Option(names = "--no-jobs", description = "With POOL: leave out the failed, interrupted and missed runs of jobs.")
+    private boolean skipsJobs;
+
     @Mixin
     private final EventReport events = new EventReport();
 
@@ -83,6 +91,9 @@ public final class HistoryCommand extends CliCommand {
         Optional<Instant> to = time("--until", until);
         if (from.isPresent() && to.isPresent() && to.get().isBefore(from.get())) {
             throw new UsageException("--until " + until + " is before --since " + since + ".");
+        }
+        if (pool == null && skipsJobs) {
+            throw new UsageException("--no-jobs works only with POOL.");
         }
         if (pool == null) {
             events.print(context, from, to, Optional.ofNullable(latest), read.consistency());
@@ -101,10 +112,11 @@ public final class HistoryCommand extends CliCommand {
                 PoolServiceGrpc.getGetHistoryMethod(),
                 GetHistoryRequest.newBuilder()
                         .setPool(pool)
-                        .setLimit(latest == null || to.isPresent() ? 0 : latest)
+                        .setLimit(latest == null || to.isPresent() || skipsJobs ? 0 : latest)
                         .setConsistency(read.consistency())
                         .build());
         List<Change> inRange = response.getChangesList().stream()
+                .filter(change -> !skipsJobs || !JOB_EVENTS.contains(change.getKind()))
                 .filter(change -> isSince(change, from))
                 .filter(change -> to.isEmpty() || !isSince(change, to.get().plusSeconds(1)))
                 .toList();

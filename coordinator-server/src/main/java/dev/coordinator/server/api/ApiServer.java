@@ -163,6 +163,7 @@ public final class ApiServer {
                                 settings.clusterId(), new CheckInJitter(new SplittableRandom(settings.jitterSeed()))),
                         new FencingTokenIssuer(state.signingContext().signer(), time),
                         changes.nudges(),
+                        state.stateReader(),
                         authInterceptor,
                         meter,
                         time),
@@ -294,6 +295,11 @@ public final class ApiServer {
                 grpc.connections(),
                 http.map(HttpServer::connections).orElse(0),
                 memoryQuota.reservedBytes());
+    }
+
+    /** Frees what sessions remember of dead instances. To be called every second. */
+    public void tidySessions() {
+        leases.tick();
     }
 
     /** Samples the activity of this node, and reports it to the others. To be called every second. */

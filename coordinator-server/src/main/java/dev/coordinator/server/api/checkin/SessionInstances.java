@@ -10,22 +10,32 @@ import dev.coordinator.time.Time;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Instances that one session checks in for, up to a limit. Belongs to the session's event loop. */
+/**
+ * Instances that one session checks in for, up to a limit. Belongs to the session's event loop.
+ *
+ * <p>An instance that dies doesn't leave, so {@link DepartureSearch} finds those that the session may forget. A live
+ * instance always keeps its handle.
+ */
 final class SessionInstances {
+    /** So many instances are remembered even if other sessions have used up the node's memory. */
+    private static final int GUARANTEED_INSTANCES = 4;
 
     private final NudgeDispatcher nudges;
     private final NudgeListener session;
     private final int maxInstances;
+    private final SessionMemory memory;
     private final Time time;
     private final Map<InstanceKey, SessionInstance> instances = new HashMap<>();
     private final LongObjectMap<SessionInstance> byHandle = new LongObjectHashMap<>();
 
-    SessionInstances(NudgeDispatcher nudges, NudgeListener session, int max, Time time) {
+    SessionInstances(NudgeDispatcher nudges, NudgeListener session, int max, SessionMemory memory, Time time) {
+        this.memory = memory;
         this.time = time;
         this.nudges = nudges;
         this.session = session;
@@ -38,13 +48,45 @@ final class SessionInstances {
 
     /** Makes room for an instance before its check-in; false: the limit is reached. */
     boolean reserve(InstanceKey key) {
-        return getOrAdd(key) != null;
+        // If only the node's memory is used up, the instance is served without a handle and nudges.
+        return getOrAdd(key) != null || instances.size() < maxInstances;
+    }
+
+    /** Whether this instance is new, while the session or the node's memory has little room for new ones. */
+    boolean lacksRoomSoon(InstanceKey key) {
+        return (instances.size() >= maxInstances - maxInstances / 4 || memory.isFull()) && !instances.containsKey(key);
+    }
+
+    /** Returns the instances that have missed several check-ins. They may still be live. */
+    List<InstanceKey> silent() {
+        long now = time.nanoTime();
+        return instances.values().stream()
+                .filter(instance -> instance.isSilent(now))
+                .map(SessionInstance::key)
+                .toList();
+    }
+
+    /** Forgets an instance that was not live after this log entry, unless it has checked in with a later one. */
+    void departed(InstanceKey key, long logIndex) {
+        SessionInstance instance = instances.get(key);
+        if (instance != null && instance.answeredLogIndex <= logIndex) {
+            forget(instance);
+        }
+    }
+
+    private void forget(SessionInstance instance) {
+        instances.remove(instance.key());
+        memory.release(instance.key());
+        byHandle.remove(instance.handle());
+        nudges.unsubscribe(instance.key(), instance.subscription());
     }
 
     private @Nullable SessionInstance getOrAdd(InstanceKey key) {
         SessionInstance instance = instances.get(key);
-        if (instance == null && instances.size() < maxInstances) {
+        boolean hasMemory = instances.size() < GUARANTEED_INSTANCES || !memory.isFull();
+        if (instance == null && instances.size() < maxInstances && hasMemory) {
             instance = new SessionInstance(key);
+            memory.acquire(key);
             instances.put(key, instance);
         }
         return instance;
@@ -56,25 +98,27 @@ final class SessionInstances {
     }
 
     /**
-     * Records a successful check-in. An instance above the limit gets no nudges, and its handle is not accepted, so it
-     * must always send full check-ins.
+     * Records a successful check-in. An instance above the limit gets no nudges, and must always send full check-ins.
      *
      * @param handle 0: none
      * @param next when the next check-in is due
+     * @return whether the session accepts the handle
      */
-    void checkedIn(InstanceKey key, long handle, long logIndex, NextCheckIn next) {
+    boolean checkedIn(InstanceKey key, long handle, long logIndex, NextCheckIn next) {
         SessionInstance instance = byHandle.get(handle);
         if (instance == null) {
             instance = getOrAdd(key);
             if (instance == null) {
-                return;
+                return false;
             }
             assignHandle(instance, handle);
         }
         instance.checkInAnswered(time.nanoTime(), next);
+        instance.answeredLogIndex = logIndex;
         if (!instance.isSubscribed()) {
             subscribe(instance, logIndex);
         }
+        return true;
     }
 
     /** A new subscriber may receive a nudge at once, which may exceed the session's backlog and end the session. */
@@ -124,7 +168,7 @@ final class SessionInstances {
     void checkInRejected(InstanceKey key) {
         SessionInstance instance = instances.get(key);
         if (instance != null && instance.handle() == 0 && !instance.isSubscribed()) {
-            instances.remove(key);
+            forget(instance);
         }
     }
 
@@ -157,14 +201,13 @@ final class SessionInstances {
         SessionInstance instance = instances.get(key);
         if (instance != null
                 && (ended.isBare() || instance.incarnationBits == 0 || instance.incarnationBits == ended.bits())) {
-            instances.remove(key);
-            byHandle.remove(instance.handle());
-            nudges.unsubscribe(key, instance.subscription());
+            forget(instance);
         }
     }
 
     void clear() {
         instances.values().forEach(instance -> nudges.unsubscribe(instance.key(), instance.subscription()));
+        instances.keySet().forEach(memory::release);
         instances.clear();
         byHandle.clear();
     }
@@ -183,6 +226,11 @@ final class SessionInstances {
 
         private static final double LATEST_FACTOR = 1.2;
 
+        /** An instance is silent after this many of its intervals, as in a default TTL, and at least after some seconds. */
+        private static final int INTERVALS_UNTIL_SILENT = 4;
+
+        private static final long MIN_SILENCE_MILLIS = 10_000;
+
         private final InstanceKey key;
         private long handle;
         private long incarnationBits;
@@ -190,7 +238,11 @@ final class SessionInstances {
         private @Nullable Object permissionsVersion;
         private NudgeDispatcher.@Nullable NudgeSubscription subscription;
         private long answeredNanos;
+        private long answeredLogIndex;
         private long expectedIntervalNanos;
+
+        /** 0: it has had no response yet. */
+        private int silentAfterMillis;
 
         SessionInstance(InstanceKey key) {
             this.key = key;
@@ -228,7 +280,12 @@ final class SessionInstances {
         void checkInAnswered(long nowNanos, NextCheckIn next) {
             boolean isSeldom = !next.exact() && next.millis() >= LONG_INTERVAL_MILLIS;
             answeredNanos = nowNanos;
+            silentAfterMillis = (int) Math.max(MIN_SILENCE_MILLIS, INTERVALS_UNTIL_SILENT * next.millis());
             expectedIntervalNanos = isSeldom ? TimeUnit.MILLISECONDS.toNanos(next.millis()) : 0;
+        }
+
+        boolean isSilent(long nowNanos) {
+            return silentAfterMillis > 0 && nowNanos - answeredNanos > TimeUnit.MILLISECONDS.toNanos(silentAfterMillis);
         }
 
         /** Records that the cluster or the client is waiting for the next check-in. */
