@@ -271,10 +271,12 @@ final class CheckInProcessor {
 
     /**
      * A full cluster must not cost an instance its lease, so it applies the check-in with the labels and the info that it
-     * has. If even the reserve has no room for a longer address, it stores none: the old one would be wrong.
+     * has. If even the reserve has no room for a longer address, it stores none: the old one would be wrong. For the
+     * same reason, it drops a site or a host that has changed.
      */
     private InstanceAttributes attributesWithoutGrowth(Instance instance, Command.CheckIn checkIn) {
-        InstanceAttributes kept = checkIn.attributes().withDetailsOf(instance.attributes());
+        InstanceAttributes kept =
+                checkIn.attributes().withDetailsOf(instance.attributes().withoutOtherPlaceThan(checkIn.attributes()));
         long moreBytes = StateSize.of(kept) - StateSize.of(instance.attributes());
         if (budget.refusalOfReserve(instance.pool(), PoolShare.NO_ACCOUNT, moreBytes)
                 .isEmpty()) {

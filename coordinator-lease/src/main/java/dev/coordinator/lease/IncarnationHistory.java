@@ -3,6 +3,7 @@ package dev.coordinator.lease;
 import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Incarnations of one instance: the current one, the superseded ones, which never become current again, and those that
@@ -139,15 +140,24 @@ final class IncarnationHistory {
                 + challengedIncarnations.size();
     }
 
-    /** Forgets the challenges, and all but the latest earlier incarnations. */
-    void forgetAllBut(int kept) {
-        superseded = latest(superseded, kept);
-        replaced = latest(replaced, kept);
+    /**
+     * Forgets the challenges, and all but the latest earlier incarnations.
+     *
+     * @param holder is among those that are kept, because it could otherwise return and continue its lease
+     */
+    void forgetAllBut(int kept, IncarnationId holder) {
+        superseded = latest(superseded, kept, holder::equals);
+        replaced = latest(replaced, kept, each -> each.incarnation().equals(holder));
         challengedIncarnations = List.of();
     }
 
-    private static <T> List<T> latest(List<T> all, int count) {
-        return List.copyOf(all.subList(Math.max(0, all.size() - count), all.size()));
+    private static <T> List<T> latest(List<T> all, int count, Predicate<T> isHolder) {
+        List<T> kept = new ArrayList<>(all.subList(Math.max(0, all.size() - count), all.size()));
+        all.subList(0, all.size() - kept.size()).stream()
+                .filter(isHolder)
+                .findFirst()
+                .ifPresent(holder -> kept.set(0, holder));
+        return List.copyOf(kept);
     }
 
     /** Marks incarnations as superseded, because the current one reported them as dead. */

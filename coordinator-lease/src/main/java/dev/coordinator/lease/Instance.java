@@ -21,6 +21,9 @@ final class Instance {
     /** An earlier eviction of an instance is remembered only as a superseded incarnation. */
     static final int INCARNATIONS_KEPT_AFTER_EVICTION = 16;
 
+    /** The one that was replaced last, and one that still holds the lease. */
+    private static final int INCARNATIONS_KEPT = 2;
+
     private final Pool pool;
     private final InstanceId id;
     private final IncarnationHistory incarnationHistory = new IncarnationHistory();
@@ -282,17 +285,22 @@ final class Instance {
     }
 
     /**
-     * Forgets its losses, its duplicate and its older incarnations. One of these that returned would have to prove that it
-     * is alive, and would not inherit a lease.
+     * Forgets its losses, its duplicate and its older incarnations, except one that holds the lease. A forgotten one that
+     * returned would have to prove that it is alive, like a new process.
      */
     void forgetPast() {
-        incarnationHistory.forgetAllBut(keptIncarnations());
+        IncarnationId holder = pool.held()
+                .map(LeaseState.Held::grant)
+                .filter(grant -> grant.primary().equals(id))
+                .map(grant -> grant.incarnation())
+                .orElse(IncarnationId.BARE);
+        incarnationHistory.forgetAllBut(keptIncarnations(), holder);
         lossHistory = LossHistory.NONE;
         duplicateId = Optional.empty();
     }
 
     private int keptIncarnations() {
-        return eviction.isPresent() ? INCARNATIONS_KEPT_AFTER_EVICTION : 1;
+        return eviction.isPresent() ? INCARNATIONS_KEPT_AFTER_EVICTION : INCARNATIONS_KEPT;
     }
 
     void setHandle(RenewalHandle newRenewalHandle) {

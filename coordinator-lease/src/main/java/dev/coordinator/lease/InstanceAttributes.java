@@ -2,6 +2,8 @@ package dev.coordinator.lease;
 
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -72,6 +74,17 @@ public record InstanceAttributes(
     InstanceAttributes withDetailsOf(InstanceAttributes other) {
         return new InstanceAttributes(
                 electable, unelectableReason, priority, address, other.labels, other.info, leaseTtlMillis);
+    }
+
+    /** Without the labels that say where it runs, unless they are the same in the other attributes. */
+    InstanceAttributes withoutOtherPlaceThan(InstanceAttributes other) {
+        SortedMap<String, String> kept = new TreeMap<>(labels);
+        for (String key : List.of(SitePreference.LABEL, "host")) {
+            if (!Objects.equals(labels.get(key), other.labels.get(key))) {
+                kept.remove(key);
+            }
+        }
+        return withLabels(kept);
     }
 
     /** Opaque bytes that an instance reports, for operators and tools. */

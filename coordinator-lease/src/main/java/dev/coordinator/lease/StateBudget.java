@@ -20,7 +20,7 @@ public record StateBudget(long bytes, long excessBytes) {
 
     /**
      * Returns the budget that a node with this heap can bear. The state may reach a quarter more than its budget, and
-     * exists twice while a node writes or receives a snapshot.
+     * partly exists twice while a node writes a snapshot or a backup.
      */
     public static long bytesForHeap(long heapBytes) {
         return Math.min(MAX_BYTES, Math.max(heapBytes / 8, (heapBytes - HEAP_WITHOUT_STATE_BYTES) / 3));

@@ -97,6 +97,55 @@ final class StateBudgetTest {
     }
 
     @Test
+    void anInstanceWhoseLabelsAreNotStoredKeepsNoFormerSite() {
+        setBudget(BUDGET);
+        apply(checkIn(
+                "orders",
+                "a",
+                InstanceAttributes.DEFAULT.withLabels(new TreeMap<>(Map.of("site", "fra", "host", "h1"))),
+                GREEDY));
+        fill("shard", GREEDY);
+        Map<String, String> moved = Map.of("site", "ams", "host", "h1", "text", "x".repeat(9_000));
+
+        apply(checkIn("orders", "a", InstanceAttributes.DEFAULT.withLabels(new TreeMap<>(moved)), GREEDY));
+
+        assertThat(instances("orders").get(0).attributes().labels()).isEqualTo(Map.of("host", "h1"));
+    }
+
+    @Test
+    void aReplacedProcessThatHoldsTheLeaseIsNeverForgotten() {
+        setBudget(BUDGET);
+        assertThat(role(apply(fromProcess(1, 0)))).isEqualTo(Role.PRIMARY);
+        for (long process = 2; process < 10; process++) {
+            apply(fromProcess(process, ((CheckInResult) apply(fromProcess(process, 0))).nonce()));
+        }
+        Pool pool = Pool.from(machine.snapshot().pools().get(0));
+        Instance instance = pool.instances().get(0);
+
+        instance.forgetPast();
+
+        assertThat(instance.incarnationHistory().superseded())
+                .containsExactly(new IncarnationId(1), new IncarnationId(8));
+        assertThat(instance.incarnationHistory().advanceReplaced(new IncarnationId(1), ++seq))
+                .isTrue();
+        assertThat(instance.pastBytes()).isZero();
+    }
+
+    private Command fromProcess(long incarnation, long nonce) {
+        return new Command.CheckIn(
+                new PoolName("orders"),
+                new InstanceId("a"),
+                new IncarnationId(incarnation),
+                List.of(),
+                nonce,
+                ++seq,
+                LARGE,
+                ReportedEpoch.UNSPECIFIED,
+                false,
+                true);
+    }
+
+    @Test
     void aFullClusterRefusesNewCheckpointsOfAPrimaryButNotAnOperatorsRequest() {
         setBudget(BUDGET);
         apply(checkIn("orders", "a", LARGE, GREEDY));
