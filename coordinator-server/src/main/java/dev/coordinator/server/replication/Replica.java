@@ -189,6 +189,7 @@ public final class Replica implements ReplicatedStateMachine {
 
     @Override
     public void installSnapshot(long index, InputStream snapshot) throws IOException {
+        discardState();
         SnapshotCodec.RestoredSnapshot<LeaseStateMachine> restored =
                 SnapshotCodec.read(snapshot, LeaseStateMachine::from, LeaseStateMachine::restore);
         stateLock.lock();
@@ -203,6 +204,20 @@ public final class Replica implements ReplicatedStateMachine {
         }
         listeners.forEach(
                 listener -> listener.stateReplaced(index, restored.state().time()));
+    }
+
+    /**
+     * Two full states would not fit into the heap. Until the snapshot is read, reads fail as on a node that has no state
+     * yet; if it can't be read, the node stops.
+     */
+    private void discardState() {
+        stateLock.lock();
+        try {
+            machine = new LeaseStateMachine();
+            appliedIndex.advanceTo(0);
+        } finally {
+            stateLock.unlock();
+        }
     }
 
     @Override

@@ -12,6 +12,8 @@ import dev.coordinator.server.replication.codec.ForwardResponseCodec;
 import dev.coordinator.server.replication.codec.PeerMessage.ForwardResponse;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -109,6 +111,34 @@ final class ReplicaReaderTest {
 
         assertThat(read.calls).containsExactly(0);
         assertThat(read.logIndex).isEqualTo(7);
+    }
+
+    @Test
+    void theOldStateIsGoneWhileASnapshotIsReadAndNoReadSeesAnEmptyOne() throws IOException {
+        PipelineFixture node = PipelineFixture.leading();
+        node.submit(PipelineFixture.checkIn("p", "a"));
+        node.log.commitAll(node.replica);
+        Read read = new Read();
+        InputStream snapshot = new SequenceInputStream(
+                new InputStream() {
+                    @Override
+                    public int read(byte[] into, int from, int count) {
+                        return read();
+                    }
+
+                    @Override
+                    public int read() {
+                        reads(node).readStale(LeaseStateMachine::pools, read);
+                        queryExecutor.drain();
+                        return -1;
+                    }
+                },
+                new ByteArrayInputStream(node.snapshot()));
+
+        node.replica.installSnapshot(7, snapshot);
+
+        assertThat(read.calls).containsExactly(CommandFailure.NO_LEADER);
+        assertThat(node.replica.query(LeaseStateMachine::pools).result()).isOne();
     }
 
     @Test

@@ -223,18 +223,17 @@ final class ReplicaTest {
     }
 
     @Test
-    void damagedSnapshotLeavesTheStateUnchanged() throws IOException {
+    void nothingOfADamagedSnapshotIsShown() throws IOException {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
         pipelineFixture.submit(PipelineFixture.checkIn("p", "a"));
         pipelineFixture.log.commitAll(pipelineFixture.replica);
-        byte[] before = pipelineFixture.snapshot();
-        byte[] damaged = before.clone();
+        byte[] damaged = pipelineFixture.snapshot();
         damaged[damaged.length / 2] ^= 1;
 
         assertThatExceptionOfType(DecodingException.class)
                 .isThrownBy(() -> pipelineFixture.replica.installSnapshot(99, new ByteArrayInputStream(damaged)));
 
-        assertThat(pipelineFixture.snapshot()).isEqualTo(before);
+        assertThat(pipelineFixture.replica.query(LeaseStateMachine::pools)).isEqualTo(new Replica.QueryResult<>(0, 0));
         assertThat(pipelineFixture.replaced).isEmpty();
     }
 
