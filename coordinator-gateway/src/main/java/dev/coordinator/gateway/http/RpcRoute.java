@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.coordinator.gateway.http.Route.PathTemplate;
+import dev.coordinator.v1.BackupServiceGrpc;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckpointServiceGrpc;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
@@ -55,6 +56,7 @@ record RpcRoute(
             CheckpointServiceGrpc.getServiceDescriptor(),
             PolicyServiceGrpc.getServiceDescriptor(),
             SetupServiceGrpc.getServiceDescriptor(),
+            BackupServiceGrpc.getServiceDescriptor(),
             JobServiceGrpc.getServiceDescriptor(),
             OverviewServiceGrpc.getServiceDescriptor(),
             EventServiceGrpc.getServiceDescriptor(),

@@ -5,12 +5,12 @@ import dev.coordinator.common.text.RevokedTokens;
 import dev.coordinator.server.auth.ListedCaller;
 import dev.coordinator.server.auth.TokenRevocations;
 import dev.coordinator.server.config.NodeConfiguration;
-import dev.coordinator.v1.BackupTokens;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,10 +86,10 @@ public final class RevocationStore {
     }
 
     /** Like {@link #filesToJoin}, for a node of a restored cluster. */
-    public static Map<String, String> filesToRestore(BackupTokens backup) {
-        return backup.getRevokedCount() == 0
+    public static Map<String, String> filesToRestore(KnownTokens backup) {
+        return backup.revoked().ids().isEmpty()
                 ? Map.of()
-                : Map.of(FILE, text(new TokenRevocations(new RevokedTokens(backup.getRevokedList()), true)));
+                : Map.of(FILE, text(new TokenRevocations(backup.revoked(), true)));
     }
 
     private static String text(TokenRevocations revocations) {
@@ -103,16 +103,16 @@ public final class RevocationStore {
     }
 
     /** What a backup says about tokens. Never blocks. */
-    public BackupTokens forBackup() {
+    public KnownTokens forBackup() {
         RevokedTokens revoked = includingAccessFile();
-        BackupTokens.Builder tokens = BackupTokens.newBuilder().addAllRevoked(revoked.ids());
+        Map<String, String> callers = new HashMap<>();
         for (ListedCaller caller : ListedCaller.allIn(installed.revision() > 0 ? installed.rules() : "")) {
             caller.tokenIds().stream()
                     .sorted()
-                    .filter(id -> !revoked.contains(id) && tokens.getCallersCount() < MAX_CALLERS_IN_BACKUP)
-                    .forEach(id -> tokens.putCallers(id, caller.name()));
+                    .filter(id -> !revoked.contains(id) && callers.size() < MAX_CALLERS_IN_BACKUP)
+                    .forEach(id -> callers.put(id, caller.name()));
         }
-        return tokens.build();
+        return new KnownTokens(revoked, callers);
     }
 
     void add(Collection<String> ids) {

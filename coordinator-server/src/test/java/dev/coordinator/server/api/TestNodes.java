@@ -23,8 +23,8 @@ import dev.coordinator.server.membership.VoterConfiguration.VoterView;
 import dev.coordinator.server.replication.LogChecksumHistory;
 import dev.coordinator.server.replication.UpdateCallback;
 import dev.coordinator.server.replication.WriteLatency;
+import dev.coordinator.server.revision.KnownTokens;
 import dev.coordinator.server.tls.ListenerTls.CertificateStatus;
-import dev.coordinator.v1.BackupTokens;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -84,7 +84,7 @@ public final class TestNodes implements VoterConfiguration, LocalNode {
                         why -> {},
                         log.time),
                 List::of,
-                new BackupContext(BackupTokens::getDefaultInstance, lastBackup));
+                new BackupContext(() -> KnownTokens.NONE, lastBackup));
     }
 
     @Override

@@ -60,7 +60,7 @@ public final class AccessFileTarget implements FuzzTarget {
         CallerCredentials nothing =
                 new CallerCredentials(Optional.empty(), PresentedCertificate.NONE, false, "10.0.0.1");
         CredentialStatus credentialStatus = new AccessPolicy(
-                        accessRules, Map.of(), new SignatureRateLimiter(new ManualTime()))
+                        accessRules, TokenRevocations.NONE, Map.of(), new SignatureRateLimiter(new ManualTime()))
                 .evaluate(nothing, true);
         require(
                 credentialStatus.failure().isEmpty()

@@ -52,7 +52,7 @@ public final class TokensTarget implements FuzzTarget {
         CallerCredentials shown =
                 new CallerCredentials(Optional.of(header), PresentedCertificate.NONE, false, "10.0.0.1");
         CredentialStatus credentialStatus = new AccessPolicy(
-                        accessRules, Map.of(), new SignatureRateLimiter(new ManualTime()))
+                        accessRules, TokenRevocations.NONE, Map.of(), new SignatureRateLimiter(new ManualTime()))
                 .evaluate(shown, true);
         if (credentialStatus.failure().isPresent()) {
             String why = credentialStatus.failure().get().message();

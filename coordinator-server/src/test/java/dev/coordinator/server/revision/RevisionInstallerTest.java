@@ -106,7 +106,7 @@ final class RevisionInstallerTest {
         assertThat(RevocationStore.read(node.resolve("data")).tokens().ids())
                 .containsExactlyInAnyOrder(
                         neverInstalled, RevisionFixture.hash("first").substring(0, 12));
-        assertThat(installer.revocations().forBackup().getCallersMap())
+        assertThat(installer.revocations().forBackup().callers())
                 .containsEntry(RevisionFixture.hash("second").substring(0, 12), "orders")
                 .hasSize(2);
     }

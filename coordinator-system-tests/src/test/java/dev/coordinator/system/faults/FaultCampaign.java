@@ -2,6 +2,7 @@ package dev.coordinator.system.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.system.faults.check.Property;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +16,6 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,7 +35,6 @@ final class FaultCampaign {
     private final List<String> failed = new CopyOnWriteArrayList<>();
 
     @Test
-    @DisabledIfSystemProperty(named = "faults.run", matches = "planted")
     void noViolation() throws IOException, InterruptedException {
         assertThat(PARALLEL).as("-Dfaults.parallel").isPositive();
         List<Plan> plans = plans();
@@ -122,6 +121,8 @@ final class FaultCampaign {
 
     private static List<Plan> plans() {
         return switch (RUN) {
+            // The faults that reveal the planted defects must reveal nothing without them.
+            case "planted" -> List.of(Plan.parse("seed=2 nodes=3 ISOLATE_LEADER:2 FREEZE_LEADER:2"));
             case "seeded" ->
                 LongStream.range(FIRST_SEED, FIRST_SEED + count(100))
                         .mapToObj(seed -> Plan.seeded(seed, seconds(Plan.SECONDS)))

@@ -2,14 +2,14 @@ package dev.coordinator.server.api.backup;
 
 import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.v1.BackupTokens;
+import dev.coordinator.server.revision.KnownTokens;
 
 /** State of a cluster after one log entry, with its metadata and what its node knew about tokens. */
-public record Backup(BackupMetadata metadata, StateSnapshot snapshot, BackupTokens tokens) {
+public record Backup(BackupMetadata metadata, StateSnapshot snapshot, KnownTokens tokens) {
 
     /** For a cluster whose access rules are not from {@code coordctl setup}. */
     public Backup(BackupMetadata metadata, StateSnapshot snapshot) {
-        this(metadata, snapshot, BackupTokens.getDefaultInstance());
+        this(metadata, snapshot, KnownTokens.NONE);
     }
 
     /** Number of instances in all pools. */

@@ -1,6 +1,6 @@
 package dev.coordinator.server.api.backup;
 
-import dev.coordinator.v1.BackupTokens;
+import dev.coordinator.server.revision.KnownTokens;
 import java.util.function.Supplier;
 
 /**
@@ -8,4 +8,4 @@ import java.util.function.Supplier;
  *
  * @param tokens supplies what a backup says about tokens
  */
-public record BackupContext(Supplier<BackupTokens> tokens, LastBackup last) {}
+public record BackupContext(Supplier<KnownTokens> tokens, LastBackup last) {}

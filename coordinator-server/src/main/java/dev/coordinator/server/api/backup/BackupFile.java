@@ -6,15 +6,16 @@ import com.google.common.hash.HashingInputStream;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.common.io.DurableFiles;
+import dev.coordinator.common.text.RevokedTokens;
 import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.api.backup.Backup.BackupMetadata;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.replication.codec.DecodingException;
 import dev.coordinator.server.replication.codec.SnapshotCodec;
+import dev.coordinator.server.revision.KnownTokens;
 import dev.coordinator.v1.BackupEnd;
 import dev.coordinator.v1.BackupHeader;
 import dev.coordinator.v1.BackupRecord;
-import dev.coordinator.v1.BackupTokens;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -110,7 +111,7 @@ public final class BackupFile {
         private long offset;
         private long bytes;
         private boolean ended;
-        private BackupTokens tokens = BackupTokens.getDefaultInstance();
+        private KnownTokens tokens = KnownTokens.NONE;
 
         BackupReader(String name, InputStream in) {
             this.name = name;
@@ -224,7 +225,9 @@ public final class BackupFile {
             if (!whole) {
                 throw new BackupException(name + " is damaged: its overall checksum does not match; use another copy");
             }
-            tokens = end.getTokens();
+            tokens = new KnownTokens(
+                    new RevokedTokens(end.getTokens().getRevokedList()),
+                    end.getTokens().getCallersMap());
             ended = true;
         }
 

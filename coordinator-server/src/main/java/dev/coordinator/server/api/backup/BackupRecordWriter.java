@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.coordinator.server.api.backup.Backup.BackupMetadata;
 import dev.coordinator.server.replication.codec.SnapshotCodec;
+import dev.coordinator.server.revision.KnownTokens;
 import dev.coordinator.v1.BackupEnd;
 import dev.coordinator.v1.BackupHeader;
 import dev.coordinator.v1.BackupPart;
@@ -46,8 +47,10 @@ public final class BackupRecordWriter {
         whole.flush();
         // Not in the header, in which earlier releases reject an unknown field.
         BackupEnd.Builder end = parts.end().toBuilder();
-        if (!backup.tokens().equals(BackupTokens.getDefaultInstance())) {
-            end.setTokens(backup.tokens());
+        if (!backup.tokens().equals(KnownTokens.NONE)) {
+            end.setTokens(BackupTokens.newBuilder()
+                    .addAllRevoked(backup.tokens().revoked().ids())
+                    .putAllCallers(backup.tokens().callers()));
         }
         sink.accept(BackupRecord.newBuilder().setEnd(end).build(), parts.poolsWritten);
     }

@@ -4,7 +4,7 @@
  * <p>A backup is read completely or rejected: nothing is skipped, and nothing acts on it before its end was verified.
  * The format is described in docs/operate/backup.md.
  *
- * <p><b>May import</b> {@code replication}, {@code cluster} and {@code lease}, and nothing else of the API.
+ * <p><b>May import</b> {@code replication}, {@code revision}, {@code cluster} and {@code lease}, and nothing else of the API.
  */
 @NullMarked
 package dev.coordinator.server.api.backup;

@@ -16,11 +16,11 @@ import dev.coordinator.server.config.ConfigurationText;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.node.CommandRun;
 import dev.coordinator.server.revision.InstalledAccessRules;
+import dev.coordinator.server.revision.KnownTokens;
 import dev.coordinator.server.revision.RevocationStore;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.testing.FreePorts;
 import dev.coordinator.testing.ManualTime;
-import dev.coordinator.v1.BackupTokens;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -227,8 +227,7 @@ final class InstallCommandTest {
     @Test
     void aTokenThatOnlyTheDataKnowsAsRevokedIsRefusedToo() throws IOException {
         installed(revision(1));
-        BackupTokens tokens =
-                BackupTokens.newBuilder().addRevoked("0f".repeat(6)).build();
+        KnownTokens tokens = new KnownTokens(new RevokedTokens(List.of("0f".repeat(6))), Map.of());
         for (Map.Entry<String, String> file :
                 RevocationStore.filesToRestore(tokens).entrySet()) {
             Files.writeString(machine.resolve("data").resolve(file.getKey()), file.getValue());
