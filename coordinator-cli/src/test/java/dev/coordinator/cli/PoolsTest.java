@@ -114,7 +114,7 @@ class PoolsTest {
         assertThat(result.out().replaceAll("\\s", ""))
                 .startsWith("{\"pools\":[{\"name\":\"a\",\"state\":\"POOL_STATE_UNSPECIFIED\",\"designated\":\"\",")
                 .contains("{\"name\":\"b\",")
-                .endsWith("],\"nextPageToken\":\"\",\"logIndex\":\"6\"}");
+                .endsWith("],\"nextPageToken\":\"\",\"logIndex\":\"6\",\"instances\":[]}");
         assertThat(node.requests(ListPoolsRequest.class))
                 .extracting(ListPoolsRequest::getPageToken, ListPoolsRequest::getPrefix)
                 .containsExactly(tuple("", "x"), tuple("more", "x"));

@@ -74,7 +74,11 @@ final class DebianPackageIT {
         assertThat(root.resolve("usr/lib/systemd/system").toFile().list())
                 .containsExactlyInAnyOrder(
                         "coordctl-agent.service",
+                        "coordctl-backup@.service",
+                        "coordctl-backup@.timer",
                         "coordctl-cron@.service",
+                        "coordctl-renew@.service",
+                        "coordctl-renew@.timer",
                         "coordctl-run@.service",
                         "coordctl-service@.service");
         assertThat(root.resolve("DEBIAN/conffiles")).hasContent("/" + NEEDRESTART);

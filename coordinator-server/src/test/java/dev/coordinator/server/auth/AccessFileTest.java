@@ -47,7 +47,7 @@ final class AccessFileTest {
                 ":5:18: principals[0].tokens[1].expires: must be a time such as 2027-01-31T00:00:00Z, not \"soon\"",
                 ":6:5: principals[1].nmae: unknown key; did you mean name?",
                 ":6:5: principals[1].name: is required",
-                ":9:11: grants[0].may: must be check_in, read, operate, administer, read_checkpoints, write_checkpoints or set_lease_ttl, not \"rule\"",
+                ":9:11: grants[0].may: must be check_in, read, operate, administer, read_checkpoints, write_checkpoints, set_lease_ttl or backup, not \"rule\"",
                 ":10:13: grants[0].pools: may have no variables except ${name} and ${claims.…}, not" + " \"${pool}\"",
                 ":11:5: grants[1].pools: must be a list with at least one entry",
                 ":13:16: grants[1].instances: is allowed only with check_in",

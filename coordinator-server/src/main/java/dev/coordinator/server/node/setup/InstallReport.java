@@ -26,7 +26,7 @@ record InstallReport(NodeFile file, boolean isDryRun, List<Path> written, List<S
         return JsonFormat.printer()
                 .print(Struct.newBuilder()
                         .putFields("node", Values.of(file.node()))
-                        .putFields("revision", Values.of(file.revision()))
+                        .putFields("revision", Values.of(Integer.toString(file.revision())))
                         .putFields("changed", Values.of(hasChanged()))
                         .putFields("dryRun", Values.of(isDryRun))
                         .putFields("written", texts(written))

@@ -295,7 +295,7 @@ final class ConfigureCommandTest {
                 .contains("api.tls.certificate is for DNS:localhost, IP:127.0.0.1, and not for 127.0.0.11")
                 .contains("raft.tls.certificate is for");
         assertThat(folder.resolve("data-n1")).doesNotExist();
-        assertThat(folder.resolve("etc-n1")).isEmptyDirectory();
+        assertThat(folder.resolve("etc-n1")).doesNotExist();
     }
 
     @Test
