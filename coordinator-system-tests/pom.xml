@@ -18,7 +18,7 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Most tests wait for nodes and leases. -->
-    <forks>3</forks>
+    <forks>2</forks>
   </properties>
 
   <dependencies>

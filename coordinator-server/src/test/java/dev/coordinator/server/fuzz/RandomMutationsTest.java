@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @FullTier("fuzzes for long")
 final class RandomMutationsTest {
 
-    private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 600);
+    private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 1_500);
     private static final long SEED = Long.getLong("fuzz.seed", 1);
 
     static Stream<String> targets() {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 @Tag("search")
 final class SimulationTest {
 
-    private static final long SEEDS = Long.getLong("simulation.seeds", 600);
+    private static final long SEEDS = Long.getLong("simulation.seeds", 1_500);
     private static final long FIRST = 1;
     private static final long FIRST_TIER_SEEDS = 100;
 
