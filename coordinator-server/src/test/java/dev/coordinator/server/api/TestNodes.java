@@ -25,6 +25,9 @@ import dev.coordinator.server.replication.UpdateCallback;
 import dev.coordinator.server.replication.WriteLatency;
 import dev.coordinator.server.revision.KnownTokens;
 import dev.coordinator.server.tls.ListenerTls.CertificateStatus;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -54,7 +57,7 @@ public final class TestNodes implements VoterConfiguration, LocalNode {
     public List<CertificateStatus> certificates = List.of();
     final LogChecksumHistory checksum = new LogChecksumHistory();
     long committed;
-    public LastBackup lastBackup = new LastBackup(Path.of("/nonexistent"));
+    private final LastBackup lastBackup = new LastBackup(newDataDirectory());
     public boolean draining;
     public String metrics = "";
     String report = "";
@@ -90,6 +93,15 @@ public final class TestNodes implements VoterConfiguration, LocalNode {
     @Override
     public List<CertificateStatus> certificates() {
         return certificates;
+    }
+
+    /** In the folder of the build, which removes it. */
+    private static Path newDataDirectory() {
+        try {
+            return Files.createTempDirectory(Files.createDirectories(Path.of("target", "test-nodes")), "node");
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     private void replace(RosterUpdate next, UpdateCallback callback) {
