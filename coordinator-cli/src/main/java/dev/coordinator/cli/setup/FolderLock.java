@@ -27,7 +27,7 @@ final class FolderLock {
     /**
      * Waits for the lock, and creates the folder if it is missing.
      *
-     * @param notices is told if this has to wait
+     * @param notices receives a message if this has to wait
      */
     static Closeable acquire(Path folder, Time time, Consumer<String> notices) throws IOException {
         if (!Files.isDirectory(folder)) {
