@@ -10,9 +10,10 @@ import java.util.Optional;
  * Rules of the {@link StateBudget}: which requests may enlarge the state, and what the cluster forgets to stay below its
  * ceiling. Until the cluster has a budget, they allow everything and change nothing.
  *
- * <p>A request finds room in one of two ways. <em>Growth</em> must fit into the budget, of which a caller gets nine
- * tenths of what the others have left. A pool that only <em>regains</em> its former size, as when an instance replaces
- * a dead one, may also use a reserve above the budget.
+ * <p><em>Growth</em> must fit into the budget, of which a caller gets nine tenths of what the others have left. When an
+ * instance departs, its pool <em>keeps its room</em> for a while, so its return or its replacement needs none. A pool
+ * that <em>regains</em> its former size later, or with a larger instance, may use a reserve above the budget. The
+ * <em>decisions</em> of operators have room of their own above that.
  */
 public final class BudgetRules {
     /** Field that a refusal names. */
@@ -20,8 +21,14 @@ public final class BudgetRules {
 
     public static final String REMEDY = "delete pools that are no longer needed, or raise -Xmx on all nodes";
 
+    private static final String FOR_CALLER = "for this caller";
+    private static final String FOR_DECISIONS = "for cordons and evictions";
+
     /** Lets an address, a counter or a checkpoint become some characters longer in a full cluster. */
     private static final long TOLERANCE_BYTES = 64;
+
+    /** Longer than a deployment, the eviction of a pod or a usual outage of a network takes. */
+    static final long KEEP_ROOM_MILLIS = 15 * 60_000;
 
     private final Pools pools;
     private final StateLedger ledger;
@@ -33,7 +40,7 @@ public final class BudgetRules {
 
     /** Returns why the cluster has no room for a new pool that needs these bytes beside itself; empty if it has. */
     Optional<Refusal> refusalOfNewPool(PoolName name, int account, long bytes) {
-        return refusalOfGrowth(ledger.neededBytesOf(account), StateSize.ofNewPool(name) + bytes);
+        return refusalOfGrowth(ledger.chargedBytesOf(account), StateSize.ofNewPool(name) + bytes);
     }
 
     /**
@@ -59,38 +66,79 @@ public final class BudgetRules {
     private Optional<Refusal> refusal(Pool pool, int account, long bytes, long overdueBytes) {
         long livingBytes = pool.countedSize().livingBytes() - overdueBytes;
         boolean regains = livingBytes + bytes / 2 <= pool.share().peakBytes() + TOLERANCE_BYTES;
-        return regains ? refusalOfReserve(pool, account, bytes) : refusalOfGrowth(heldWith(pool, account), bytes);
+        return regains
+                ? refusalOfReserve(pool, account, bytes)
+                : refusalOfGrowth(heldWith(pool, account), beyondKeptRoom(pool, bytes));
     }
 
     private Optional<Refusal> refusalOfGrowth(long heldBytes, long bytes) {
-        return refusalAbove(growthLimit(heldBytes), heldBytes, bytes);
+        return refusalAbove(FOR_CALLER, growthLimit(heldBytes), heldBytes, bytes);
     }
 
     /** Needed bytes to which a caller that holds these may grow. */
     private long growthLimit(long heldBytes) {
-        long leftByOthers = Math.max(0, budget().bytes() - (ledger.neededBytes() - heldBytes));
+        long leftByOthers = Math.max(0, budget().bytes() - (ledger.takenBytes() - heldBytes));
         return leftByOthers - leftByOthers / 10;
     }
 
     /** Returns why not even the reserve has room for these bytes; empty if it has. */
     Optional<Refusal> refusalOfReserve(Pool pool, int account, long bytes) {
         long heldBytes = heldWith(pool, account);
-        long leftByOthers = Math.max(0, budget().reserveLimitBytes() - (ledger.neededBytes() - heldBytes));
-        return refusalAbove(Math.min(leftByOthers, budget().reserveLimitOfCallerBytes()), heldBytes, bytes);
+        long decisionsInOwnRoom = Math.min(ledger.decisionBytes(), budget().bytes() / 10);
+        long takenByOthers = ledger.takenBytes() - decisionsInOwnRoom - heldBytes;
+        long leftByOthers = Math.max(0, budget().reserveLimitBytes() - takenByOthers);
+        return refusalAbove(
+                FOR_CALLER,
+                Math.min(leftByOthers, budget().reserveLimitOfCallerBytes()),
+                heldBytes,
+                beyondKeptRoom(pool, bytes));
     }
 
-    private Optional<Refusal> refusalAbove(long limitBytes, long heldBytes, long bytes) {
+    private static long beyondKeptRoom(Pool pool, long bytes) {
+        return bytes - pool.countedSize().vacantBytes();
+    }
+
+    /**
+     * Returns why the cluster has no room for an operation; empty if it has. Only the first cordon or eviction of an
+     * instance can be refused, because it keeps that instance beside its replacement.
+     */
+    Optional<Refusal> refusalOfOperation(Pool pool, Operation operation) {
+        Optional<InstanceId> subject = Optional.empty();
+        if (operation instanceof Operation.Cordon cordon) {
+            subject = Optional.of(cordon.instance());
+        } else if (operation instanceof Operation.Evict evict) {
+            subject = Optional.of(evict.instance());
+        }
+        return subject.flatMap(pool::instance)
+                .filter(instance -> !instance.isSubjectOfDecision())
+                .flatMap(instance -> refusalOfDecision(StateSize.ofNewDecisionAbout(instance)));
+    }
+
+    boolean hasRoomFor(Requester requester) {
+        return refusalOfDecision(StateSize.of(requester)).isEmpty();
+    }
+
+    private Optional<Refusal> refusalOfDecision(long bytes) {
+        long takenByPools = ledger.takenBytes() - ledger.decisionBytes();
+        return refusalAbove(
+                FOR_DECISIONS,
+                Math.max(0, budget().decisionLimitBytes() - takenByPools),
+                ledger.decisionBytes(),
+                bytes);
+    }
+
+    private Optional<Refusal> refusalAbove(String purpose, long limitBytes, long heldBytes, long bytes) {
         return !budget().isSet() || bytes <= 0 || heldBytes + bytes <= limitBytes
                 ? Optional.empty()
-                : Optional.of(new Refusal(limitBytes, heldBytes + bytes, budget().bytes()));
+                : Optional.of(new Refusal(purpose, limitBytes, heldBytes + bytes, budget().bytes()));
     }
 
     /** Needed bytes of a caller once this pool counts towards it. */
     private long heldWith(Pool pool, int account) {
         int own = pool.share().account();
         return account == own || account == PoolShare.NO_ACCOUNT
-                ? ledger.neededBytesOf(own)
-                : ledger.neededBytesOf(account) + pool.countedSize().neededBytes();
+                ? ledger.chargedBytesOf(own)
+                : ledger.chargedBytesOf(account) + pool.countedSize().chargedBytes();
     }
 
     /** Lets a pool count towards the caller that has made it larger. */
@@ -108,9 +156,23 @@ public final class BudgetRules {
         if (!budget().isSet() || livingBytes <= pool.share().peakBytes()) {
             return;
         }
-        long heldBytes = ledger.neededBytesOf(pool.share().account());
+        long heldBytes = ledger.chargedBytesOf(pool.share().account());
         if (heldBytes <= growthLimit(heldBytes)) {
             pool.setShare(pool.share().withPeak(livingBytes));
+        }
+    }
+
+    /** Lets a pool keep the room of the instances that have departed since it was counted, until its time has passed. */
+    void updateKeptRoom(Pool pool, ClusterTime now) {
+        if (!budget().isSet()) {
+            return;
+        }
+        if (!pool.share().deadline().isAfter(now)) {
+            pool.setShare(pool.share().withoutKeptRoom());
+        }
+        long livingBefore = pool.countedSize().livingBytes();
+        if (pool.share().peakBytes() > 0 && PoolSize.livingBytesOf(pool) < livingBefore) {
+            pool.setShare(pool.share().keepingRoom(livingBefore, now.plusMillis(KEEP_ROOM_MILLIS)));
         }
     }
 
@@ -122,7 +184,7 @@ public final class BudgetRules {
                 pool.setShare(pool.share().withPeak(pool.countedSize().livingBytes() + newestDepartedBytes(pool)));
             }
         }
-        pools.setPolicy(pools.policy().with(budget().changedTo(bytes, ledger.totalBytes())));
+        pools.setPolicy(pools.policy().with(budget().changedTo(bytes, sizeToKeep())));
     }
 
     /** The instance that has departed last may be about to be replaced. */
@@ -142,7 +204,7 @@ public final class BudgetRules {
         if (!budget().isSet()) {
             return;
         }
-        while (ledger.totalBytes() > budget().ceilingBytes() && ledger.totalBytes() > ledger.neededBytes()) {
+        while (ledger.totalBytes() > budget().ceilingBytes() && ledger.departedBytes() + ledger.pastBytes() > 0) {
             if (ledger.departedBytes() >= ledger.pastBytes()) {
                 Pool pool = ledger.poolWithOldestDeparture().orElseThrow();
                 pools.beforeChange(pool);
@@ -156,8 +218,13 @@ public final class BudgetRules {
             }
         }
         if (budget().excessBytes() > 0) {
-            pools.setPolicy(pools.policy().with(budget().shrunkTo(ledger.totalBytes())));
+            pools.setPolicy(pools.policy().with(budget().shrunkTo(sizeToKeep())));
         }
+    }
+
+    /** The room that pools keep may be more than the departed instances that the state still has. */
+    private long sizeToKeep() {
+        return Math.max(ledger.totalBytes(), ledger.takenBytes());
     }
 
     private StateBudget budget() {
@@ -167,10 +234,10 @@ public final class BudgetRules {
     /**
      * Refusal of a request for lack of room.
      *
-     * @param limitBytes what the caller may hold
-     * @param bytes what it would hold
+     * @param purpose what the limit is for
+     * @param bytes what would be needed for that purpose
      */
-    record Refusal(long limitBytes, long bytes, long budgetBytes) {
+    record Refusal(String purpose, long limitBytes, long bytes, long budgetBytes) {
         CommandResult toRejection() {
             return new CommandResult.Rejected(
                     RejectionReason.LIMIT_REACHED, List.of(new Violation(FIELD, limit(), Long.toString(bytes))));
@@ -182,7 +249,7 @@ public final class BudgetRules {
         }
 
         private String limit() {
-            return "at most " + limitBytes + " bytes of state for this caller, of the cluster's budget of "
+            return "at most " + limitBytes + " bytes of state " + purpose + ", of the cluster's budget of "
                     + budgetBytes;
         }
     }

@@ -102,7 +102,7 @@ final class CheckInProcessor {
         return checkIn(pool, pool.addInstance(context, checkIn.instance()), checkIn, true);
     }
 
-    /** The room of a departed instance may have gone to others, so one that returns needs the reserve. */
+    /** The room of an instance that departed long ago may have gone to others, so it may need the reserve to return. */
     private Optional<Refusal> refusalOfReturn(Instance instance, int account) {
         return instance.pool().mayForget(instance)
                 ? budget.refusalOfReserve(instance.pool(), account, StateSize.of(instance))
@@ -255,7 +255,10 @@ final class CheckInProcessor {
         if (instance.handle().isNone() && !instance.incarnation().isBare()) {
             idAllocator.issueHandle(instance);
         }
-        instance.incarnationHistory().supersede(checkIn.supersedes());
+        // The cluster forgets no incarnation before an evicted one, so that must not add to them.
+        if (!instance.isEvicted() || !context.usesRules(RulesVersion.V6)) {
+            instance.incarnationHistory().supersede(checkIn.supersedes());
+        }
         boolean supersedesHolder = supersedesHolder(instance, checkIn);
         if (supersedesHolder) {
             new LeaseTransitions(context, instance.pool())

@@ -134,8 +134,8 @@ final class IncarnationHistory {
     }
 
     /** Number of entries that {@link #forgetAllBut} would remove. */
-    int entriesBeyond(int kept) {
-        return Math.max(0, superseded.size() - kept)
+    int entriesBeyond(int oldestKept, int kept) {
+        return Math.max(0, superseded.size() - oldestKept - kept)
                 + Math.max(0, replaced.size() - kept)
                 + challengedIncarnations.size();
     }
@@ -143,10 +143,13 @@ final class IncarnationHistory {
     /**
      * Forgets the challenges, and all but the latest earlier incarnations.
      *
+     * @param oldestKept number of superseded incarnations, from the oldest on, that are kept too
      * @param holder is among those that are kept, because it could otherwise return and continue its lease
      */
-    void forgetAllBut(int kept, IncarnationId holder) {
-        superseded = latest(superseded, kept, holder::equals);
+    void forgetAllBut(int oldestKept, int kept, IncarnationId holder) {
+        List<IncarnationId> remaining = new ArrayList<>(superseded.subList(0, oldestKept));
+        remaining.addAll(latest(superseded.subList(oldestKept, superseded.size()), kept, holder::equals));
+        superseded = List.copyOf(remaining);
         replaced = latest(replaced, kept, each -> each.incarnation().equals(holder));
         challengedIncarnations = List.of();
     }

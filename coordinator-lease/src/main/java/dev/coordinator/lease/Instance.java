@@ -18,9 +18,6 @@ final class Instance {
     /** Value of {@code eligibleSinceMillis} while it is not eligible. */
     static final long NOT_ELIGIBLE = -1;
 
-    /** An earlier eviction of an instance is remembered only as a superseded incarnation. */
-    static final int INCARNATIONS_KEPT_AFTER_EVICTION = 16;
-
     /** The one that was replaced last, and one that still holds the lease. */
     private static final int INCARNATIONS_KEPT = 2;
 
@@ -278,15 +275,15 @@ final class Instance {
 
     /** Size of what {@link #forgetPast} removes. */
     long pastBytes() {
-        int entries = incarnationHistory.entriesBeyond(keptIncarnations())
+        int entries = incarnationHistory.entriesBeyond(possiblyEvictedIncarnations(), INCARNATIONS_KEPT)
                 + lossHistory.timesMillis().size();
         return (long) entries * StateSize.REMEMBERED_ENTRY
                 + (duplicateId.isPresent() ? StateSize.of(duplicateId.get()) : 0);
     }
 
     /**
-     * Forgets its losses, its duplicate and its older incarnations, except one that holds the lease. A forgotten one that
-     * returned would have to prove that it is alive, like a new process.
+     * Forgets its losses, its duplicate and its older incarnations, except one that holds the lease and those that may have
+     * been evicted. A forgotten one that returned would have to prove that it is alive, like a new process.
      */
     void forgetPast() {
         IncarnationId holder = pool.held()
@@ -294,13 +291,28 @@ final class Instance {
                 .filter(grant -> grant.primary().equals(id))
                 .map(grant -> grant.incarnation())
                 .orElse(IncarnationId.BARE);
-        incarnationHistory.forgetAllBut(keptIncarnations(), holder);
+        incarnationHistory.forgetAllBut(possiblyEvictedIncarnations(), INCARNATIONS_KEPT, holder);
         lossHistory = LossHistory.NONE;
         duplicateId = Optional.empty();
     }
 
-    private int keptIncarnations() {
-        return eviction.isPresent() ? INCARNATIONS_KEPT_AFTER_EVICTION : INCARNATIONS_KEPT;
+    /**
+     * Number of its superseded incarnations, from the oldest on, that may have been evicted. Only the last eviction is
+     * stored, so that is true of all up to that one.
+     */
+    int possiblyEvictedIncarnations() {
+        if (eviction.isEmpty()) {
+            return 0;
+        }
+        List<IncarnationId> superseded = incarnationHistory.superseded();
+        return isEvicted()
+                ? superseded.size()
+                : superseded.indexOf(eviction.get().incarnation()) + 1;
+    }
+
+    /** Whether an operator has cordoned it, or has evicted any of its incarnations. */
+    boolean isSubjectOfDecision() {
+        return cordon.isPresent() || eviction.isPresent();
     }
 
     void setHandle(RenewalHandle newRenewalHandle) {

@@ -218,7 +218,7 @@ public final class LeaseStateMachine {
     public StateUsage usage() {
         return new StateUsage(
                 pools.ledger().totalBytes(),
-                pools.ledger().neededBytes(),
+                pools.ledger().takenBytes(),
                 pools.policy().stateBudget());
     }
 
@@ -443,8 +443,12 @@ public final class LeaseStateMachine {
             if (known.isEmpty()) {
                 return CommandResult.Rejected.unknownPool(operate.pool());
             }
-            CommandResult commandResult = new OperationProcessor(
-                            context, known.get(), recordedRequester(known.get(), operate))
+            Optional<BudgetRules.Refusal> refusal =
+                    pools.budgetRules().refusalOfOperation(known.get(), operate.operation());
+            if (refusal.isPresent()) {
+                return refusal.get().toRejection();
+            }
+            CommandResult commandResult = new OperationProcessor(context, known.get(), recordedRequester(operate))
                     .process(operate.operation());
             if (operate.operation() instanceof Operation.Delete) {
                 pools.resetDeleted(known.get());
@@ -453,12 +457,10 @@ public final class LeaseStateMachine {
             return commandResult;
         }
 
-        /** An operation is never refused for lack of room. If even the reserve is used up, its requester isn't stored. */
-        private Requester recordedRequester(Pool pool, Command.Operate operate) {
+        /** If the room for decisions is used up, the requester isn't stored. */
+        private Requester recordedRequester(Command.Operate operate) {
             boolean fits = operate.operation() instanceof Operation.Delete
-                    || pools.budgetRules()
-                            .refusalOfReserve(pool, PoolShare.NO_ACCOUNT, StateSize.of(operate.requester()))
-                            .isEmpty();
+                    || pools.budgetRules().hasRoomFor(operate.requester());
             return fits ? operate.requester() : Requester.NONE;
         }
     }

@@ -109,7 +109,7 @@ final class Pool {
 
     /** Next time at which time alone has an effect, as far as known at {@code now}. */
     ClusterTime nextDeadline(ClusterTime now) {
-        ClusterTime due = nextPoolDeadline(now);
+        ClusterTime due = ClusterTime.earlier(nextPoolDeadline(now), share.deadline());
         for (Instance instance : instances) {
             due = ClusterTime.earlier(due, nextDeadline(instance));
         }
@@ -248,13 +248,17 @@ final class Pool {
     }
 
     void removeForgottenInstances(ApplyContext context) {
-        instances.removeIf(instance -> {
+        boolean hasRemoved = instances.removeIf(instance -> {
             boolean over = instance.isRemovable(context.now()) && !isPrimaryOrDesignated(instance.id());
             if (over) {
                 unregister(context, instance);
             }
             return over;
         });
+        if (hasRemoved && instances.isEmpty()) {
+            // A pool ends with its retention, even if that is shorter than the time for which it keeps its room.
+            share = share.withoutKeptRoom();
+        }
     }
 
     private void unregister(ApplyContext context, Instance instance) {
@@ -267,9 +271,7 @@ final class Pool {
      * decision of an operator refers to it.
      */
     boolean mayForget(Instance instance) {
-        if (instance.isLive()
-                || instance.cordon().isPresent()
-                || instance.lastEviction().isPresent()) {
+        if (instance.isLive() || instance.isSubjectOfDecision()) {
             return false;
         }
         Optional<InstanceId> id = Optional.of(instance.id());
@@ -518,9 +520,14 @@ final class Pool {
         return lastPrimary.isPresent() && lastPrimary.get().equals(id);
     }
 
-    /** Whether the pool can be removed: it is empty, and not paused, deleted or scheduled for a switchover. */
     boolean isRemovable() {
-        return !isInUse()
+        return instances.isEmpty() && endsWithItsInstances();
+    }
+
+    /** Whether the pool is removed once it has no instances, because it has nothing else that must be kept. */
+    boolean endsWithItsInstances() {
+        return !hasSettingsOrCheckpoints()
+                && !share.keepsRoom()
                 && pause.isEmpty()
                 && scheduledSwitchover.isEmpty()
                 && !(leaseState instanceof LeaseState.Deleted);
@@ -528,8 +535,11 @@ final class Pool {
 
     /** Whether it has instances, settings of an operator or checkpoints. */
     boolean isInUse() {
-        return !instances.isEmpty()
-                || !settingsOverrides.equals(SettingsOverrides.NONE)
+        return !instances.isEmpty() || hasSettingsOrCheckpoints();
+    }
+
+    private boolean hasSettingsOrCheckpoints() {
+        return !settingsOverrides.equals(SettingsOverrides.NONE)
                 || !checkpoints.values().isEmpty();
     }
 

@@ -3,16 +3,19 @@ package dev.coordinator.lease;
 /**
  * What a pool stores for the {@link StateBudget}.
  *
- * @param account of the caller that last made the pool grow; all its bytes count towards that caller
+ * @param account of the caller that last made the pool grow; its bytes count towards that caller
  * @param peakBytes the most that its live instances and its checkpoints have needed. Up to this size it doesn't grow,
  *     but replaces what it has lost
  * @param forgottenWallMillis time of the latest change that its history has lost to the budget; 0: none
+ * @param keptBytes size of its live instances and its checkpoints before instances departed. No other pool gets this
+ *     room, so these instances can return or be replaced; 0: it keeps no room
+ * @param keptUntil when it releases that room
  */
-public record PoolShare(int account, long peakBytes, long forgottenWallMillis) {
+public record PoolShare(int account, long peakBytes, long forgottenWallMillis, long keptBytes, ClusterTime keptUntil) {
     /** Account of requests and pools whose caller is unknown. */
     public static final int NO_ACCOUNT = 0;
 
-    public static final PoolShare NONE = new PoolShare(NO_ACCOUNT, 0, 0);
+    public static final PoolShare NONE = new PoolShare(NO_ACCOUNT, 0, 0, 0, ClusterTime.ZERO);
 
     /** Callers share accounts by a hash of their name, so that any number of callers needs a limited memory. */
     private static final int ACCOUNTS = 65_521;
@@ -22,15 +25,34 @@ public record PoolShare(int account, long peakBytes, long forgottenWallMillis) {
         return 1 + Math.floorMod(caller.hashCode(), ACCOUNTS);
     }
 
+    boolean keepsRoom() {
+        return keptBytes > 0;
+    }
+
+    /** When it releases the room that it keeps; {@link ClusterTime#NEVER} if it keeps none. */
+    ClusterTime deadline() {
+        return keepsRoom() ? keptUntil : ClusterTime.NEVER;
+    }
+
     PoolShare withAccount(int newAccount) {
-        return new PoolShare(newAccount, peakBytes, forgottenWallMillis);
+        return new PoolShare(newAccount, peakBytes, forgottenWallMillis, keptBytes, keptUntil);
     }
 
     PoolShare withPeak(long bytes) {
-        return new PoolShare(account, bytes, forgottenWallMillis);
+        return new PoolShare(account, bytes, forgottenWallMillis, keptBytes, keptUntil);
     }
 
     PoolShare withForgotten(long wallMillis) {
-        return new PoolShare(account, peakBytes, Math.max(forgottenWallMillis, wallMillis));
+        return new PoolShare(account, peakBytes, Math.max(forgottenWallMillis, wallMillis), keptBytes, keptUntil);
+    }
+
+    /** What the pool has taken from the reserve is above its peak, and returns to the reserve at once. */
+    PoolShare keepingRoom(long bytes, ClusterTime until) {
+        return new PoolShare(
+                account, peakBytes, forgottenWallMillis, Math.min(peakBytes, Math.max(keptBytes, bytes)), until);
+    }
+
+    PoolShare withoutKeptRoom() {
+        return new PoolShare(account, peakBytes, forgottenWallMillis, 0, ClusterTime.ZERO);
     }
 }

@@ -124,6 +124,7 @@ final class Pools {
      * before, or be empty.
      */
     void reschedule(ApplyContext context, Pool pool) {
+        budgetRules.updateKeptRoom(pool, context.now());
         pool.removeForgottenInstances(context);
         if (pool.isRemovable()) {
             byName.remove(pool.name().value());

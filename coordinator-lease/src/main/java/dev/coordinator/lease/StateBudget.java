@@ -5,8 +5,8 @@ package dev.coordinator.lease;
  * all nodes decide alike. Decision record 0106 explains it.
  *
  * @param bytes up to this size the needed state may grow; 0: the cluster has no budget yet
- * @param excessBytes additional room for a state that was larger when the budget was set, so that it loses nothing. It
- *     shrinks with the state, and is never available for growth
+ * @param excessBytes by how much the state was larger than one caller may make it, when the budget was set. Such a state
+ *     loses nothing. The excess shrinks with the state, and is never available for growth
  */
 public record StateBudget(long bytes, long excessBytes) {
     /** Of a cluster with rules before version 6, or whose leader has yet to set one. */
@@ -37,29 +37,38 @@ public record StateBudget(long bytes, long excessBytes) {
 
     /** Limit of the needed state for pools that only regain their former size. */
     long reserveLimitBytes() {
-        return bytes + bytes / 20 + excessBytes;
+        return Math.max(bytes + bytes / 20, reserveLimitOfCallerBytes());
     }
 
     /** The part of {@link #reserveLimitBytes} that one caller may hold. */
     long reserveLimitOfCallerBytes() {
-        return bytes - bytes / 20 + excessBytes;
+        return growthLimitOfCallerBytes() + excessBytes + bytes / 20;
+    }
+
+    /** Limit of the needed state for the decisions of operators. */
+    long decisionLimitBytes() {
+        return reserveLimitBytes() + bytes / 20;
     }
 
     /** Limit of the whole state. Above it, the cluster forgets what it doesn't need. */
     public long ceilingBytes() {
-        return bytes + bytes / 4 + excessBytes;
+        return Math.max(bytes + bytes / 4, reserveLimitBytes());
+    }
+
+    private long growthLimitOfCallerBytes() {
+        return bytes - bytes / 10;
     }
 
     /** Returns another budget, under which a state of this size keeps all that it has. */
     StateBudget changedTo(long newBytes, long stateBytes) {
-        long keptCeiling = isSet() ? ceilingBytes() : MAX_BYTES;
-        long excess = Math.max(0, keptCeiling - new StateBudget(newBytes, 0).ceilingBytes());
-        return new StateBudget(newBytes, excess).shrunkTo(stateBytes);
+        // Otherwise each change would add a reserve to a state that has already used one.
+        long keptBytes = isSet() ? Math.min(stateBytes, ceilingBytes() - newBytes / 20) : stateBytes;
+        return new StateBudget(newBytes, MAX_BYTES).shrunkTo(keptBytes);
     }
 
-    /** Gives up the excess that a state of this size doesn't need. It keeps an eighth of its size for replacements. */
+    /** Gives up the excess that a state of this size doesn't need. */
     StateBudget shrunkTo(long stateBytes) {
-        long needed = Math.max(0, stateBytes + stateBytes / 8 - bytes);
+        long needed = Math.max(0, stateBytes - growthLimitOfCallerBytes());
         return needed < excessBytes ? new StateBudget(bytes, needed) : this;
     }
 }

@@ -20,8 +20,10 @@ final class StateLedger {
 
     private final TreeSet<Pool> withDeparted = new TreeSet<>(OLDEST_DEPARTURE_FIRST);
     private final TreeSet<Pool> withPast = new TreeSet<>(LARGEST_PAST_FIRST);
-    private final Map<Integer, Long> neededByAccount = new HashMap<>();
+    private final Map<Integer, Long> chargedByAccount = new HashMap<>();
     private long neededBytes;
+    private long decisionBytes;
+    private long vacantBytes;
     private long departedBytes;
     private long pastBytes;
 
@@ -52,30 +54,37 @@ final class StateLedger {
             withPast.add(pool);
         }
         neededBytes += size.neededBytes() - before.neededBytes();
+        decisionBytes += size.decisionBytes() - before.decisionBytes();
+        vacantBytes += size.vacantBytes() - before.vacantBytes();
         departedBytes += size.departedBytes() - before.departedBytes();
         pastBytes += size.pastBytes() - before.pastBytes();
-        addToAccount(pool.share().account(), size.neededBytes() - before.neededBytes());
+        addToAccount(pool.share().account(), size.chargedBytes() - before.chargedBytes());
     }
 
     /** Lets a pool count towards another caller. */
     void transfer(Pool pool, int account) {
-        addToAccount(pool.share().account(), -pool.countedSize().neededBytes());
+        addToAccount(pool.share().account(), -pool.countedSize().chargedBytes());
         pool.setShare(pool.share().withAccount(account));
-        addToAccount(account, pool.countedSize().neededBytes());
+        addToAccount(account, pool.countedSize().chargedBytes());
     }
 
     private void addToAccount(int account, long bytes) {
-        if (bytes != 0 && neededByAccount.merge(account, bytes, Long::sum) == 0) {
-            neededByAccount.remove(account);
+        if (bytes != 0 && chargedByAccount.merge(account, bytes, Long::sum) == 0) {
+            chargedByAccount.remove(account);
         }
     }
 
-    long neededBytesOf(int account) {
-        return neededByAccount.getOrDefault(account, 0L);
+    long chargedBytesOf(int account) {
+        return chargedByAccount.getOrDefault(account, 0L);
     }
 
-    long neededBytes() {
-        return neededBytes;
+    /** The part of the budget that is taken: all that the cluster must not forget, and the room that pools keep. */
+    long takenBytes() {
+        return neededBytes + decisionBytes + vacantBytes;
+    }
+
+    long decisionBytes() {
+        return decisionBytes;
     }
 
     long departedBytes() {
@@ -87,7 +96,7 @@ final class StateLedger {
     }
 
     long totalBytes() {
-        return neededBytes + departedBytes + pastBytes;
+        return neededBytes + decisionBytes + departedBytes + pastBytes;
     }
 
     Optional<Pool> poolWithOldestDeparture() {

@@ -43,10 +43,9 @@ public final class StateSize {
                         : name.value().length());
     }
 
-    /** Without its instances, checkpoints, history and dual claims. */
-    static long ofPoolItself(Pool pool) {
-
-        long bytes = ofNewPool(pool.name()) + of(requesterOf(pool.leaseState()));
+    /** What operators have requested for the pool as a whole. */
+    static long ofDecisionsAbout(Pool pool) {
+        long bytes = of(requesterOf(pool.leaseState()));
         if (pool.pause().isPresent()) {
             bytes += RECORD + of(pool.pause().get().requester());
         }
@@ -86,18 +85,26 @@ public final class StateSize {
         return INSTANCE + instance.id().value().length() + instance.reportedBytes();
     }
 
-    /** Its cordon and its eviction. */
+    /** Its cordon and its eviction, with the instance itself, which these keep after it has departed. */
     static long ofDecisionsAbout(Instance instance) {
-        long bytes = 0;
+        if (!instance.isSubjectOfDecision()) {
+            return 0;
+        }
+        long bytes = of(instance);
         if (instance.cordon().isPresent()) {
             bytes += RECORD + of(instance.cordon().get().requester());
         }
         if (instance.lastEviction().isPresent()) {
             bytes += RECORD
                     + of(instance.lastEviction().get().requester())
-                    + 2 * Instance.INCARNATIONS_KEPT_AFTER_EVICTION * REMEMBERED_ENTRY;
+                    + (long) instance.possiblyEvictedIncarnations() * REMEMBERED_ENTRY;
         }
         return bytes;
+    }
+
+    /** What a first cordon or eviction adds, without its requester. */
+    static long ofNewDecisionAbout(Instance instance) {
+        return RECORD + of(instance);
     }
 
     static long of(InstanceAttributes attributes) {

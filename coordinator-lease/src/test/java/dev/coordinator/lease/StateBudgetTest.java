@@ -60,11 +60,107 @@ final class StateBudgetTest {
         apply(checkIn("orders", "a", LARGE, GREEDY));
         fill("shard", GREEDY);
         leave("orders", "a");
+        advance(BudgetRules.KEEP_ROOM_MILLIS);
         fill("more", GREEDY);
         fill("billing", MODEST);
 
         assertThat(role(apply(checkIn("orders", "b", labelled(2_500), GREEDY)))).isEqualTo(Role.PRIMARY);
         assertThat(apply(checkIn("orders", "c", LARGE, GREEDY))).isInstanceOf(Rejected.class);
+    }
+
+    @Test
+    void instancesThatWereCutOffReturnAlthoughNewcomersHaveWaitedForRoom() {
+        setBudget(BUDGET);
+        int pools = fill("shard", GREEDY);
+
+        advance(BudgetRules.KEEP_ROOM_MILLIS);
+
+        assertThat(machine.isLive(new PoolName("shard-0"), new InstanceId("a"))).isFalse();
+        assertThat(fill("newcomer", GREEDY)).isZero();
+        fill("billing", MODEST);
+        for (int pool = 0; pool < pools; pool++) {
+            assertThat(role(apply(checkIn("shard-" + pool, "a", LARGE, GREEDY))))
+                    .isEqualTo(Role.PRIMARY);
+        }
+    }
+
+    @Test
+    void allInstancesAreReplacedAtOnceAlthoughTheCeilingHasMadeTheClusterForgetSome() {
+        setBudget(BUDGET);
+        int pools = fill("shard", GREEDY);
+        for (int pool = 0; pool < pools; pool++) {
+            leave("shard-" + pool, "a");
+        }
+        for (int restart = 0; restart < 200; restart++) {
+            now++;
+            apply(checkIn("shard-0", "pod-" + restart, LARGE, GREEDY));
+            leave("shard-0", "pod-" + restart);
+        }
+
+        assertThat(instances("shard-1")).isEmpty();
+        assertThat(fill("newcomer", GREEDY)).isZero();
+        for (int pool = 0; pool < pools; pool++) {
+            assertThat(role(apply(checkIn("shard-" + pool, "b", LARGE, GREEDY))))
+                    .isEqualTo(Role.PRIMARY);
+        }
+    }
+
+    @Test
+    void poolsWhoseInstancesStayAwayGiveAllTheirRoomToTheLiving() {
+        setBudget(BUDGET);
+        int pools = fill("shard", GREEDY);
+        for (int pool = 0; pool < pools; pool++) {
+            leave("shard-" + pool, "a");
+        }
+
+        advance(BudgetRules.KEEP_ROOM_MILLIS - 1);
+        assertThat(fill("early", GREEDY)).isZero();
+        advance(1);
+
+        assertThat(machine.usage().neededBytes()).isZero();
+        assertThat(fill("other", GREEDY)).isEqualTo(pools);
+    }
+
+    @Test
+    void cordonsAndEvictionsHaveALimitOfTheirOwnAndLeaveTheReserveToReplacements() {
+        setBudget(BUDGET);
+        int pools = fill("shard", GREEDY);
+        Operation evict = new Operation.Evict(new InstanceId("a"), Optional.empty());
+        int evicted = 0;
+        while (evicted < pools && !(request("shard-" + evicted, evict) instanceof Rejected)) {
+            leave("shard-" + evicted++, "a");
+        }
+
+        assertThat(evicted).isBetween(pools / 4, pools / 2);
+        Rejected refusal =
+                (Rejected) request("shard-" + evicted, new Operation.Cordon(new InstanceId("a"), OptionalLong.empty()));
+        assertThat(refusal.violations().get(0).limit()).contains("for cordons and evictions", "budget of 400000");
+        operate("shard-" + evicted, new Operation.Pause(OptionalLong.empty()));
+        for (int pool = 0; pool < evicted; pool++) {
+            assertThat(role(apply(checkIn("shard-" + pool, "b", labelled(2_200), GREEDY))))
+                    .isEqualTo(Role.PRIMARY);
+        }
+        assertThat(machine.usage().totalBytes()).isLessThanOrEqualTo(BUDGET * 5 / 4);
+    }
+
+    @Test
+    void aProcessThatWasEvictedLongAgoIsNeverForgotten() {
+        setBudget(BUDGET);
+        for (long process = 1; process < 60; process++) {
+            apply(fromProcess(process, ((CheckInResult) apply(fromProcess(process, 0))).nonce()));
+            if (process == 2 || process == 40) {
+                operate("orders", new Operation.Evict(new InstanceId("a"), Optional.empty()));
+            }
+        }
+        Instance instance =
+                Pool.from(machine.snapshot().pools().get(0)).instances().get(0);
+
+        instance.forgetPast();
+
+        assertThat(instance.isEnded(new IncarnationId(2))).isTrue();
+        assertThat(instance.isEnded(new IncarnationId(40))).isTrue();
+        assertThat(instance.isEnded(new IncarnationId(41))).isFalse();
+        assertThat(instance.pastBytes()).isZero();
     }
 
     @Test
@@ -184,7 +280,7 @@ final class StateBudgetTest {
         leave("kept", "cordoned");
 
         for (int pod = 0; pod < 1_000; pod++) {
-            now++;
+            now += 60_000;
             assertThat(role(apply(checkIn("once-" + pod, "a", LARGE, GREEDY)))).isEqualTo(Role.PRIMARY);
             leave("once-" + pod, "a");
             assertThat(machine.usage().totalBytes()).isLessThanOrEqualTo(BUDGET * 5 / 4);
@@ -261,8 +357,14 @@ final class StateBudgetTest {
         assertThat(role(apply(checkIn("shard-7", "b", LARGE, GREEDY)))).isEqualTo(Role.PRIMARY);
         assertThat(machine.instances()).isEqualTo(1_001);
 
+        for (int restart = 0; restart < 200; restart++) {
+            leave("shard-7", restart == 0 ? "b" : "pod-" + restart);
+            apply(checkIn("shard-7", restart == 199 ? "c" : "pod-" + (restart + 1), LARGE, GREEDY));
+        }
+        assertThat(machine.usage().totalBytes()).isLessThanOrEqualTo(before + BUDGET / 20);
+
         for (int pool = 0; pool < 500; pool++) {
-            leave("shard-" + pool, pool == 7 ? "b" : "a");
+            leave("shard-" + pool, pool == 7 ? "c" : "a");
             operate("shard-" + pool, new Operation.Delete());
         }
         assertThat(machine.usage()).isEqualTo(new StateUsage(0, 0, new StateBudget(BUDGET, 0)));
@@ -326,8 +428,20 @@ final class StateBudgetTest {
     }
 
     private void operate(String pool, Operation operation) {
-        assertThat(apply(new Command.Operate(new PoolName(pool), operation, PoolScenario.OPERATOR)))
-                .isInstanceOf(CommandResult.OperationAccepted.class);
+        assertThat(request(pool, operation)).isInstanceOf(CommandResult.OperationAccepted.class);
+    }
+
+    private CommandResult request(String pool, Operation operation) {
+        return apply(new Command.Operate(new PoolName(pool), operation, PoolScenario.OPERATOR));
+    }
+
+    /** Lets time pass, with a log entry at each deadline as a leader appends them. */
+    private void advance(long millis) {
+        long end = now + millis;
+        while (now < end) {
+            now = Math.min(end, machine.nextDue().orElse(ClusterTime.NEVER).millis());
+            machine.apply(new EntryTimestamp(new ClusterTime(now), 1_000 + now), List.of(), change -> {});
+        }
     }
 
     private void setBudget(long bytes) {

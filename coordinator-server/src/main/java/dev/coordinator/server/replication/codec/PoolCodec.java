@@ -37,6 +37,8 @@ final class PoolCodec {
                 .setFailbackNotBeforeMs(pool.failbackNotBefore().millis())
                 .setAccount(pool.share().account())
                 .setPeakBytes(pool.share().peakBytes())
+                .setKeptBytes(pool.share().keptBytes())
+                .setKeptUntilMs(pool.share().keptUntil().millis())
                 .setForgottenWallMs(pool.share().forgottenWallMillis());
         LeaseStateCodec.encode(pool.leaseState(), out);
         pool.pause().ifPresent(pause -> out.setPause(OperatorActionCodec.encode(pause)));
@@ -76,7 +78,12 @@ final class PoolCodec {
                 in.hasCheckpoints() ? CheckpointCodec.decode(in.getCheckpoints()) : PoolCheckpoints.NONE,
                 in.hasStatedLease() ? SettingsCodec.decode(in.getStatedLease()) : StatedLease.NONE,
                 in.hasJobs() ? JobCodec.decode(in.getJobs()) : PoolJobState.NONE,
-                new PoolShare(in.getAccount(), in.getPeakBytes(), in.getForgottenWallMs()));
+                new PoolShare(
+                        in.getAccount(),
+                        in.getPeakBytes(),
+                        in.getForgottenWallMs(),
+                        in.getKeptBytes(),
+                        new ClusterTime(in.getKeptUntilMs())));
     }
 
     /** State of a pool's lease ↔ the messages of a snapshot. */

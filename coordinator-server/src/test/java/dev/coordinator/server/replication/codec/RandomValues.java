@@ -263,7 +263,7 @@ public final class RandomValues {
                 random.nextBoolean() ? PoolCheckpoints.NONE : checkpoints(),
                 random.nextBoolean() ? StatedLease.NONE : new StatedLease(positive() % 100_000, bool(), time()),
                 bool() ? PoolJobState.NONE : jobState(),
-                bool() ? PoolShare.NONE : new PoolShare(account(), number(), number()));
+                bool() ? PoolShare.NONE : new PoolShare(account(), number(), number(), number(), time()));
     }
 
     private int account() {
