@@ -273,7 +273,10 @@ final class Session implements StreamObserver<SessionRequest>, NudgeListener {
         if (checkedIn.role() == Role.SUPERSEDED) {
             instances.remove(
                     instance, command instanceof Command.CheckIn full ? full.incarnation() : IncarnationId.BARE);
-        } else if (checkedIn.nonce() == 0 && !halfClosed) {
+        } else if (checkedIn.nonce() != 0) {
+            // Its process may die before it answers the challenge.
+            instances.checkInRejected(instance);
+        } else if (!halfClosed) {
             if (!instances.checkedIn(instance, checkedIn.renewalHandle().number(), logIndex, checkedIn.next())) {
                 return checkedIn.with(checkedIn.extras(), RenewalHandle.NONE);
             }

@@ -164,7 +164,7 @@ final class SessionInstances {
         }
     }
 
-    /** Records a rejected check-in. Results of earlier check-ins remain valid. */
+    /** Records a check-in that was rejected or only challenged. Results of earlier check-ins remain valid. */
     void checkInRejected(InstanceKey key) {
         SessionInstance instance = instances.get(key);
         if (instance != null && instance.handle() == 0 && !instance.isSubscribed()) {

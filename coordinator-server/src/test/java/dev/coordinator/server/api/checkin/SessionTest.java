@@ -333,6 +333,19 @@ final class SessionTest {
     }
 
     @Test
+    void processesThatNeverAnswerTheirChallengeDoNotFillASession() {
+        Client owner = new Client();
+        Client client = new Client();
+        for (int i = 1; i <= 3; i++) {
+            owner.checkIn(i, checkIn("orders", "i" + i, 11, 1));
+            assertThat(client.checkIn(i, checkIn("orders", "i" + i, 77, 1)).getNonce())
+                    .isNotZero();
+        }
+
+        assertThat(client.checkIn(4, checkIn("orders", "i4", 11, 1)).getSeq()).isEqualTo(1);
+    }
+
+    @Test
     void departedInstancesMakeWayInAFullSession() {
         Client client = new Client();
         for (int i = 1; i <= 3; i++) {
