@@ -18,8 +18,14 @@ public record CertificateEnd(CertificateUse use, String subject, Instant notBefo
         OWN,
         /** It is in the chain that the listener sends. */
         INTERMEDIATE,
-        /** The listener trusts it. */
-        AUTHORITY
+        /** The listener trusts it, and its own chain leads to it. */
+        OWN_AUTHORITY,
+        /** The listener trusts it, and only certificates of others may lead to it. */
+        OTHER_AUTHORITY;
+
+        public boolean isAuthority() {
+            return this == OWN_AUTHORITY || this == OTHER_AUTHORITY;
+        }
     }
 
     static CertificateEnd of(CertificateUse use, X509Certificate certificate) {

@@ -462,7 +462,7 @@ public final class ListenerTls {
         /** The earliest expiry among the trusted authorities; empty: there are none. */
         public Optional<Instant> authoritiesNotAfter() {
             return ends.stream()
-                    .filter(end -> end.use() == CertificateEnd.CertificateUse.AUTHORITY)
+                    .filter(end -> end.use().isAuthority())
                     .map(CertificateEnd::notAfter)
                     .min(Instant::compareTo);
         }

@@ -80,7 +80,11 @@ record TlsMaterial(
             if (!isRenewed(each, authorities)) {
                 boolean isNeeded =
                         anchor.equals(Optional.of(each)) || chain.certificates().contains(each);
-                (isNeeded ? needed : others).add(CertificateEnd.of(CertificateUse.AUTHORITY, each));
+                if (isNeeded) {
+                    needed.add(CertificateEnd.of(CertificateUse.OWN_AUTHORITY, each));
+                } else {
+                    others.add(CertificateEnd.of(CertificateUse.OTHER_AUTHORITY, each));
+                }
             }
         }
         return new TlsMaterial(

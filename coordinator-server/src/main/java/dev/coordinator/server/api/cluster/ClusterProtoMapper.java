@@ -183,7 +183,8 @@ final class ClusterProtoMapper {
                 .limit(MAX_ISSUERS)
                 .forEach(end -> message.addIssuersBuilder()
                         .setSubject(end.subject())
-                        .setTrusted(end.use() == CertificateEnd.CertificateUse.AUTHORITY)
+                        .setTrusted(end.use().isAuthority())
+                        .setOwnChain(end.use() != CertificateEnd.CertificateUse.OTHER_AUTHORITY)
                         .setNotAfterMs(end.notAfter().toEpochMilli())
                         .setWarnFromMs(end.warnFrom().toEpochMilli()));
         status.authoritiesNotAfter().ifPresent(first -> message.setAuthoritiesNotAfterMs(first.toEpochMilli()));

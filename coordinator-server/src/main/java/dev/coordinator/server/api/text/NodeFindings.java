@@ -259,7 +259,7 @@ public final class NodeFindings {
                             : "the intermediate " + issuer.getSubject() + " in its " + listener + " certificate chain",
                     issuer.getNotAfterMs(),
                     issuer.getWarnFromMs(),
-                    !hasSuccessor(issuer, certificate),
+                    issuer.getOwnChain() || !hasSuccessor(issuer, certificate),
                     issuer.getTrusted()
                             ? SetupRemedies.caReplacement(status)
                                     .orElse(

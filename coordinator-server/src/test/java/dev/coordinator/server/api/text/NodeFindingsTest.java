@@ -125,7 +125,7 @@ final class NodeFindingsTest {
     }
 
     @Test
-    void aCaThatIsAboutToExpireIsAProblemUnlessALaterOneIsTrusted() {
+    void aCaThatIsAboutToExpireIsAProblemUnlessALaterOneMayHaveReplacedIt() {
         ListenerCertificate.Builder certificate =
                 ListenerCertificate.newBuilder().setNotAfterMs(NOW + 90 * DAY).setWarnFromMs(NOW + 60 * DAY);
         certificate
@@ -145,6 +145,11 @@ final class NodeFindingsTest {
         assertThat(NodeFindings.of(status().addCertificates(certificate)))
                 .extracting(finding -> finding.getSeverity().name())
                 .containsExactly("SEVERITY_WARNING");
+
+        certificate.getIssuersBuilder(0).setOwnChain(true);
+        assertThat(NodeFindings.of(status().addCertificates(certificate)))
+                .extracting(finding -> finding.getSeverity().name())
+                .containsExactly("SEVERITY_PROBLEM");
     }
 
     @Test
