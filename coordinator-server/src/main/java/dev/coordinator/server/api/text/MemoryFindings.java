@@ -18,8 +18,8 @@ public final class MemoryFindings {
     /** A single caller is refused at 90 %. */
     private static final int BUDGET_PROBLEM_PERCENT = 85;
 
-    private static final int HEAP_WARNING_PERCENT = 80;
-    private static final int HEAP_PROBLEM_PERCENT = 90;
+    public static final int HEAP_WARNING_PERCENT = 80;
+    public static final int HEAP_PROBLEM_PERCENT = 90;
 
     /** Heaps that are meant to be equal differ a little, for example by their collector. */
     private static final int SMALLER_HEAP_PERCENT = 80;

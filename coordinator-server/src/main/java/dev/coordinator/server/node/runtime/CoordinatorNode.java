@@ -126,10 +126,12 @@ public final class CoordinatorNode implements AutoCloseable {
                     ConfigurationMapper.apiServerConfig(configuration, tls.api(), defaultLease);
             MetricsRegistry metricsRegistry = new MetricsRegistry(ServerVersion.current());
             ApiSecurity apiSecurity = AccessFactory.open(configuration, metricsRegistry, threads.auditWriter(), time);
+            JvmHeap heap = new JvmHeap(time);
             NodeMetrics nodeMetrics = new NodeMetrics(
                     metricsRegistry,
                     configuration.metrics().maxPools(),
                     configuration.pools().required(),
+                    heap,
                     time);
             CommandPipeline commandPipeline = new CommandPipeline(
                     ConfigurationMapper.admission(configuration),
@@ -206,6 +208,7 @@ public final class CoordinatorNode implements AutoCloseable {
                         nodeMetrics::takeCommitMicros,
                         configuration.node().dataDir(),
                         tls,
+                        heap,
                         threads.membership());
                 SigningContext signingContext = signing(keys, commandPipeline, metricsRegistry);
                 LastBackup lastBackup = new LastBackup(configuration.node().dataDir());

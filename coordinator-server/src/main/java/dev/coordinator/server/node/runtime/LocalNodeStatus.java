@@ -35,6 +35,7 @@ final class LocalNodeStatus implements LocalNode {
     private final LeaderPlacement leaderPlacement;
     private final Consumer<Consumer<String>> metrics;
     private final IntSupplier commitMicros;
+    private final JvmHeap heap;
     private final Executor executor;
     private final AtomicBoolean tickQueued = new AtomicBoolean();
     private volatile DiskSpace diskSpace = new DiskSpace(0, 0);
@@ -55,6 +56,7 @@ final class LocalNodeStatus implements LocalNode {
             IntSupplier commitMicros,
             Path data,
             NodeTlsContexts tls,
+            JvmHeap heap,
             Executor executor) {
         this.log = log;
         this.metrics = metrics;
@@ -62,6 +64,7 @@ final class LocalNodeStatus implements LocalNode {
         this.leaderPlacement = leaderPlacement;
         this.data = data;
         this.tls = tls;
+        this.heap = heap;
         this.executor = executor;
     }
 
@@ -122,7 +125,7 @@ final class LocalNodeStatus implements LocalNode {
 
     @Override
     public HeapSpace heap() {
-        return JvmHeap.read();
+        return heap.read();
     }
 
     @Override

@@ -51,12 +51,14 @@ final class NodeMetrics implements LogMetrics {
     private final int poolsShown;
     private final RequiredPools requiredPools;
     private final Time time;
+    private final JvmHeap heap;
     private final AtomicLong commits = new AtomicLong();
     private final AtomicLong commitNanos = new AtomicLong();
     private volatile Consumer<Runnable> lastCount = Runnable::run;
 
     /** @param poolsShown number of pools with their own series */
-    NodeMetrics(MetricsRegistry metricsRegistry, int poolsShown, RequiredPools requiredPools, Time time) {
+    NodeMetrics(MetricsRegistry metricsRegistry, int poolsShown, RequiredPools requiredPools, JvmHeap heap, Time time) {
+        this.heap = heap;
         this.time = time;
         this.requiredPools = requiredPools;
         this.metricsRegistry = metricsRegistry;
@@ -266,8 +268,7 @@ final class NodeMetrics implements LogMetrics {
                     metricsRegistry.state().updateCheckpoints(counted.checkpointBytes());
                     metricsRegistry
                             .state()
-                            .updateMemory(
-                                    counted.usage(), (double) JvmHeap.read().retainedBytes() / JvmHeap.MAX_BYTES);
+                            .updateMemory(counted.usage(), (double) heap.read().retainedBytes() / JvmHeap.MAX_BYTES);
                 } finally {
                     then.run();
                 }
