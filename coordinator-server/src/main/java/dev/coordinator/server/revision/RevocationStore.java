@@ -140,9 +140,7 @@ public final class RevocationStore {
      * one wrong {@code install} must not lock callers out on all nodes.
      */
     void adoptAccessFile() {
-        if (!installed.isEdited()) {
-            add(installed.revoked());
-        }
+        add(installed.revokedTokens().ids());
     }
 
     void markComplete() {
