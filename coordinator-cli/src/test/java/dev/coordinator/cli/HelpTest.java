@@ -72,14 +72,14 @@ class HelpTest {
                 .allSatisfy(line -> assertThat(help).contains(line.replace("%%", "%")));
     }
 
-    @ParameterizedTest
-    @MethodSource("dev.coordinator.cli.CliRunner#commands")
-    void optionsOfACommandComeBeforeThoseOfAllCommands(String name) {
+    @Test
+    void optionsOfACommandComeBeforeThoseOfAllCommands() {
         List<String> common = listedOptions("").toList();
 
-        assertThat(listedOptions(name).dropWhile(option -> !common.contains(option)))
+        commands().forEach(name -> assertThat(listedOptions(name).dropWhile(option -> !common.contains(option)))
+                .as("coordctl %s", name)
                 .isNotEmpty()
-                .isSubsetOf(common);
+                .isSubsetOf(common));
     }
 
     private Stream<String> listedOptions(String name) {

@@ -9,7 +9,6 @@ import dev.coordinator.common.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,7 +21,6 @@ final class RevocationSearchIT {
     private Path folder;
 
     @Test
-    @Tag("first")
     void aRevokedTokenStaysRevokedInTheFirstSeeds() throws IOException {
         assertThat(search(folder, 1, QUICK_SEEDS))
                 .contains(StoryEvent.TOKEN_REVOKED, StoryEvent.PUSH_REFUSED, StoryEvent.REVOKED_TOKEN_ON_NEW_NODE);
