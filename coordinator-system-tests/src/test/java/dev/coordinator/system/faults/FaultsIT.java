@@ -2,6 +2,7 @@ package dev.coordinator.system.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.testing.InstalledTools;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,23 @@ final class FaultsIT {
             MEMBERSHIP_CHANGE:0
             KILL_PRIMARY+KILL_LEADER:1
             POWER_CUT:0
+            """);
+    }
+
+    /** A short form of the long runs {@code upgrade} and {@code agent-tour}, so that these can't break unnoticed. */
+    @Test
+    void guaranteesHoldThroughAnUpgradeAndTheFaultsOfAgents() throws Exception {
+        InstalledTools.require(
+                System.getProperty("upgrade.from") != null, "an earlier release (-Dupgrade.from, .ci/build-release)");
+
+        passes("upgrade-with-agents", """
+            seed=1 nodes=3 TLS UPGRADE AGENTS
+            CRASH_PRIMARY+ROLLING_RESTART:1
+            FINALIZE_UPGRADE:1
+            FORK_EXITS:1
+            FORK_OUTLIVES_PRIMARY:1
+            CLOSE_SOCKETS:1
+            KILL_AGENT_AND_PRIMARY:1
             """);
     }
 
