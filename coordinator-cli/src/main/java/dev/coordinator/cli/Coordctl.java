@@ -9,6 +9,7 @@ import dev.coordinator.cli.command.ErrorReporter;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.GlobalOptions;
 import dev.coordinator.cli.text.JsonObjectBuilder;
+import dev.coordinator.common.launch.MissingClassArchive;
 import dev.coordinator.common.launch.Preloader;
 import dev.coordinator.common.text.SpellingSuggestion;
 import java.io.ByteArrayInputStream;
@@ -121,6 +122,7 @@ public final class Coordctl {
     public static void main(String[] arguments) {
         SilentLogging.configure();
         Environment environment = ProcessEnvironment.current();
+        MissingClassArchive.writeInBackground("COORDCTL_ARCHIVE", "dev/coordinator/cli/classes.txt", environment.time());
         Preloader.start(environment.time(), List.of());
         ProcessEnvironment.exit(new Coordctl(environment).run(arguments));
     }

@@ -16,7 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Folder into which the launch scripts write class archives automatically, one for each path and version of Java. */
+/** Folder into which class archives are written automatically, one for each path and version of Java. */
 final class ClassArchiveCache {
 
     /** Enough for coordctl and a node of two releases. */
@@ -34,6 +34,23 @@ final class ClassArchiveCache {
 
     private ClassArchiveCache() {}
 
+    /** The time of this file is that of the last attempt to write the archive, and its text says why that failed. */
+    static Path logOf(Path archive) {
+        return Path.of(archive + ".log");
+    }
+
+    /** Deletes the archives for other versions of Java, whose paths have the same start, with their records. */
+    static void deleteOthers(Path archive, String start) throws IOException {
+        String normalStart = Path.of(start).toString();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(archive.resolveSibling(""), "*.jsa*")) {
+            for (Path file : files) {
+                if (file.toString().startsWith(normalStart) && !file.toString().startsWith(archive.toString())) {
+                    Files.deleteIfExists(file);
+                }
+            }
+        }
+    }
+
     /** Records for which jars an archive is written. */
     static void recordJars(Path archive, String classPath) throws IOException {
         Files.writeString(Path.of(archive + JARS), classPath);
@@ -41,7 +58,7 @@ final class ClassArchiveCache {
 
     /**
      * Makes room for a new archive: deletes those whose jars are gone, and then the least recently used. Their logs stay
-     * for a while, because they keep a script from writing the same archive again within an hour.
+     * for a while, because they keep a program from writing the same archive again within an hour.
      */
     static void makeRoomFor(Path archive, Instant now) throws IOException {
         Path folder = archive.toAbsolutePath().resolveSibling("");

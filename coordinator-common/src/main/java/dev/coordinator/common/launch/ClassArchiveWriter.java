@@ -31,21 +31,59 @@ public final class ClassArchiveWriter {
 
     private static final long MIN_DISK_BYTES = 1L << 30;
 
+    static final String AUTOMATIC = "automatic";
+
     private ClassArchiveWriter() {}
 
-    /** Arguments: the resource that lists the classes, the archive, and {@code requested} or {@code automatic}. */
+    /**
+     * Arguments: the resource that lists the classes, the archive, and how the writer was started. That is {@code
+     * automatic}, or {@code requested} and the start of the paths of the archives that this one replaces.
+     */
     public static void main(String[] arguments) throws InterruptedException {
         Path archive = Path.of(arguments[1]);
         try {
-            if (arguments[2].equals("automatic")) {
-                ClassArchiveCache.makeRoomFor(archive, Time.system().instant());
-                requireRoom(archive.resolveSibling(""));
-                ClassArchiveCache.recordJars(archive, System.getProperty("java.class.path"));
+            if (arguments[2].equals(AUTOMATIC)) {
+                writeAutomatically(arguments[0], archive);
+            } else {
+                write(arguments[0], archive);
+                if (arguments.length > 3) {
+                    ClassArchiveCache.deleteOthers(archive, arguments[3]);
+                }
             }
-            write(arguments[0], archive);
         } catch (IOException failed) {
             System.err.println(failed);
             System.exit(1);
+        }
+    }
+
+    /** No terminal shows the output of this process, so a failure goes into the log next to the archive. */
+    private static void writeAutomatically(String resource, Path archive) throws IOException, InterruptedException {
+        dieFirstWithoutMemory();
+        Path folder = archive.toAbsolutePath().resolveSibling("");
+        if (!FolderAccess.of(folder).isExclusive(FolderAccess.currentUser())) {
+            throw new IOException("other users can write " + folder);
+        }
+        try {
+            ClassArchiveCache.makeRoomFor(archive, Time.system().instant());
+            requireRoom(folder);
+            ClassArchiveCache.recordJars(archive, System.getProperty("java.class.path"));
+            write(resource, archive);
+        } catch (IOException failed) {
+            Files.writeString(
+                    ClassArchiveCache.logOf(archive),
+                    failed + "\n",
+                    StandardOpenOption.APPEND,
+                    LinkOption.NOFOLLOW_LINKS);
+            throw failed;
+        }
+    }
+
+    /** If memory runs out, the kernel ends this process and its child before any other. */
+    private static void dieFirstWithoutMemory() {
+        try {
+            Files.writeString(Path.of("/proc/self/oom_score_adj"), "1000");
+        } catch (IOException readOnly) {
+            // The check of the free memory remains.
         }
     }
 

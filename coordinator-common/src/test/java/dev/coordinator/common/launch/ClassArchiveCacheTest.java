@@ -59,6 +59,19 @@ final class ClassArchiveCacheTest {
                 .containsExactlyInAnyOrder("_writing.jsa.new", "_used.jsa", "_used.jsa.size", "application.jsa");
     }
 
+    @Test
+    void aRequestedArchiveReplacesThoseForOtherVersionsOfJava() throws IOException {
+        Path archive = file("coordctl-21.jsa", 0);
+        for (String name : new String[] {"coordctl-21.jsa.size", "coordctl-17.jsa", "coordctl-17.jsa.size", "server-17.jsa"}) {
+            file(name, 0);
+        }
+
+        ClassArchiveCache.deleteOthers(archive, cache + "/coordctl-");
+
+        assertThat(cache.toFile().list())
+                .containsExactlyInAnyOrder("coordctl-21.jsa", "coordctl-21.jsa.size", "server-17.jsa");
+    }
+
     private Path file(String name, int unusedDays) throws IOException {
         Path file = Files.createFile(cache.resolve(name));
         FileTime time = FileTime.from(NOW.minus(Duration.ofDays(unusedDays)));

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The launch scripts on a machine without other installed tools. */
@@ -312,16 +313,37 @@ final class LaunchScriptsTest {
                 .noneMatch(line -> line.contains("UseZGC") || line.contains("agent.jar"));
     }
 
-    /** Another user could replace the unfinished archive there, or point its log at a file of the node. */
-    @ParameterizedTest
-    @ValueSource(strings = {"770", "777", "1777"})
-    void noArchiveIsWrittenIntoAFolderThatOthersCanWrite(String mode) throws Exception {
-        Path shared = Files.createDirectory(folder.resolve("shared"));
-        run(Map.of(), "chmod", mode, shared.toString());
+    @Test
+    void theScriptsOnlyNameAMissingArchive() throws Exception {
+        Path home = Files.createDirectory(folder.resolve("home"));
+        String missing = "-Dcoordinator.missingArchive=" + home;
 
-        assertThat(startOf("coordinator-server", Map.of("COORDINATOR_ARCHIVE", shared.toString())))
-                .anyMatch(line -> line.endsWith("dev.coordinator.server.node.Main"));
-        assertThat(shared).isEmptyDirectory();
+        assertThat(startOf("coordinator-server", Map.of("COORDINATOR_ARCHIVE", home.toString())).get(0))
+                .contains(missing + "/coordinator-server-1-17.0.1.jsa ")
+                .endsWith("dev.coordinator.server.node.Main");
+        for (String script : List.of("coordinator-server", "coordctl")) {
+            assertThat(startOf(script, Map.of("HOME", home.toString())).get(0))
+                    .contains(missing + "/.cache/coordinator/_");
+            assertThat(startOf(script, Map.of()).get(0)).doesNotContain("missingArchive");
+        }
+        assertThat(home).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            bench,                         true
+            --connection F bench,          true
+            --timeout=5s -q --debug bench, true
+            -ojson bench,                  true
+            --quiet -qo json bench,        true
+            --profile bench status,        false
+            -q pool bench,                 false
+            --profile,                     false
+            """)
+    void theSubcommandIsTheFirstWordAfterTheGlobalOptions(String line, boolean isBench) throws Exception {
+        String options = startOf("coordctl", Map.of(), line.split(" ", -1)).get(0);
+
+        assertThat(options.contains("-XX:TieredStopAtLevel=1")).as(options).isEqualTo(!isBench);
     }
 
     /** Arguments, in one line, and variables of the last Java that a script starts. */

@@ -1,5 +1,6 @@
 package dev.coordinator.server.node.runtime;
 
+import dev.coordinator.common.launch.MissingClassArchive;
 import dev.coordinator.common.launch.Preloader;
 import dev.coordinator.server.api.call.DefaultLease;
 import dev.coordinator.server.cluster.HostPort;
@@ -28,6 +29,9 @@ public final class NodeRunner {
 
     /** How long the end of the process waits for the last log lines. */
     private static final Duration LAST_LINES = Duration.ofSeconds(1);
+
+    /** A node needs the processor most just after its start. */
+    private static final Duration ARCHIVE_DELAY = Duration.ofSeconds(30);
 
     /** Time for a stop beyond {@code shutdown.grace}. A stop that needs more waits for a disk or a blocked thread. */
     private static final Duration MAX_STOP = Duration.ofSeconds(15);
@@ -92,6 +96,7 @@ public final class NodeRunner {
         started.run();
         // Java's authorities for webhooks and issuers, and its native library for the metrics.
         Preloader.start(time, List.of(SSLContext::getDefault, ManagementFactory::getOperatingSystemMXBean));
+        MissingClassArchive.writeAfter(ARCHIVE_DELAY, "COORDINATOR_ARCHIVE", "dev/coordinator/server/node/classes.txt", time);
         stopped.await();
         return ServerExitStatus.OK;
     }
