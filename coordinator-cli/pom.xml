@@ -136,6 +136,21 @@
         <artifactId>cyclonedx-maven-plugin</artifactId>
       </plugin>
       <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- src/build has the writer of the manual pages, which a build without tests needs too. No jar contains it. -->
+            <id>default-compile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/main/java</root>
+                <root>${project.basedir}/src/build/java</root>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
@@ -307,9 +322,10 @@
               <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>-cp</argument>
-                <argument>${project.build.directory}/coordctl.jar</argument>
+                <argument>${project.build.directory}/coordctl.jar:${project.build.outputDirectory}</argument>
                 <argument>dev.coordinator.cli.ManualPageWriter</argument>
                 <argument>${project.build.directory}/man</argument>
+                <argument>${project.version}</argument>
               </arguments>
             </configuration>
           </execution>
@@ -318,6 +334,14 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
+          <execution>
+            <id>default-jar</id>
+            <configuration>
+              <excludes>
+                <exclude>**/ManualPageWriter*.class</exclude>
+              </excludes>
+            </configuration>
+          </execution>
           <execution>
             <id>test-helpers</id>
             <phase>package</phase>

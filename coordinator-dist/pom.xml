@@ -175,9 +175,10 @@
               <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>-cp</argument>
-                <argument>../coordinator-cli/target/coordctl.jar:../coordinator-server/target/dist/lib/*</argument>
+                <argument>../coordinator-cli/target/coordctl.jar:../coordinator-server/target/dist/lib/*:../coordinator-cli/target/classes</argument>
                 <argument>dev.coordinator.cli.ManualPageWriter</argument>
                 <argument>${project.build.directory}/man</argument>
+                <argument>${project.version}</argument>
                 <argument>dev.coordinator.server.node.ServerCommand</argument>
               </arguments>
             </configuration>

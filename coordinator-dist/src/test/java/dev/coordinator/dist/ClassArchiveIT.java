@@ -22,6 +22,9 @@ final class ClassArchiveIT {
 
     private static final String OWN_CLASS_IS_SHARED = "dev.coordinator.cli.Coordctl source: shared objects file";
 
+    /** A line about a class of the training programs, which no release contains. */
+    private static final String TRAINING_CLASS = ".*/(CliCdsWarmup|ServerCdsWarmup|WarmupCall|WarmupCertificates)\\b.*";
+
     @TempDir
     private Path scratch;
 
@@ -141,7 +144,8 @@ final class ClassArchiveIT {
     @Test
     void theListOfCoordctlHasTheClassesThatCommandsLoad() throws Exception {
         compareWithTraining(
-                "COORDCTL_JAVA_OPTS=%s -cp " + product.file("lib/coordctl.jar") + " dev.coordinator.cli.CliCdsWarmup",
+                "COORDCTL_JAVA_OPTS=%s -cp " + product.file("lib/coordctl.jar")
+                        + ":" + testClassesOf("coordinator-cli") + " dev.coordinator.cli.CliCdsWarmup",
                 "bin/coordctl",
                 "coordinator-cli/src/main/resources/dev/coordinator/cli/classes.txt");
     }
@@ -150,10 +154,15 @@ final class ClassArchiveIT {
     void theListOfTheServerHasTheClassesThatANodeLoads() throws Exception {
         compareWithTraining(
                 "COORDINATOR_JAVA_OPTS=%s -cp " + product.file("lib/server") + "/*"
-                        + " dev.coordinator.server.node.ServerCdsWarmup "
+                        + ":" + testClassesOf("coordinator-server") + " dev.coordinator.server.node.ServerCdsWarmup "
                         + Files.createDirectory(scratch.resolve("nodes")),
                 "bin/coordinator-server",
                 "coordinator-server/src/main/resources/dev/coordinator/server/node/classes.txt");
+    }
+
+    /** This jar has no resources, so the training runs with the product's configuration of the log. */
+    private String testClassesOf(String module) {
+        return "../%1$s/target/%1$s-%2$s-tests.jar".formatted(module, product.version());
     }
 
     private void compareWithTraining(String variable, String script, String listInSource) throws Exception {
@@ -165,6 +174,7 @@ final class ClassArchiveIT {
         // An archived lambda that refers to a class as old as those of picocli would exclude its own class.
         List<String> lines = Files.readAllLines(recorded).stream()
                 .filter(line -> !line.matches("#.*|@cp .*|@lambda-proxy .*picocli/.*"))
+                .filter(line -> !line.matches(TRAINING_CLASS))
                 .map(line -> line.replaceFirst(" id: .*", ""))
                 .distinct()
                 .sorted(Comparator.comparing((String line) -> line.startsWith("@"))

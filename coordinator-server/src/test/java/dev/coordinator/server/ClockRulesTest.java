@@ -86,7 +86,6 @@ final class ClockRulesTest {
                         "Main",
                         "ServerCommand",
                         "CoordinatorNode",
-                        "ServerCdsWarmup",
                         "ClassArchiveWriter",
                         "LogQueue",
                         "PeerRpcFactory",

@@ -1,6 +1,5 @@
 package dev.coordinator.cli;
 
-import dev.coordinator.cli.command.Environment;
 import dev.coordinator.cli.text.TextWidth;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,13 +26,12 @@ final class ManualPageWriter {
 
     private ManualPageWriter() {}
 
-    /** Arguments: the directory and, for another program than coordctl, the class of its command. */
+    /** Arguments: the directory, the version and, for another program than coordctl, the class of its command. */
     public static void main(String[] arguments) throws IOException, ClassNotFoundException {
-        Environment environment = ProcessEnvironment.current();
-        CommandLine program = arguments.length > 1
-                ? new CommandLine(Class.forName(arguments[1]))
-                : new Coordctl(environment).fullCommandLine();
-        write(program, environment.version(), Path.of(arguments[0]));
+        CommandLine program = arguments.length > 2
+                ? new CommandLine(Class.forName(arguments[2]))
+                : new Coordctl(ProcessEnvironment.current()).fullCommandLine();
+        write(program, arguments[1], Path.of(arguments[0]));
     }
 
     static void write(CommandLine program, String version, Path directory) throws IOException {

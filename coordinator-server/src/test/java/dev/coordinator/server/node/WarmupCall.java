@@ -1,4 +1,4 @@
-package dev.coordinator.server.api.checkin;
+package dev.coordinator.server.node;
 
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.CheckInRequest;
@@ -19,17 +19,17 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** Check-ins over gRPC, alone and in a session, that make a node load the classes which its clients need. */
-public final class WarmupCall {
+final class WarmupCall {
 
     private WarmupCall() {}
 
     /** Whether the node has responded in time. */
-    public static boolean checkIn(String host, int port, Duration timeout, Time time) throws InterruptedException {
+    static boolean checkIn(String host, int port, Duration timeout, Time time) throws InterruptedException {
         return checkIn(host, port, InsecureChannelCredentials.create(), timeout, time);
     }
 
     /** The same with mutual TLS. */
-    public static boolean checkIn(
+    static boolean checkIn(
             String host, int port, Path authority, Path certificate, Path key, Duration timeout, Time time)
             throws IOException, InterruptedException {
         ChannelCredentials tls = TlsChannelCredentials.newBuilder()

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 /**
  * Warm-up run for a class data sharing (CDS) archive: runs commands in one process against a fake node that fills every
  * field of its responses. Java started with {@code -XX:DumpLoadedClassList} then lists the classes that the commands
- * need. {@code ClassArchiveIT} keeps that list in {@code classes.txt}, from which the launch script builds the archive.
+ * need. {@code ClassArchiveIT} keeps that list in {@code classes.txt}, from which the archive is written.
  */
 final class CliCdsWarmup {
 

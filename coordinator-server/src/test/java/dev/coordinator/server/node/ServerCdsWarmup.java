@@ -1,6 +1,5 @@
 package dev.coordinator.server.node;
 
-import dev.coordinator.server.api.checkin.WarmupCall;
 import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.time.Time;
 import java.io.IOException;
@@ -16,8 +15,8 @@ import java.util.List;
 
 /**
  * Runs a cluster of three nodes in one process until each has responded, so that {@code -XX:DumpLoadedClassList} lists
- * the classes that a node needs. {@code ClassArchiveIT} keeps that list in {@code classes.txt}, from which the launch
- * script builds a class archive.
+ * the classes that a node needs. {@code ClassArchiveIT} keeps that list in {@code classes.txt}, from which a class
+ * archive is written.
  */
 final class ServerCdsWarmup {
 
