@@ -29,7 +29,8 @@ final class SourceRules {
                 .filter(source -> !source.isTest())
                 .map(JavaSource::folder)
                 .distinct()
-                .filter(folder -> !described.contains(folder))
+                // The tools of a build are compiled with the main code, into its packages.
+                .filter(folder -> !described.contains(folder.replace("/src/build/", "/src/main/")))
                 .map(folder -> folder + "/package-info.java:1: is missing");
         Stream<String> lacking = sources.stream()
                 .filter(source -> !source.isTest() && source.isPackageInfo())
