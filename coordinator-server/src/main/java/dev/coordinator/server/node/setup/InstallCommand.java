@@ -1,5 +1,8 @@
 package dev.coordinator.server.node.setup;
 
+import static dev.coordinator.server.node.setup.NodeInstallPlanner.refusal;
+import static dev.coordinator.server.node.setup.NodeInstallPlanner.restoreTime;
+
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.common.text.NodeFile;
 import dev.coordinator.server.api.backup.BackupFile;
@@ -13,6 +16,12 @@ import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.node.command.ServerInvocation;
 import dev.coordinator.server.node.command.ServerVersion;
 import dev.coordinator.server.node.runtime.StartupChecks;
+import dev.coordinator.server.node.setup.InstallFacts.FoundData;
+import dev.coordinator.server.node.setup.InstallFacts.InstalledNode;
+import dev.coordinator.server.node.setup.InstallFacts.PemText;
+import dev.coordinator.server.node.setup.InstallPlan.CreateNode;
+import dev.coordinator.server.node.setup.InstallPlan.UpdateNode;
+import dev.coordinator.server.node.setup.NodeInstallPlanner.NodeInstallRequest;
 import dev.coordinator.server.node.setup.RecoverCommand.ClusterIdConfirmation;
 import dev.coordinator.server.node.setup.Restore.RestoreOptions;
 import dev.coordinator.server.node.setup.Restore.RestoredClusterId;
@@ -163,25 +172,22 @@ public final class InstallCommand implements Callable<Integer> {
                 : Optional.empty();
         NodeFileSettings settings = new NodeFileSettings(file, source.toString(), listen, InetAddress::getAllByName);
         requireConsistentOptions(file);
+        NodeInstallPlanner planner = new NodeInstallPlanner(file, request(), settings);
         boolean isConfigured = Files.exists(config) && !NodeConfigurator.isAsInstalled(config);
-        Optional<ManagedFiles> files = isConfigured ? Optional.of(requireSameNode(file)) : Optional.empty();
-        InstalledFiles installed;
-        try (Closeable unused = files.isPresent() ? files.get().lockIfEverLocked() : () -> {}) {
-            InstalledAccessRules rules =
-                    files.isPresent() ? files.get().rules() : InstalledAccessRules.read(config.resolveSibling(ACCESS));
-            SuccessorChecks checks = new SuccessorChecks(
-                    file, source, overwrite, ServerInvocation.timeOf(spec).instant());
-            if (files.isPresent()) {
-                checks.requireSuccessorOf(files.get(), rules, backup != null);
-            } else if (backup == null) {
-                checks.requireSuccessorOfData(NodeConfigurator.newDataDirectory(file.node(), data));
-            }
-            installed = install(file, settings, rules, isConfigured, service);
-            if (!isDryRun) {
-                recordInData(file, isConfigured);
-            }
-            checks.warnings().forEach(spec.commandLine().getErr()::println);
+        if (isConfigured) {
+            planner.requireSameNode(ConfigurationText.of(config), Files.exists(request().ca()));
         }
+        InstallPlan plan;
+        InstalledFiles installed;
+        try (Closeable unused = isConfigured ? managedFiles(load()).lockIfEverLocked() : () -> {}) {
+            InstallFacts facts = isConfigured ? factsOfInstalledNode() : factsOfNewMachine(file);
+            plan = planner.plan(facts, ServerInvocation.timeOf(spec).instant());
+            if (service.isPresent() && !isDryRun) {
+                service.get().prepare();
+            }
+            installed = carryOut(plan, facts, file, settings);
+        }
+        plan.warnings().forEach(spec.commandLine().getErr()::println);
         settings.notes().forEach(out::println);
         NextStep next = installed.next();
         NodeConfiguration loaded = isDryRun ? installed.draft() : load();
@@ -191,7 +197,7 @@ public final class InstallCommand implements Callable<Integer> {
         boolean isRunning = next != NextStep.START_AND_ADD && isRunning(loaded);
         boolean reloads = next == NextStep.RELOAD && isRunning;
         InstallReport report = new InstallReport(
-                file, isDryRun, installed.written(), installed.callers(), !reloads && service.isPresent());
+                file, isDryRun, installed.written(), plan.callers(), !reloads && service.isPresent());
         if (isDryRun) {
             return report;
         }
@@ -210,9 +216,40 @@ public final class InstallCommand implements Callable<Integer> {
         return report;
     }
 
+    private NodeInstallRequest request() {
+        return new NodeInstallRequest(source, config, Optional.ofNullable(backup), join, isNewCluster, overwrite);
+    }
+
+    private InstallFacts factsOfNewMachine(NodeFile file) throws IOException {
+        return new InstallFacts(
+                Optional.empty(),
+                FoundData.read(NodeConfigurator.newDataDirectory(file.node(), data)),
+                InstalledAccessRules.read(request().access()));
+    }
+
+    private InstallFacts factsOfInstalledNode() throws IOException {
+        NodeConfiguration loaded = load();
+        ManagedFiles files = managedFiles(loaded);
+        InstalledNode node = new InstalledNode(
+                ConfigurationText.of(config),
+                loaded.cluster().id(),
+                loaded.cluster().nodes(),
+                loaded.api().access(),
+                pemText(files.tls().authorities().orElseThrow().path()),
+                pemText(files.tls().certificate().path()),
+                isRunning(loaded));
+        return new InstallFacts(Optional.of(node), FoundData.read(files.dataDirectory()), files.rules());
+    }
+
+    /** A missing or damaged file is no failure here, because {@code install} may be about to replace it. */
+    private static PemText pemText(Path file) throws IOException {
+        byte[] content = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+        return new PemText(file.toString(), new String(content, StandardCharsets.UTF_8));
+    }
+
     /** Tells the node how far it may trust the revision that it now has. */
     private void recordInData(NodeFile file, boolean wasConfigured) throws IOException {
-        ManagedFiles written = managedFiles();
+        ManagedFiles written = managedFiles(load());
         written.discardPending(overwrite);
         if (wasConfigured && overwrite) {
             written.confirm();
@@ -225,9 +262,8 @@ public final class InstallCommand implements Callable<Integer> {
      * The result of writing the node's files, or of a dry run.
      *
      * @param draft the new configuration, but with the temporary names of its files
-     * @param callers how they change, for people
      */
-    private record InstalledFiles(NextStep next, NodeConfiguration draft, List<Path> written, List<String> callers) {}
+    private record InstalledFiles(NextStep next, NodeConfiguration draft, List<Path> written) {}
 
     /** What the node needs after its files are written. */
     private enum NextStep {
@@ -236,29 +272,28 @@ public final class InstallCommand implements Callable<Integer> {
         START_AND_ADD
     }
 
-    private InstalledFiles install(
-            NodeFile file,
-            NodeFileSettings settings,
-            InstalledAccessRules rules,
-            boolean isConfigured,
-            Optional<SystemService> service)
+    /** Checks the new files as a node would, and writes them unless this is a dry run. */
+    private InstalledFiles carryOut(InstallPlan plan, InstallFacts facts, NodeFile file, NodeFileSettings settings)
             throws IOException, InterruptedException {
-        boolean needsData = !isConfigured || needsNewData(file, load());
-        if (!isConfigured) {
-            settings.requireOwnAddress();
-            requireNewCluster(file, settings);
-        } else if (needsData && ConfigurationText.of(config).find("api.listen").isEmpty()) {
-            settings.requireOwnAddress();
-        }
-        if (service.isPresent() && !isDryRun) {
-            service.get().prepare();
-        }
+        boolean isConfigured = facts.node().isPresent();
         Path unpacked = Files.createTempDirectory("coordinator-install");
         try {
-            unpack(file, rules, unpacked);
-            return needsData
-                    ? configure(file, settings, rules, unpacked, isConfigured)
-                    : update(file, settings, rules, unpacked);
+            unpack(file, facts.rules(), unpacked);
+            InstalledFiles installed;
+            if (plan.step() instanceof CreateNode step) {
+                installed = create(plan, step, file, settings, unpacked, isConfigured);
+            } else if (plan.step() instanceof UpdateNode step) {
+                installed = update(plan, step, file, unpacked, facts.data().directory());
+            } else {
+                throw new IllegalStateException("unknown step: " + plan.step());
+            }
+            if (!isDryRun) {
+                if (!plan.replacesRules()) {
+                    write(request().offeredAccess(), Files.readString(unpacked.resolve(ACCESS)));
+                }
+                recordInData(file, isConfigured);
+            }
+            return installed;
         } finally {
             DurableFiles.deleteRecursively(unpacked);
         }
@@ -277,28 +312,6 @@ public final class InstallCommand implements Callable<Integer> {
         }
     }
 
-    /** For a node that is installed already. */
-    private boolean needsNewData(NodeFile file, NodeConfiguration installed) throws IOException {
-        boolean hasData = DataDirectory.hasData(installed.node().dataDir());
-        String id = installed.cluster().id();
-        if (backup == null) {
-            if (restoreTime(file.clusterId()) > restoreTime(id) && !(join && !hasData)) {
-                throw refusal(source + " is the file of the restored cluster " + file.clusterId() + ", and this node"
-                        + " belongs to " + id + ". Add --restore BACKUP. If the restored cluster runs already, empty"
-                        + " the data directory and use --join");
-            }
-            return join && !hasData;
-        }
-        if (hasData && id.equals(file.clusterId())) {
-            requireRestoredFrom(backup, installed);
-            return false;
-        }
-        if (isRunning(installed)) {
-            throw refusal("the node of cluster " + id + " still runs. Stop all nodes of that cluster first");
-        }
-        return true;
-    }
-
     /** A repeated {@code --restore} succeeds only if the first one did. */
     private void requireRestoredFrom(Path given, NodeConfiguration installed) throws IOException {
         Path directory = installed.node().dataDir();
@@ -313,13 +326,6 @@ public final class InstallCommand implements Callable<Integer> {
         String id = installed.cluster().id();
         // The age of the id doesn't matter, because nothing is restored.
         Restore unused = Restore.resume(id, BackupFile.read(given), restoreOptions, restoreTime(id));
-    }
-
-    /** 0 for a cluster that was not restored. */
-    private static long restoreTime(String clusterId) {
-        return RestoredClusterId.parse(clusterId)
-                .map(RestoredClusterId::createdMillis)
-                .orElse(0L);
     }
 
     private NodeFile read() throws IOException {
@@ -340,51 +346,11 @@ public final class InstallCommand implements Callable<Integer> {
         return ConfigurationLoader.load(config, ServerInvocation.environmentOf(spec), List.of());
     }
 
-    private ManagedFiles requireSameNode(NodeFile file) throws IOException {
-        ConfigurationText existing = ConfigurationText.of(config);
-        String node = existing.find("node.id").orElse("");
-        if (!node.equals(file.node())) {
-            throw refusal("this machine is node " + node + ", and " + source + " is the file of " + file.node());
-        }
-        if (existing.find("raft.tls.ca").filter(ca().toString()::equals).isEmpty() || !Files.exists(ca())) {
-            throw refusal(config + " was not written by `install`: its raft.tls.ca is not " + ca());
-        }
-        return managedFiles();
-    }
-
-    private ManagedFiles managedFiles() throws IOException {
-        NodeConfiguration installed = load();
+    private ManagedFiles managedFiles(NodeConfiguration installed) {
         return new ManagedFiles(
-                config.resolveSibling(ACCESS),
+                request().access(),
                 TlsFiles.of(installed.raft().tls()).orElseThrow(),
                 installed.node().dataDir());
-    }
-
-    private Path ca() {
-        return config.resolveSibling("tls").resolve("ca.crt");
-    }
-
-    /**
-     * A first node creates the cluster unless one of the other first nodes says that it exists. Those may all have been
-     * replaced or moved, and the node would then create a second cluster with the same id, CA and tokens.
-     */
-    private void requireNewCluster(NodeFile file, NodeFileSettings settings) throws IOException {
-        Path directory = NodeConfigurator.newDataDirectory(file.node(), data);
-        if (join || backup != null || DataDirectory.hasData(directory)) {
-            return;
-        }
-        if (!file.joins() && restoreTime(file.clusterId()) > 0) {
-            throw refusal(source + " is the file of a restored cluster. Add --restore BACKUP. If that cluster runs"
-                    + " already and this node has lost its data, use --join");
-        }
-        if (settings.hasMoved() && !isNewCluster) {
-            throw refusal(file.node() + " has moved, but there is no data in " + directory + ". Copy it from the old"
-                    + " machine. If it is lost, use --join. Only if no node has ever been started, use --new-cluster");
-        }
-        if (!file.joins() && file.hasOtherNodes() && !isNewCluster) {
-            throw refusal(file.node() + " is one of the first nodes of a cluster whose nodes have changed since. If it"
-                    + " has lost its data, use --join. Only if no node has ever been started, use --new-cluster");
-        }
     }
 
     private static boolean isRunning(NodeConfiguration node) throws IOException {
@@ -415,25 +381,22 @@ public final class InstallCommand implements Callable<Integer> {
         DurableFiles.writeAtomically(file, text.getBytes(StandardCharsets.UTF_8), "rw-------");
     }
 
-    /** Makes the same checks as {@code configure}. A node that has lost its data keeps its cluster's id. */
-    private InstalledFiles configure(
-            NodeFile file, NodeFileSettings settings, InstalledAccessRules rules, Path unpacked, boolean isConfigured)
+    /** Makes the same checks as {@code configure}. */
+    private InstalledFiles create(
+            InstallPlan plan,
+            CreateNode step,
+            NodeFile file,
+            NodeFileSettings settings,
+            Path unpacked,
+            boolean isConfigured)
             throws IOException, InterruptedException {
-        boolean hasMovedData =
-                !isConfigured && DataDirectory.hasData(NodeConfigurator.newDataDirectory(file.node(), data));
-        boolean joins = backup == null && (join || (file.joins() && !hasMovedData));
-        String nodes = backup == null ? file.cluster() : file.currentNodes();
-        boolean keepsId = isConfigured
-                && backup == null
-                && restoreTime(file.clusterId()) <= restoreTime(load().cluster().id());
-        boolean replacesRules = !isConfigured || replacesAccessRules(rules, unpacked);
         NodeConfigurator.Configured configured = new NodeConfigurator(
-                        file.node(), List.of(nodes.split(",")), config, spec)
+                        file.node(), List.of(step.nodes().split(",")), config, spec)
                 .tls(unpacked)
-                .access(replacesRules ? unpacked.resolve(ACCESS) : null)
+                .access(plan.replacesRules() ? unpacked.resolve(ACCESS) : null)
                 .httpPort(file.httpPort())
-                .clusterId(keepsId ? null : file.clusterId())
-                .join(joins)
+                .clusterId(step.clusterId().orElse(null))
+                .join(step.joins())
                 .restore(backup, restoreOptions, confirmation)
                 .data(isConfigured && backup != null ? restoredDataDirectory(file) : data)
                 .overwrite(isConfigured || overwrite)
@@ -441,10 +404,9 @@ public final class InstallCommand implements Callable<Integer> {
                 .dryRun(isDryRun)
                 .configure();
         return new InstalledFiles(
-                joins && configured.hasNewData() ? NextStep.START_AND_ADD : NextStep.START,
+                step.joins() && configured.hasNewData() ? NextStep.START_AND_ADD : NextStep.START,
                 configured.configuration(),
-                configured.written(),
-                replacesRules ? rules.changesTo(file.access()) : List.of());
+                configured.written());
     }
 
     /** The data of the old cluster stays where it is. */
@@ -455,83 +417,42 @@ public final class InstallCommand implements Callable<Integer> {
                 : directory;
     }
 
-    /** Replaces certificates and access rules. The configuration changes only for a new address or site. */
-    private InstalledFiles update(NodeFile file, NodeFileSettings settings, InstalledAccessRules rules, Path unpacked)
+    private InstalledFiles update(InstallPlan plan, UpdateNode step, NodeFile file, Path unpacked, Path directory)
             throws IOException {
-        PrintWriter out = spec.commandLine().getOut();
-        NodeConfiguration installed = load();
-        Path directory = installed.node().dataDir();
-        if (!DataDirectory.hasData(directory)) {
-            throw refusal("there is no data in " + directory + ". Check the mount. If the data is lost, use --join");
+        if (step.restoredFrom().isPresent()) {
+            requireRestoredFrom(step.restoredFrom().get(), load());
         }
-        ConfigurationText text = ConfigurationText.of(config);
-        String before = text.yaml();
-        boolean isRepaired = repair(text, settings);
-        boolean needsRestart =
-                settings.applyToInstalled(text, installed.cluster().nodes()) || isRepaired;
         ConfigurationFolder files = new ConfigurationFolder(config, true);
         files.addCertificates(unpacked, List.of("ca.crt", file.node() + ".crt", file.node() + ".key"));
-        boolean replacesRules = replacesAccessRules(rules, unpacked);
-        if (replacesRules) {
-            files.addAccessFile(unpacked.resolve(ACCESS), ServerInvocation.timeOf(spec));
-        }
-        ConfigurationText draft = text.copy();
+        ConfigurationText draft = step.text().copy();
         NodeConfigurator.setTls(draft, unpacked, file.node());
-        if (replacesRules && usesInstalledRules(text)) {
-            draft.set("api.access", unpacked.resolve(ACCESS));
+        if (plan.replacesRules()) {
+            files.addAccessFile(unpacked.resolve(ACCESS), ServerInvocation.timeOf(spec));
+            if (request().isAccessOf(draft)) {
+                draft.set("api.access", unpacked.resolve(ACCESS));
+            }
         }
         NodeConfiguration checked = files.load(draft, ServerInvocation.environmentOf(spec));
         requireUsable(file, checked);
-        boolean changesConfiguration = !text.yaml().equals(before);
         List<Path> written = new ArrayList<>(files.outdatedCopies());
-        if (changesConfiguration) {
+        if (step.changesConfiguration()) {
             written.add(config);
         }
-        List<String> changes = replacesRules ? rules.changesTo(file.access()) : List.of();
-        InstalledFiles result =
-                new InstalledFiles(needsRestart ? NextStep.START : NextStep.RELOAD, checked, written, changes);
+        InstalledFiles result = new InstalledFiles(step.needsRestart() ? NextStep.START : NextStep.RELOAD, checked, written);
         if (isDryRun) {
             return result;
         }
+        PrintWriter out = spec.commandLine().getOut();
         NodeUser user = NodeUser.ofDataDirectory(directory);
-        if (changesConfiguration) {
-            files.write(text, true, user, out);
+        if (step.changesConfiguration()) {
+            files.write(step.text(), true, user, out);
             out.println("Changed " + config);
         } else {
             files.writeCopies(user, out);
         }
         out.println("Node " + file.node() + " has the files of revision " + file.revision()
-                + (changes.isEmpty() ? "." : ": " + String.join(", ", changes) + "."));
+                + (plan.callers().isEmpty() ? "." : ": " + String.join(", ", plan.callers()) + "."));
         return result;
-    }
-
-    private boolean usesInstalledRules(ConfigurationText text) {
-        return text.find("api.access")
-                .equals(Optional.of(config.resolveSibling(ACCESS).toString()));
-    }
-
-    /** Connection files need access rules and HTTP, which {@code configure} sets up only on request. */
-    private boolean repair(ConfigurationText text, NodeFileSettings settings) throws IOException {
-        NodeConfiguration installed = load();
-        if (installed.api().access().isPresent()) {
-            if (!usesInstalledRules(text)) {
-                spec.commandLine()
-                        .getErr()
-                        .println("Warning: api.access is "
-                                + installed.api().access().get()
-                                + ", so the callers of `coordctl setup` are NOT in force here. They are in "
-                                + config.resolveSibling(ACCESS) + ".");
-            }
-            return false;
-        }
-        if (!overwrite) {
-            throw refusal(config + " has no api.access, so no connection file would work. To set it, use --overwrite");
-        }
-        NodeConfigurator.setAccess(text, config.resolveSibling(ACCESS));
-        if (text.find("http.listen").isEmpty()) {
-            settings.setHttp(text);
-        }
-        return true;
     }
 
     private void requireUsable(NodeFile file, NodeConfiguration draft) throws IOException {
@@ -546,30 +467,7 @@ public final class InstallCommand implements Callable<Integer> {
         }
     }
 
-    /** Rules that the operator has edited here are kept, as a package manager keeps an edited configuration. */
-    private boolean replacesAccessRules(InstalledAccessRules installed, Path unpacked) throws IOException {
-        Path rules = config.resolveSibling(ACCESS);
-        if (overwrite || !installed.isEdited()) {
-            return true;
-        }
-        Path offered = config.resolveSibling(ACCESS + ".from-setup");
-        if (!isDryRun) {
-            write(offered, Files.readString(unpacked.resolve(ACCESS)));
-        }
-        spec.commandLine()
-                .getErr()
-                .println(
-                        "Warning: " + rules + " was edited on this machine, and stays as it is. Callers that were added"
-                                + " or removed with `coordctl setup` have NOT changed here. Merge " + offered
-                                + " into it, or use --overwrite.");
-        return false;
-    }
-
     private static CommandException usage(String message) {
         return new CommandException(ServerExitStatus.USAGE, message);
-    }
-
-    private static CommandException refusal(String message) {
-        return new CommandException(ServerExitStatus.DATA_REFUSED, message + ". Nothing was changed.");
     }
 }

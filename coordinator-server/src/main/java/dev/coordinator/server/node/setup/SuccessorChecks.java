@@ -6,11 +6,10 @@ import dev.coordinator.common.text.RevisionHistory;
 import dev.coordinator.common.text.RevokedTokens;
 import dev.coordinator.server.node.command.CommandException;
 import dev.coordinator.server.node.command.ServerExitStatus;
+import dev.coordinator.server.node.setup.InstallFacts.FoundData;
+import dev.coordinator.server.node.setup.InstallFacts.InstalledNode;
+import dev.coordinator.server.node.setup.InstallFacts.PemText;
 import dev.coordinator.server.revision.InstalledAccessRules;
-import dev.coordinator.server.revision.ManagedFiles;
-import dev.coordinator.server.revision.RevocationStore;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -48,20 +47,19 @@ final class SuccessorChecks {
      *
      * @param restores whether all nodes start again, so that none has the old certificates
      */
-    void requireSuccessorOf(ManagedFiles files, InstalledAccessRules rules, boolean restores) throws IOException {
-        Path caFile = files.tls().authorities().orElseThrow().path();
-        List<X509Certificate> cas = certificates(Files.readString(caFile), caFile.toString());
+    void requireSuccessorOf(InstalledNode node, FoundData data, InstalledAccessRules rules, boolean restores)
+            throws CommandException {
+        List<X509Certificate> cas = certificates(node.authorities().text(), node.authorities().name());
         List<X509Certificate> newCas = certificates(file.caCertificate(), "the CA of " + source);
         if (!rules.isIn(file.history()) && Collections.disjoint(cas, newCas)) {
             throw refusal(source + " belongs to another cluster than this node: their CAs differ");
         }
-        requireNoRevokedToken(
-                RevocationStore.read(files.dataDirectory()).tokens().with(rules.revoked()));
+        requireNoRevokedToken(data.revoked().with(rules.revoked()));
         requireDescent(rules);
         if (!overwrite && !restores && !Set.copyOf(cas).equals(Set.copyOf(newCas))) {
-            requireNoSkippedCaStep(files.tls().certificate().path(), cas, newCas);
+            requireNoSkippedCaStep(node.certificate(), cas, newCas);
         }
-        RevisionHistory pushed = ManagedFiles.pushedHistory(files.dataDirectory());
+        RevisionHistory pushed = data.pushed();
         if (file.revision() < pushed.number()
                 && file.history().last().filter(pushed.entries()::contains).isPresent()) {
             warnings.add("Warning: the other nodes replace this revision with revision " + pushed.number()
@@ -70,12 +68,12 @@ final class SuccessorChecks {
     }
 
     /** For a new machine. The data directory of a node that has moved has the last revision that was pushed to it. */
-    void requireSuccessorOfData(Path dataDirectory) throws IOException {
-        requireNoRevokedToken(RevocationStore.read(dataDirectory).tokens());
-        RevisionHistory pushed = ManagedFiles.pushedHistory(dataDirectory);
+    void requireSuccessorOfData(FoundData data) throws CommandException {
+        requireNoRevokedToken(data.revoked());
+        RevisionHistory pushed = data.pushed();
         if (!overwrite && file.history().hasMissed(pushed)) {
             throw refusal(source + " doesn't descend from revision " + pushed.number() + ", which the data in "
-                    + dataDirectory
+                    + data.directory()
                     + " has. Repeat your change in the copy of the folder from which the cluster was last"
                     + " changed. With --overwrite, it is installed anyway");
         }
@@ -107,12 +105,12 @@ final class SuccessorChecks {
     }
 
     /** The other nodes have what this one has now. They and the new files must trust each other. */
-    private void requireNoSkippedCaStep(Path certificateFile, List<X509Certificate> cas, List<X509Certificate> newCas)
-            throws IOException {
+    private void requireNoSkippedCaStep(PemText certificate, List<X509Certificate> cas, List<X509Certificate> newCas)
+            throws CommandException {
         List<X509Certificate> valid = cas.stream().filter(this::isUnexpired).toList();
         X509Certificate next =
                 certificates(file.certificate(), "the certificate of " + source).get(0);
-        X509Certificate present = certificates(Files.readString(certificateFile), certificateFile.toString())
+        X509Certificate present = certificates(certificate.text(), certificate.name())
                 .get(0);
         boolean isConnected = isUnexpired(present) && isIssuedBy(present, valid);
         if ((!valid.isEmpty() && !isIssuedBy(next, valid)) || (isConnected && !isIssuedBy(present, newCas))) {
