@@ -30,33 +30,44 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes of {@code coordctl setup} that are changed while they run. They use IPv6 if this machine has it. */
+/**
+ * Three nodes of {@code coordctl setup} that are changed while they run. They use IPv6 if this machine has it.
+ *
+ * <p>The tests share these nodes and their folder, and each continues with the state that the previous one has left.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SetupPushIT {
 
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 
     @TempDir
-    private Path folder;
+    private static Path folder;
 
     private final Map<String, String> addresses = new TreeMap<>();
     private final Map<String, ServerProcess> running = new TreeMap<>();
 
-    @AfterEach
+    @AfterAll
     void stop() throws InterruptedException {
         for (ServerProcess node : running.values()) {
             node.kill();
         }
     }
 
-    @Test
-    void oneCommandChangesAllNodes() throws Exception {
-        String host =
-                NetworkInterface.getByInetAddress(InetAddress.getAllByName("::1")[0]) == null ? "127.0.0.1" : "[::1]";
-        NODES.forEach(node -> addresses.put(node, host + ":" + FreePorts.drawConsecutive(3)));
+    @BeforeAll
+    void installAndStartTheNodes() throws Exception {
+        for (String node : NODES) {
+            addresses.put(node, freeAddress());
+        }
         succeeds(setup("prod", "--node", String.join(",", addresses.values()), "--app", "orders"));
         for (String node : NODES) {
             install("prod", node, "--data=" + folder.resolve(node + "/data"));
@@ -67,17 +78,11 @@ class SetupPushIT {
         copy("prod", "stale");
         NODES.forEach(node -> await(node + " admits the token").until(() -> admits(node, "stale/orders")));
         await("the nodes have a leader").until(() -> call("prod/admin", "pools").status() == 0);
-
-        replaceTokensWithoutAQuorum();
-        refuseTheStaleCopy();
-        correctANewNodeOfTheStaleCopy(host + ":" + FreePorts.drawConsecutive(3));
-        reportANodeThatWasForgotten();
-        replaceTheCa();
-        rebuildTheLostFolder();
-        restoreOnlyWithTheBackup();
     }
 
-    private void replaceTokensWithoutAQuorum() throws Exception {
+    @Test
+    @Order(1)
+    void tokensAreReplacedWithoutAQuorum() throws Exception {
         running.get("n2").kill();
         running.get("n3").kill();
 
@@ -100,7 +105,9 @@ class SetupPushIT {
         assertThat(running.get("n1").output()).doesNotContain("PRIVATE KEY", "coord_");
     }
 
-    private void refuseTheStaleCopy() throws IOException {
+    @Test
+    @Order(2)
+    void aStaleCopyOfTheFolderIsRefused() throws IOException {
         assertThat(setup("stale", "--app=billing", "--push").status()).isEqualTo(5);
         copy("prod", "second");
         succeeds(setup("prod", "--reader=monitor", "--push"));
@@ -112,7 +119,10 @@ class SetupPushIT {
         assertThat(NODES).allMatch(node -> admits(node, "prod/monitor"));
     }
 
-    private void correctANewNodeOfTheStaleCopy(String api) throws Exception {
+    @Test
+    @Order(3)
+    void aNewNodeOfAStaleCopyGetsTheRulesOfTheCluster() throws Exception {
+        String api = freeAddress();
         succeeds(setup("second", "--node=n4=" + api));
         addresses.put("n4", api);
         install("second", "n4", "--data=" + folder.resolve("n4/data"));
@@ -133,7 +143,9 @@ class SetupPushIT {
         addresses.remove("n4");
     }
 
-    private void reportANodeThatWasForgotten() throws IOException {
+    @Test
+    @Order(4)
+    void nodesThatWereForgottenAreReported() throws IOException {
         succeeds(setup("prod", "--remove=monitor", "--reader=monitor"));
         install("prod", "n1", "--data=" + folder.resolve("n1/data"));
         await("n1 has the new token").until(() -> admits("n1", "prod/monitor"));
@@ -148,7 +160,9 @@ class SetupPushIT {
         install("prod", "n1", "--overwrite");
     }
 
-    private void replaceTheCa() throws IOException {
+    @Test
+    @Order(5)
+    void theCaIsReplacedInThreeSteps() throws IOException {
         succeeds(setup("prod", "--replace-ca=prepare"));
         assertThat(setup("prod", "--replace-ca=switch", "--push").err()).contains("the previous step: n1, n2, n3");
         succeeds(setup("prod", "--push"));
@@ -166,7 +180,9 @@ class SetupPushIT {
         succeeds(call("prod/admin", "pool", "set", "orders", "--failback"));
     }
 
-    private void rebuildTheLostFolder() throws IOException {
+    @Test
+    @Order(6)
+    void aLostFolderIsRebuilt() throws IOException {
         String id = Files.readString(folder.resolve("prod/n1.node")).replaceAll("(?s).*cluster_id: \"(\\w+).*", "$1");
         for (String node : NODES) {
             copy(node + "/tls", "rebuilt/pki");
@@ -192,7 +208,9 @@ class SetupPushIT {
     }
 
     /** The nodes of a rebuilt folder can only join, but those of a restored cluster must all have the backup. */
-    private void restoreOnlyWithTheBackup() throws Exception {
+    @Test
+    @Order(7)
+    void aRestoredClusterStartsOnlyWithItsBackup() throws Exception {
         Path backup = folder.resolve("monday.backup");
         succeeds(setup("rebuilt", "--backup=nightly", "--push"));
         succeeds(call("rebuilt/nightly", "backup", "save", backup.toString(), "--max-age=1ms"));
@@ -215,6 +233,11 @@ class SetupPushIT {
         assertThat(RevocationStore.read(restored).tokens().ids()).contains(AccessTokens.id(leaked));
         assertThat(tryInstall("rebuilt", "n2", "--restore=" + backup + ".other").status())
                 .isNotZero();
+    }
+
+    private static String freeAddress() throws IOException {
+        boolean hasIpv6 = NetworkInterface.getByInetAddress(InetAddress.getAllByName("::1")[0]) != null;
+        return (hasIpv6 ? "[::1]" : "127.0.0.1") + ":" + FreePorts.drawConsecutive(3);
     }
 
     private void install(String from, String node, String option) {
