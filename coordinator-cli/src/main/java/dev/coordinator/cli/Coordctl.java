@@ -122,7 +122,8 @@ public final class Coordctl {
     public static void main(String[] arguments) {
         SilentLogging.configure();
         Environment environment = ProcessEnvironment.current();
-        MissingClassArchive.writeInBackground("COORDCTL_ARCHIVE", "dev/coordinator/cli/classes.txt", environment.time());
+        MissingClassArchive.writeInBackground(
+                "COORDCTL_ARCHIVE", "dev/coordinator/cli/classes.txt", environment.time());
         Preloader.start(environment.time(), List.of());
         ProcessEnvironment.exit(new Coordctl(environment).run(arguments));
     }

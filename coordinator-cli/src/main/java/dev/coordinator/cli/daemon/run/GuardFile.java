@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -31,11 +32,15 @@ final class GuardFile implements ProgramGuard.NativeGuard {
     private final Time time;
     private Path file;
 
+    /** Of the file when its content was last known to be right. Any change of the file changes its ctime. */
+    private Map<String, Object> inode;
+
     private GuardFile(byte[] content, List<StateRoots.RootCandidate> candidates, Time time) throws IOException {
         this.content = content;
         this.candidates = candidates;
         this.time = time;
         this.file = unpackAnywhere();
+        this.inode = inodeOf(file);
     }
 
     /**
@@ -51,10 +56,24 @@ final class GuardFile implements ProgramGuard.NativeGuard {
 
     @Override
     public synchronized Path file() throws IOException {
-        if (!isIntact(file)) {
+        if (!isUnchanged()) {
             file = unpackAnywhere();
+            inode = inodeOf(file);
         }
         return file;
+    }
+
+    private boolean isUnchanged() {
+        try {
+            requirePrivate(file);
+            return Files.isExecutable(file) && inodeOf(file).equals(inode);
+        } catch (IOException missingOrForeign) {
+            return false;
+        }
+    }
+
+    private static Map<String, Object> inodeOf(Path file) throws IOException {
+        return Files.readAttributes(file, "unix:dev,ino,mode,size,ctime");
     }
 
     private Path unpackAnywhere() throws IOException {

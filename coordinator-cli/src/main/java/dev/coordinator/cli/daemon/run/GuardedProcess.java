@@ -2,6 +2,8 @@ package dev.coordinator.cli.daemon.run;
 
 import com.google.common.base.Splitter;
 import dev.coordinator.cli.daemon.run.DaemonReport.LeftDaemon;
+import dev.coordinator.cli.daemon.run.GuardedState.ProgramPhase;
+import dev.coordinator.cli.daemon.run.GuardedState.StoppedPart;
 import dev.coordinator.cli.daemon.run.ProcessTable.ProcessStat;
 import dev.coordinator.cli.daemon.run.ProgramSessions.ProcessSession;
 import dev.coordinator.cli.daemon.run.StopTimeBudget.StopDeadlines;
@@ -15,7 +17,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /**
  * Program under a {@link ProgramGuard}, which is its parent, owns its deadlines, and alone sends it signals. This is coordctl's side
@@ -29,25 +30,8 @@ final class GuardedProcess {
     /** How many commands in a row may find the guard stopped (SIGSTOP) before it is killed. Its pipe would fill up. */
     private static final int MAX_STOPPED_IN_A_ROW = 3;
 
-    private static final int STATUS_KILLED = 137;
     private static final Duration KILL_INTERVAL = Duration.ofMillis(100);
     private static final Duration LAST_OUTPUT_TIMEOUT = Duration.ofMillis(200);
-
-    private enum ProgramPhase {
-        STARTING,
-        /** The first process lives. */
-        RUNNING,
-        /** Only other processes of the program live. */
-        BACKGROUND,
-        ENDED
-    }
-
-    /** What still ran when the guard began to stop the program. */
-    private enum StoppedPart {
-        NOTHING,
-        LEFTOVERS,
-        PROGRAM
-    }
 
     /**
      * Receivers of events. They run on the thread that reads the reports.
@@ -63,22 +47,15 @@ final class GuardedProcess {
     private final Time time;
     private final long lastStartAt;
     private final CountDownLatch end = new CountDownLatch(1);
+    private final GuardedState state;
 
-    private ProgramPhase phase = ProgramPhase.STARTING;
     private StopDeadlines deadlines;
     private boolean wasAskedToStop;
 
     /** Empty until the request is sent. */
     private Optional<GuardPipes> pipes = Optional.empty();
 
-    private long supervisingProcess;
     private int timesFoundStopped;
-    private Optional<ProcessSession> firstSession = Optional.empty();
-    private List<ProcessSession> sessions = List.of();
-    private int status = STATUS_KILLED;
-    private StoppedPart stopped = StoppedPart.NOTHING;
-    private boolean hasLostGuard;
-    private Optional<String> startFailure = Optional.empty();
     private Optional<String> guardFailure = Optional.empty();
     private volatile Optional<CountDownLatch> output = Optional.empty();
 
@@ -102,7 +79,7 @@ final class GuardedProcess {
         this.uptimeClock = clock;
         this.time = time;
         this.guard = guard.start(streamsAndEnvironment(spec));
-        this.supervisingProcess = this.guard.pid();
+        this.state = new GuardedState(this.guard.pid());
     }
 
     /**
@@ -191,50 +168,7 @@ final class GuardedProcess {
     }
 
     private synchronized void note(String word, String value) {
-        switch (word) {
-            case "guard" -> supervisingProcess = Long.parseLong(value);
-            case "started" -> noteStart(Long.parseLong(value));
-            case "failed" -> startFailure = Optional.of(value);
-            case "sessions" ->
-                sessions = Splitter.on(' ')
-                        .omitEmptyStrings()
-                        .splitToStream(value)
-                        .map(ProcessSession::parse)
-                        .toList();
-            case "exited" -> {
-                noteOutcome(value);
-                phase = ProgramPhase.BACKGROUND;
-            }
-            case "lost" -> {
-                hasLostGuard = true;
-                supervisingProcess = guard.pid();
-            }
-            case "ended" -> noteOutcome(value);
-            default -> throw new IllegalStateException("unknown report of the guard: " + word);
-        }
-    }
-
-    private void noteStart(long first) {
-        long started = ProcessStat.of(first).map(ProcessStat::started).orElse(0L);
-        firstSession = Optional.of(new ProcessSession(first, started));
-        phase = ProgramPhase.RUNNING;
-    }
-
-    /** Once the first process has exited, its status stands, and only leftovers can be stopped. */
-    private void noteOutcome(String value) {
-        List<String> words = Splitter.on(' ').splitToList(value);
-        if (phase != ProgramPhase.BACKGROUND) {
-            status = Integer.parseInt(words.get(0));
-        }
-        if (!words.get(1).equals("nothing")) {
-            noteStop(words.get(1).equals("program"));
-        }
-    }
-
-    private void noteStop(boolean ofProgram) {
-        if (stopped == StoppedPart.NOTHING) {
-            stopped = ofProgram && phase != ProgramPhase.BACKGROUND ? StoppedPart.PROGRAM : StoppedPart.LEFTOVERS;
-        }
+        state.note(word, value);
     }
 
     private synchronized void noteGuardFailure(String reason) {
@@ -243,7 +177,7 @@ final class GuardedProcess {
 
     private synchronized void markEnded() {
         pipes = Optional.empty();
-        phase = ProgramPhase.ENDED;
+        state.noteEnd();
         end.countDown();
     }
 
@@ -251,11 +185,10 @@ final class GuardedProcess {
     private void killWithoutGuard() {
         ProgramSessions known;
         synchronized (this) {
-            if (firstSession.isEmpty()) {
+            if (state.firstSession().isEmpty()) {
                 return;
             }
-            hasLostGuard = true;
-            noteStop(true);
+            state.noteDeadGuard();
             known = new ProgramSessions(sessions());
         }
         for (List<ProcessStat> live = known.find(); !live.isEmpty(); live = known.find()) {
@@ -269,8 +202,7 @@ final class GuardedProcess {
         guard.destroyForcibly().onExit().join();
         synchronized (this) {
             pipes = Optional.empty();
-            hasLostGuard = firstSession.isPresent();
-            noteStop(true);
+            state.noteDeadGuard();
         }
         listeners.onChange().run();
         boolean unused = service.stopWithoutGuard(delay -> time.awaitUninterruptibly(delay, end::await));
@@ -350,18 +282,18 @@ final class GuardedProcess {
 
     /** To be called periodically when the program should be dead by now. A guard that can't act is killed, and so is its program. */
     synchronized void enforceStop() {
-        if (phase == ProgramPhase.STARTING && supervisingProcess == guard.pid()) {
+        if (state.phase() == ProgramPhase.STARTING && state.supervisingProcess() == guard.pid()) {
             guard.destroyForcibly();
         }
-        if (phase != ProgramPhase.ENDED) {
+        if (state.phase() != ProgramPhase.ENDED) {
             killGuardIfItStaysStopped();
         }
     }
 
     private void killGuardIfItStaysStopped() {
-        timesFoundStopped = isStopped(supervisingProcess) ? timesFoundStopped + 1 : 0;
+        timesFoundStopped = isStopped(state.supervisingProcess()) ? timesFoundStopped + 1 : 0;
         if (timesFoundStopped >= MAX_STOPPED_IN_A_ROW) {
-            LongStream.of(supervisingProcess, guard.pid())
+            LongStream.of(state.supervisingProcess(), guard.pid())
                     .filter(GuardedProcess::isStopped)
                     .forEach(id -> ProcessHandle.of(id).ifPresent(ProcessHandle::destroyForcibly));
         }
@@ -373,12 +305,12 @@ final class GuardedProcess {
 
     /** Whether the first process lives, or is yet to start. */
     synchronized boolean isAlive() {
-        return phase == ProgramPhase.STARTING || phase == ProgramPhase.RUNNING;
+        return state.phase() == ProgramPhase.STARTING || state.phase() == ProgramPhase.RUNNING;
     }
 
     /** Whether any work of the program lives. */
     synchronized boolean hasLiveProcess() {
-        return phase != ProgramPhase.ENDED;
+        return state.phase() != ProgramPhase.ENDED;
     }
 
     /** Waits until no work lives. Returns false if the time ends first. */
@@ -392,21 +324,17 @@ final class GuardedProcess {
     }
 
     synchronized boolean hasStarted() {
-        return firstSession.isPresent();
+        return state.firstSession().isPresent();
     }
 
     /** The session of the first process, once that has started. */
     synchronized Optional<ProcessSession> firstSession() {
-        return firstSession;
+        return state.firstSession();
     }
 
     /** The sessions that are known to have work. */
     synchronized List<ProcessSession> sessions() {
-        return Stream.concat(
-                        firstSession.stream(),
-                        sessions.stream()
-                                .filter(other -> firstSession.stream().noneMatch(first -> first.id() == other.id())))
-                .toList();
+        return state.sessions();
     }
 
     /** Its live processes, as far as coordctl can see them. */
@@ -423,7 +351,8 @@ final class GuardedProcess {
 
     /** Whether the guard was killed, or has not started the program within the lease that it was given. */
     synchronized boolean isUnguarded() {
-        return hasLostGuard || (phase == ProgramPhase.STARTING && uptimeClock.hundredths() >= lastStartAt);
+        return state.hasLostGuard()
+                || (state.phase() == ProgramPhase.STARTING && uptimeClock.hundredths() >= lastStartAt);
     }
 
     /** Whether the guard may have begun to stop it. */
@@ -438,22 +367,22 @@ final class GuardedProcess {
 
     /** Whether the first process still ran when the stop began. */
     synchronized boolean wasCutOff() {
-        return stopped == StoppedPart.PROGRAM;
+        return state.stopped() == StoppedPart.PROGRAM;
     }
 
     /** Whether any of its processes still ran when the stop began. */
     synchronized boolean wasBackgroundCutOff() {
-        return stopped != StoppedPart.NOTHING;
+        return state.stopped() != StoppedPart.NOTHING;
     }
 
     /** Call it when the first process has exited. */
     synchronized int exitStatus() {
-        return status;
+        return state.status();
     }
 
     /** Why the first process could not become the program, such as a missing file. */
     synchronized Optional<String> startFailure() {
-        return startFailure;
+        return state.startFailure();
     }
 
     /** @throws IOException if the guard has ended before the program could start, and was not asked to */

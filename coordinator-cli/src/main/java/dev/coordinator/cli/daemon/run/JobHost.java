@@ -33,6 +33,7 @@ public final class JobHost implements AutoCloseable {
     private final ProgramGuard guard;
     private final JobThreads threads;
     private final StartChecker startChecker;
+    private final ProcessNeed processNeed = new ProcessNeed(this::guard);
 
     private JobHost(CommandContext context, Path root, StateDirectory directory, Member member) {
         this.context = context;
@@ -147,6 +148,11 @@ public final class JobHost implements AutoCloseable {
         } catch (IOException e) {
             throw new RunRejectedException(ExitStatus.FAILED, "Can't use the state directory " + jobRoot + ": " + e);
         }
+    }
+
+    /** The same for all jobs, so that it is checked only once. */
+    ProcessNeed processNeed() {
+        return processNeed;
     }
 
     StartChecker startChecker() {

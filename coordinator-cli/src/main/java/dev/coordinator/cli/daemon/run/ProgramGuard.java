@@ -87,6 +87,13 @@ final class ProgramGuard {
                 .file();
     }
 
+    /** A command that does nothing, and exits with 0 if this guard could start now. */
+    List<String> checkCommand() throws IOException {
+        return nativeGuard.isPresent()
+                ? List.of(nativeGuard.get().file().toString(), "--check")
+                : List.of(SystemTool.BASH.path(), "-p", "-c", ":");
+    }
+
     /** Starts a guard with the streams and the environment that its program is to have. */
     Process start(ProcessBuilder program) throws IOException {
         if (nativeGuard.isPresent()) {

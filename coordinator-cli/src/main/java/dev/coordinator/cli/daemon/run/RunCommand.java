@@ -256,6 +256,7 @@ public final class RunCommand extends CliCommand {
                         scheduleTime.orElseGet(context::time))),
                 new StartReadiness(
                         startChecker.get(),
+                        new ProcessNeed(guard),
                         startNeeds(),
                         options.onPrimary(environment).isPresent(),
                         log.get()::alert,

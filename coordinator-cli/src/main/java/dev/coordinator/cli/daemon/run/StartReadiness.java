@@ -37,6 +37,7 @@ final class StartReadiness implements StartChecker.CheckedProgram {
     private record FailedStart(String reason, long nanos, boolean isExplained) {}
 
     private final StartChecker checker;
+    private final ProcessNeed processNeed;
     private final boolean hasHook;
     private final Consumer<String> alerts;
     private final Time time;
@@ -51,8 +52,15 @@ final class StartReadiness implements StartChecker.CheckedProgram {
     private int failedTerms;
 
     /** @param hasHook whether a hook runs before the program. It may provide what a standby lacks */
-    StartReadiness(StartChecker checker, List<StartNeed> needs, boolean hasHook, Consumer<String> alerts, Time time) {
+    StartReadiness(
+            StartChecker checker,
+            ProcessNeed processNeed,
+            List<StartNeed> needs,
+            boolean hasHook,
+            Consumer<String> alerts,
+            Time time) {
         this.checker = checker;
+        this.processNeed = processNeed;
         this.needs = needs;
         this.hasHook = hasHook;
         this.alerts = alerts;
@@ -86,7 +94,7 @@ final class StartReadiness implements StartChecker.CheckedProgram {
 
     @Override
     public synchronized List<StartNeed> needs() {
-        return Stream.concat(Stream.of(new ProcessNeed()), needs.stream()).toList();
+        return Stream.concat(Stream.of(processNeed), needs.stream()).toList();
     }
 
     /** Looks for the reason why a process that was started could not become the program. */

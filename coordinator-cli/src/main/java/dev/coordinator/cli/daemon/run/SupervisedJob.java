@@ -81,6 +81,7 @@ public final class SupervisedJob {
                 Optional.of(program),
                 new StartReadiness(
                         host.startChecker(),
+                        host.processNeed(),
                         spec.needs(),
                         false,
                         alerts,

@@ -45,6 +45,17 @@ final class GuardFileTest {
     }
 
     @Test
+    void theStartCheckFindsAGuardThatCanNoLongerBeUnpacked() throws IOException {
+        ProgramGuard guard = ProgramGuard.of(GuardFile.install(state, new StateRoots(List.of()), Time.system()));
+        ProcessNeed need = new ProcessNeed(() -> guard);
+        assertThat(need.obstacle()).isEmpty();
+
+        Files.setPosixFilePermissions(state, PosixFilePermissions.fromString("rwxrwxrwx"));
+
+        assertThat(need.obstacle().orElseThrow()).contains("the guard runs in no private folder");
+    }
+
+    @Test
     void noGuardRunsFromAFolderThatOtherUsersCanChange() throws IOException {
         Files.setPosixFilePermissions(state, PosixFilePermissions.fromString("rwxrwxrwx"));
         Path root = Files.createDirectory(state.resolve("private"));

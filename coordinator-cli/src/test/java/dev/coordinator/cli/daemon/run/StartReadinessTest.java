@@ -113,7 +113,12 @@ final class StartReadinessTest {
 
     private StartReadiness readiness(boolean hasHook) {
         StartReadiness created = new StartReadiness(
-                new StartChecker(time), List.of(new DirectoryNeed("x", FileAccess.OWN)), hasHook, text -> {}, time);
+                new StartChecker(time),
+                new ProcessNeed(TestGuards::standIn),
+                List.of(new DirectoryNeed("x", FileAccess.OWN)),
+                hasHook,
+                text -> {},
+                time);
         created.reportTo(new JobChannel(latest -> report = latest), reason -> veto = reason);
         return created;
     }

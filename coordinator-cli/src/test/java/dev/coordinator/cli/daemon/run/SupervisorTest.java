@@ -272,7 +272,7 @@ class SupervisorTest {
                 never,
                 List.of(),
                 Optional.empty(),
-                new StartReadiness(checker, List.of(), false, term::add, source),
+                new StartReadiness(checker, new ProcessNeed(TestGuards::standIn), List.of(), false, term::add, source),
                 budget,
                 () -> TestGuards.bestIn(directory),
                 lock(),
