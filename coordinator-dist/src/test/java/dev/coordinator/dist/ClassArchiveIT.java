@@ -144,8 +144,8 @@ final class ClassArchiveIT {
     @Test
     void theListOfCoordctlHasTheClassesThatCommandsLoad() throws Exception {
         compareWithTraining(
-                "COORDCTL_JAVA_OPTS=%s -cp " + product.file("lib/coordctl.jar")
-                        + ":" + testClassesOf("coordinator-cli") + " dev.coordinator.cli.CliCdsWarmup",
+                "COORDCTL_JAVA_OPTS=%s -cp " + product.file("lib/coordctl.jar") + ":" + testClassesOf("coordinator-cli")
+                        + " dev.coordinator.cli.CliCdsWarmup",
                 "bin/coordctl",
                 "coordinator-cli/src/main/resources/dev/coordinator/cli/classes.txt");
     }

@@ -65,7 +65,8 @@ enum ClassArchivePolicy {
 
         private String cgroupValue(String file) {
             try {
-                return Files.readString(root.resolve("sys/fs/cgroup").resolve(file)).strip();
+                return Files.readString(root.resolve("sys/fs/cgroup").resolve(file))
+                        .strip();
             } catch (IOException absent) {
                 return "";
             }

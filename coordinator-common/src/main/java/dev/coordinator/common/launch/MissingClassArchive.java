@@ -54,7 +54,8 @@ public final class MissingClassArchive {
         try {
             Path archive = Path.of(named);
             ClassArchivePolicy policy = ClassArchivePolicy.of(System.getenv().getOrDefault(variable, ""), archive);
-            if (policy.writesIn(new Surroundings(Path.of("/"), System.getenv(), ProcessHandle.current().pid()))) {
+            if (policy.writesIn(new Surroundings(
+                    Path.of("/"), System.getenv(), ProcessHandle.current().pid()))) {
                 MissingClassArchive missing = new MissingClassArchive(archive, policy);
                 Optional<Path> folder = missing.beginAttempt(installedAt(), time.instant());
                 if (folder.isPresent()) {
@@ -95,7 +96,8 @@ public final class MissingClassArchive {
     Optional<Path> beginAttempt(Instant installedAt, Instant now) throws IOException {
         Path log = ClassArchiveCache.logOf(archive);
         if (Files.exists(log, LinkOption.NOFOLLOW_LINKS)) {
-            Instant last = Files.getLastModifiedTime(log, LinkOption.NOFOLLOW_LINKS).toInstant();
+            Instant last =
+                    Files.getLastModifiedTime(log, LinkOption.NOFOLLOW_LINKS).toInstant();
             if (!last.isBefore(installedAt) && Duration.between(last, now).abs().compareTo(PAUSE) < 0) {
                 return Optional.empty();
             }

@@ -62,7 +62,8 @@ final class ClassArchiveCacheTest {
     @Test
     void aRequestedArchiveReplacesThoseForOtherVersionsOfJava() throws IOException {
         Path archive = file("coordctl-21.jsa", 0);
-        for (String name : new String[] {"coordctl-21.jsa.size", "coordctl-17.jsa", "coordctl-17.jsa.size", "server-17.jsa"}) {
+        for (String name :
+                new String[] {"coordctl-21.jsa.size", "coordctl-17.jsa", "coordctl-17.jsa.size", "server-17.jsa"}) {
             file(name, 0);
         }
 

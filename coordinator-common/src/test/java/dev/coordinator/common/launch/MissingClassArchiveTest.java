@@ -66,7 +66,14 @@ final class MissingClassArchiveTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1000, 755, true", "0, 755, true", "1001, 755, false", "0, 775, false", "0, 1777, true", "1001, 1777, false"})
+    @CsvSource({
+        "1000, 755, true",
+        "0, 755, true",
+        "1001, 755, false",
+        "0, 775, false",
+        "0, 1777, true",
+        "1001, 1777, false"
+    })
     void theFoldersAboveACacheBelongToItsUserOrRoot(int owner, String mode, boolean protects) {
         assertThat(new FolderAccess(owner, Integer.parseInt(mode, 8)).protectsFiles(1000))
                 .isEqualTo(protects);

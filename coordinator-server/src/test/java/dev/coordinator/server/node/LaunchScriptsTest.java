@@ -318,7 +318,8 @@ final class LaunchScriptsTest {
         Path home = Files.createDirectory(folder.resolve("home"));
         String missing = "-Dcoordinator.missingArchive=" + home;
 
-        assertThat(startOf("coordinator-server", Map.of("COORDINATOR_ARCHIVE", home.toString())).get(0))
+        assertThat(startOf("coordinator-server", Map.of("COORDINATOR_ARCHIVE", home.toString()))
+                        .get(0))
                 .contains(missing + "/coordinator-server-1-17.0.1.jsa ")
                 .endsWith("dev.coordinator.server.node.Main");
         for (String script : List.of("coordinator-server", "coordctl")) {

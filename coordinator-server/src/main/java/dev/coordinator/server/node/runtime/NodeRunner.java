@@ -96,7 +96,8 @@ public final class NodeRunner {
         started.run();
         // Java's authorities for webhooks and issuers, and its native library for the metrics.
         Preloader.start(time, List.of(SSLContext::getDefault, ManagementFactory::getOperatingSystemMXBean));
-        MissingClassArchive.writeAfter(ARCHIVE_DELAY, "COORDINATOR_ARCHIVE", "dev/coordinator/server/node/classes.txt", time);
+        MissingClassArchive.writeAfter(
+                ARCHIVE_DELAY, "COORDINATOR_ARCHIVE", "dev/coordinator/server/node/classes.txt", time);
         stopped.await();
         return ServerExitStatus.OK;
     }

@@ -175,7 +175,8 @@ public final class InstallCommand implements Callable<Integer> {
         NodeInstallPlanner planner = new NodeInstallPlanner(file, request(), settings);
         boolean isConfigured = Files.exists(config) && !NodeConfigurator.isAsInstalled(config);
         if (isConfigured) {
-            planner.requireSameNode(ConfigurationText.of(config), Files.exists(request().ca()));
+            planner.requireSameNode(
+                    ConfigurationText.of(config), Files.exists(request().ca()));
         }
         InstallPlan plan;
         InstalledFiles installed;
@@ -196,8 +197,8 @@ public final class InstallCommand implements Callable<Integer> {
         }
         boolean isRunning = next != NextStep.START_AND_ADD && isRunning(loaded);
         boolean reloads = next == NextStep.RELOAD && isRunning;
-        InstallReport report = new InstallReport(
-                file, isDryRun, installed.written(), plan.callers(), !reloads && service.isPresent());
+        InstallReport report =
+                new InstallReport(file, isDryRun, installed.written(), plan.callers(), !reloads && service.isPresent());
         if (isDryRun) {
             return report;
         }
@@ -438,7 +439,8 @@ public final class InstallCommand implements Callable<Integer> {
         if (step.changesConfiguration()) {
             written.add(config);
         }
-        InstalledFiles result = new InstalledFiles(step.needsRestart() ? NextStep.START : NextStep.RELOAD, checked, written);
+        InstalledFiles result =
+                new InstalledFiles(step.needsRestart() ? NextStep.START : NextStep.RELOAD, checked, written);
         if (isDryRun) {
             return result;
         }

@@ -23,8 +23,7 @@ record InstallPlan(NodeStep step, boolean replacesRules, List<String> callers, L
      * @param joins whether the node enters a running cluster
      * @param clusterId empty: that of the present configuration
      */
-    record CreateNode(String nodes, boolean joins, Optional<String> clusterId)
-            implements NodeStep {}
+    record CreateNode(String nodes, boolean joins, Optional<String> clusterId) implements NodeStep {}
 
     /**
      * Replaces the certificates and access rules of a node that keeps its data.

@@ -29,12 +29,7 @@ final class NodeInstallPlanner {
      * @param source the path of the node file
      */
     record NodeInstallRequest(
-            Path source,
-            Path config,
-            Optional<Path> backup,
-            boolean join,
-            boolean isNewCluster,
-            boolean overwrite) {
+            Path source, Path config, Optional<Path> backup, boolean join, boolean isNewCluster, boolean overwrite) {
 
         Path access() {
             return config.resolveSibling("access.yaml");
@@ -72,9 +67,11 @@ final class NodeInstallPlanner {
     void requireSameNode(ConfigurationText existing, boolean hasCaFile) throws CommandException {
         String node = existing.find("node.id").orElse("");
         if (!node.equals(file.node())) {
-            throw refusal("this machine is node " + node + ", and " + request.source() + " is the file of " + file.node());
+            throw refusal(
+                    "this machine is node " + node + ", and " + request.source() + " is the file of " + file.node());
         }
-        if (!hasCaFile || !existing.find("raft.tls.ca").equals(Optional.of(request.ca().toString()))) {
+        if (!hasCaFile
+                || !existing.find("raft.tls.ca").equals(Optional.of(request.ca().toString()))) {
             throw refusal(request.config() + " was not written by `install`: its raft.tls.ca is not " + request.ca());
         }
     }
@@ -95,11 +92,13 @@ final class NodeInstallPlanner {
             step = create(facts.data());
         }
         // Edited rules are kept, as a package manager keeps an edited configuration.
-        boolean replacesRules = facts.node().isEmpty() || request.overwrite() || !facts.rules().isEdited();
+        boolean replacesRules =
+                facts.node().isEmpty() || request.overwrite() || !facts.rules().isEdited();
         if (!replacesRules) {
-            warnings.add("Warning: " + request.access() + " was edited on this machine, and stays as it is. Callers that"
-                    + " were added or removed with `coordctl setup` have NOT changed here. Merge "
-                    + request.offeredAccess() + " into it, or use --overwrite.");
+            warnings.add(
+                    "Warning: " + request.access() + " was edited on this machine, and stays as it is. Callers that"
+                            + " were added or removed with `coordctl setup` have NOT changed here. Merge "
+                            + request.offeredAccess() + " into it, or use --overwrite.");
         }
         warnings.addAll(checks.warnings());
         return new InstallPlan(
@@ -139,7 +138,8 @@ final class NodeInstallPlanner {
         if (request.restores()) {
             boolean isRepeated = data.hasData() && node.clusterId().equals(file.clusterId());
             if (!isRepeated && node.isRunning()) {
-                throw refusal("the node of cluster " + node.clusterId() + " still runs. Stop all nodes of that cluster first");
+                throw refusal("the node of cluster " + node.clusterId()
+                        + " still runs. Stop all nodes of that cluster first");
             }
             return !isRepeated;
         }
@@ -159,31 +159,33 @@ final class NodeInstallPlanner {
         }
         boolean getsNewId = request.restores() || isRestoredAfter(node);
         return new CreateNode(
-                startingNodes(),
-                !request.restores(),
-                getsNewId ? Optional.of(file.clusterId()) : Optional.empty());
+                startingNodes(), !request.restores(), getsNewId ? Optional.of(file.clusterId()) : Optional.empty());
     }
 
     /** The configuration changes only for a new address or site, or if connection files would not work. */
     private UpdateNode update(InstalledNode node, FoundData data, List<String> warnings) throws IOException {
         if (!data.hasData()) {
-            throw refusal("there is no data in " + data.directory() + ". Check the mount. If the data is lost, use --join");
+            throw refusal(
+                    "there is no data in " + data.directory() + ". Check the mount. If the data is lost, use --join");
         }
         ConfigurationText text = node.text().copy();
         if (node.access().isEmpty()) {
             enableConnectionFiles(text);
         } else if (!request.isAccessOf(text)) {
-            warnings.add("Warning: api.access is " + node.access().get() + ", so the callers of `coordctl setup` are NOT"
-                    + " in force here. They are in " + request.access() + ".");
+            warnings.add(
+                    "Warning: api.access is " + node.access().get() + ", so the callers of `coordctl setup` are NOT"
+                            + " in force here. They are in " + request.access() + ".");
         }
-        boolean needsRestart = settings.applyToInstalled(text, node.nodes()) || node.access().isEmpty();
+        boolean needsRestart =
+                settings.applyToInstalled(text, node.nodes()) || node.access().isEmpty();
         return new UpdateNode(text, !text.yaml().equals(node.text().yaml()), needsRestart, request.backup());
     }
 
     /** Connection files need access rules and HTTP, which {@code configure} sets up only on request. */
     private void enableConnectionFiles(ConfigurationText text) throws CommandException {
         if (!request.overwrite()) {
-            throw refusal(request.config() + " has no api.access, so no connection file would work. To set it, use --overwrite");
+            throw refusal(request.config()
+                    + " has no api.access, so no connection file would work. To set it, use --overwrite");
         }
         NodeConfigurator.setAccess(text, request.access());
         if (text.find("http.listen").isEmpty()) {
@@ -202,7 +204,9 @@ final class NodeInstallPlanner {
 
     /** 0 for a cluster that was not restored. */
     static long restoreTime(String clusterId) {
-        return RestoredClusterId.parse(clusterId).map(RestoredClusterId::createdMillis).orElse(0L);
+        return RestoredClusterId.parse(clusterId)
+                .map(RestoredClusterId::createdMillis)
+                .orElse(0L);
     }
 
     static CommandException refusal(String message) {

@@ -49,7 +49,8 @@ final class SuccessorChecks {
      */
     void requireSuccessorOf(InstalledNode node, FoundData data, InstalledAccessRules rules, boolean restores)
             throws CommandException {
-        List<X509Certificate> cas = certificates(node.authorities().text(), node.authorities().name());
+        List<X509Certificate> cas =
+                certificates(node.authorities().text(), node.authorities().name());
         List<X509Certificate> newCas = certificates(file.caCertificate(), "the CA of " + source);
         if (!rules.isIn(file.history()) && Collections.disjoint(cas, newCas)) {
             throw refusal(source + " belongs to another cluster than this node: their CAs differ");
@@ -110,8 +111,8 @@ final class SuccessorChecks {
         List<X509Certificate> valid = cas.stream().filter(this::isUnexpired).toList();
         X509Certificate next =
                 certificates(file.certificate(), "the certificate of " + source).get(0);
-        X509Certificate present = certificates(certificate.text(), certificate.name())
-                .get(0);
+        X509Certificate present =
+                certificates(certificate.text(), certificate.name()).get(0);
         boolean isConnected = isUnexpired(present) && isIssuedBy(present, valid);
         if ((!valid.isEmpty() && !isIssuedBy(next, valid)) || (isConnected && !isIssuedBy(present, newCas))) {
             throw refusal(source + " skips a step of --replace-ca, so this node and the others would not trust each"

@@ -49,7 +49,8 @@ final class NodeInstallPlannerTest {
     private static final Path BACKUP = Path.of("monday.backup");
 
     /** The addresses that no machine has are those of multicast. Nothing is sent. */
-    private static final Map<String, String> HOSTS = Map.of("far.example", "233.252.0.2", "debian.example", "127.0.1.1");
+    private static final Map<String, String> HOSTS =
+            Map.of("far.example", "233.252.0.2", "debian.example", "127.0.1.1");
 
     // The file.
     private String clusterId = "prod";
@@ -307,7 +308,20 @@ final class NodeInstallPlannerTest {
     private NodeInstallPlanner planner(String... options) throws CommandException {
         List<String> given = List.of(options);
         NodeFile file = new NodeFile(
-                "n1", clusterId, 2, nodes, joins, hasOtherNodes, 7402, ca, ca, "", access, history, RevokedTokens.NONE, layout);
+                "n1",
+                clusterId,
+                2,
+                nodes,
+                joins,
+                hasOtherNodes,
+                7402,
+                ca,
+                ca,
+                "",
+                access,
+                history,
+                RevokedTokens.NONE,
+                layout);
         NodeInstallRequest request = new NodeInstallRequest(
                 Path.of("n1.node"),
                 ETC.resolve("coordinator.yaml"),
@@ -318,7 +332,8 @@ final class NodeInstallPlannerTest {
         return new NodeInstallPlanner(
                 file,
                 request,
-                new NodeFileSettings(file, "n1.node", null, host -> InetAddress.getAllByName(HOSTS.getOrDefault(host, host))));
+                new NodeFileSettings(
+                        file, "n1.node", null, host -> InetAddress.getAllByName(HOSTS.getOrDefault(host, host))));
     }
 
     /** One revision for each digit, of which its id consists. */
@@ -331,7 +346,8 @@ final class NodeInstallPlannerTest {
     /** The hash of each caller's token consists of the first letter of its name. */
     private static String rules(String... callers) {
         return Stream.of(callers)
-                .map(name -> "  - {name: %s, tokens: [{hash: \"sha256:%s\"}]}\n".formatted(name, name.substring(0, 1).repeat(64)))
+                .map(name -> "  - {name: %s, tokens: [{hash: \"sha256:%s\"}]}\n"
+                        .formatted(name, name.substring(0, 1).repeat(64)))
                 .collect(Collectors.joining("", "principals:\n", "grants: []\n"));
     }
 
