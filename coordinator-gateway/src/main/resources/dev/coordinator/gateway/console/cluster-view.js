@@ -10,7 +10,7 @@ import { micros, rough } from './durations.js';
 import { Feed } from './feed.js';
 import { bytes, localTime, words } from './format.js';
 import { badge, card, counted, empty, factList, findingList, icon, number } from './parts.js';
-import { hasSites, linkCard, siteCard } from './site-cards.js';
+import { linkCard, readSites, siteCard } from './site-cards.js';
 
 const PAUSE_MS = 3_000;
 const DAY_MS = 86_400_000;
@@ -48,17 +48,7 @@ export class ClusterView {
     /** @type {Feed<{changes: NodeChange[]}>} */
     this.#changes = new Feed((_, signal) => get('cluster/changes', {}, { signal }), PAUSE_MS, context);
     /** @type {Feed<{sites: Site[]}>} */
-    this.#sites = new Feed((_, signal) => this.#readSites(signal), PAUSE_MS, context);
-  }
-
-  /**
-   * The read visits all pools, so it is made only if nodes name sites. It is stale, because it matters most without a quorum.
-   *
-   * @param {AbortSignal} signal
-   */
-  async #readSites(signal) {
-    const status = this.#context.cluster.data?.status ?? (await get('cluster/status', {}, { signal }));
-    return hasSites(status) ? get('sites', { consistency: 'CONSISTENCY_STALE' }, { signal }) : { sites: [] };
+    this.#sites = new Feed((_, signal) => readSites(context, signal), PAUSE_MS, context);
   }
 
   /** @param {AbortSignal} signal */

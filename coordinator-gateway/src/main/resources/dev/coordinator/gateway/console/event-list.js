@@ -1,23 +1,51 @@
-/** List of events, for their page and for the overview. */
+/** Lists of events: the whole one for their page, and one line each for the overview. */
 
-/** @import {EventGroup, Events, PoolEvent} from './types.js' */
+/** @import {Child} from './dom.js' */
+/** @import {EventGroup, Events, JobIncident, PoolEvent} from './types.js' */
 
 import { h } from './dom.js';
-import { words } from './format.js';
-import { clock, counted, errorOutput, icon, number, toneOf } from './parts.js';
+import { rough } from './durations.js';
+import { localTime, words } from './format.js';
+import { clock, counted, errorOutput, foldedItem, icon, missingErrorOutput, number, toneOf } from './parts.js';
 import { toPage, toPool } from './route.js';
 import { around } from './time-range.js';
 
-/**
- * @param {Events} events
- * @param {boolean} isBrief whether a group shows only its latest event
- */
-export function eventList({ groups, wallTimeMs }, isBrief) {
-  return h('ol', { class: 'changes' }, groups.map((group) => entry(group, Number(wallTimeMs), isBrief)));
+/** @type {Record<string, string>} */
+const JOB_LABELS = {
+  JOB_INCIDENT_KIND_FAILED: 'job failed',
+  JOB_INCIDENT_KIND_TIMED_OUT: 'time limit reached',
+  JOB_INCIDENT_KIND_STOPPED: 'job stopped',
+  JOB_INCIDENT_KIND_INTERRUPTED: 'job interrupted',
+  JOB_INCIDENT_KIND_MISSED: 'job missed',
+};
+
+/** @type {Record<string, string>} */
+const MOVE_LABELS = {
+  EVENT_CAUSE_SILENT: 'failover',
+  EVENT_CAUSE_CRASH: 'failover',
+  EVENT_CAUSE_UNHEALTHY: 'failover',
+  EVENT_CAUSE_FORCED: 'forced failover',
+  EVENT_CAUSE_PLANNED: 'handover',
+};
+
+/** @param {Events} events */
+export function eventList({ groups, wallTimeMs }) {
+  return h('ol', { class: 'changes' }, groups.map((group) => entry(group, Number(wallTimeMs))));
 }
 
-/** @type {(group: EventGroup, now: number, isBrief: boolean) => HTMLElement} */
-function entry(group, now, isBrief) {
+/** @param {Events} events */
+export function briefEventList({ groups, wallTimeMs }) {
+  return h('ol', { class: 'folded' }, groups.map((group) => briefEntry(group, Number(wallTimeMs))));
+}
+
+/** @param {EventGroup} group */
+const keyOf = (group) => `${group.firstTime} ${group.cause} ${group.pool} ${group.host}`;
+
+/** @param {EventGroup} group */
+const severity = (group) => h('span', { class: 'unseen' }, `${words(group.severity, 'SEVERITY_')}: `);
+
+/** @type {(group: EventGroup, now: number) => HTMLElement} */
+function entry(group, now) {
   const tone = toneOf(group.severity);
   const [latest] = group.events;
   const isSingle = group.count === 1;
@@ -26,17 +54,64 @@ function entry(group, now, isBrief) {
     : [group.pool && [h('a', { href: toPool(group.pool) }, group.pool), ' '], h('a', { class: 'group', href: toEvents(group) }, group.text)];
   return h(
     'li',
-    { class: tone, 'data-key': `${group.firstTime} ${group.cause} ${group.pool} ${group.host}` },
+    { class: tone, 'data-key': keyOf(group) },
     icon(tone),
-    h(
-      'div',
-      {},
-      h('p', {}, h('span', { class: 'unseen' }, `${words(group.severity, 'SEVERITY_')}: `), headline),
-      !isBrief && group.pool !== '' && errorOutput(latest.job),
-      !isSingle && (isBrief ? h('small', { class: 'one-line' }, `Latest: ${latest.pool}: ${latest.text}`) : members(group, now)),
-    ),
+    h('div', {}, h('p', {}, severity(group), headline), output(group), !isSingle && members(group, now)),
     h('time', { datetime: group.firstTime }, period(group, now)),
   );
+}
+
+/** @type {(group: EventGroup, now: number) => HTMLElement} */
+function briefEntry(group, now) {
+  const line = [severity(group), group.pool && [h('strong', {}, group.pool), ' '], label(group)];
+  const aside = h('time', { datetime: group.lastTime }, localTime(group.lastTime).slice(11, 16));
+  const link = group.count === 1 ? timelineLink(group.events[0], 'Timeline') : h('a', { href: toEvents(group) }, counted(group.count, 'event'));
+  return foldedItem(
+    { key: keyOf(group), tone: toneOf(group.severity), line, aside },
+    h('p', {}, group.text),
+    output(group),
+    h('small', {}, period(group, now), group.host && ` · host ${group.host}`, ' · ', link),
+  );
+}
+
+/**
+ * What has happened, in a few words. Where the node's sentence begins with that, it serves as the label.
+ *
+ * @param {EventGroup} group
+ */
+function label(group) {
+  const [latest] = group.events;
+  if (latest?.job && group.pool) {
+    return jobLabel(latest.job, group);
+  }
+  if (group.count > 1) {
+    return group.text;
+  }
+  if (latest.ongoing) {
+    return `no primary for ${rough(Number(latest.outageMs))}`;
+  }
+  if (latest.cause === 'EVENT_CAUSE_START' && latest.to) {
+    return `${latest.to} is primary`;
+  }
+  const move = MOVE_LABELS[latest.cause];
+  return move && latest.to ? `${move} to ${latest.to}` : group.text;
+}
+
+/** @type {(latest: JobIncident, group: EventGroup) => string} */
+function jobLabel(latest, { events, count }) {
+  const text = `${JOB_LABELS[latest.kind] ?? 'job'}: ${latest.source?.title || latest.job}`;
+  const areAlike = events.every(({ job }) => job?.job === latest.job && job.kind === latest.kind);
+  return count === 1 ? text : areAlike ? `${number(count)}× ${text}` : `${text}, and ${number(count - 1)} more`;
+}
+
+/**
+ * The error output of the latest run, if the group is about the jobs of one pool.
+ *
+ * @type {(group: EventGroup) => Child}
+ */
+function output({ pool, events }) {
+  const run = pool ? events[0]?.job : undefined;
+  return errorOutput(run) || (run?.kind === 'JOB_INCIDENT_KIND_FAILED' && missingErrorOutput(run.source, run.instanceId));
 }
 
 /** @type {(group: EventGroup, now: number) => string} */
@@ -59,10 +134,11 @@ function members({ events, count }, now) {
  * Link to the pool, with its timeline at the time of the event.
  *
  * @param {PoolEvent} event
+ * @param {string} text
  */
-function timelineLink({ pool, time, outageMs, ongoing }) {
+function timelineLink({ pool, time, outageMs, ongoing }, text = pool) {
   const range = ongoing ? {} : around(Date.parse(time), Date.parse(time) + Number(outageMs));
-  return h('a', { href: toPool(pool, range) }, pool);
+  return h('a', { href: toPool(pool, range) }, text);
 }
 
 /**

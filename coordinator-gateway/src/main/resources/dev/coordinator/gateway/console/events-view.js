@@ -148,6 +148,6 @@ function results(found) {
   return [
     h('div', { class: 'card-head' }, h('p', { id: 'summary', class: 'note' }, `${counted(shown, 'event')}, newest first${more}`), zoneNote()),
     incompleteNote(found),
-    shown > 0 ? eventList(found, false) : empty('Nothing in this range matches.'),
+    shown > 0 ? eventList(found) : empty('Nothing in this range matches.'),
   ];
 }

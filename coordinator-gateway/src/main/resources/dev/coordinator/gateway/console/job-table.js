@@ -8,12 +8,15 @@ import { open } from './dialog.js';
 import { fill, h } from './dom.js';
 import { rough } from './durations.js';
 import { words } from './format.js';
-import { actionButton, badge, clock, command, commandLine, counted, errorOutput, icon, number, toneOf } from './parts.js';
+import { actionButton, badge, clock, command, commandLine, counted, errorOutput, icon, missingErrorOutput, number, toneOf } from './parts.js';
 import { RequestForm, operationFailed } from './request-form.js';
 import { toPool } from './route.js';
 
 /** @type {Record<string, Tone>} */
 const RESULT_TONES = { ok: 'good', failed: 'bad', interrupted: 'doubtful', unreadable: 'doubtful' };
+
+/** @type {Record<string, string>} */
+const STOP_REASONS = { JOB_INCIDENT_KIND_TIMED_OUT: 'reached its time limit', JOB_INCIDENT_KIND_STOPPED: 'was stopped by an operator' };
 
 const VERBS = {
   run: {
@@ -187,11 +190,12 @@ function runs(job, now) {
   }
   const failed = job.runs.find((run) => run.result === 'JOB_RESULT_FAILED');
   const first = job.runs.filter((run, index) => index === 0 || run === failed);
-  const list = (/** @type {JobRun[]} */ some) => h('ul', { class: 'runs' }, some.map((run) => runLine(run, now)));
+  const list = (/** @type {JobRun[]} */ some) => h('ul', { class: 'runs' }, some.map((run) => runLine(job, run, now)));
   return [
-    strip(job.runs, now),
+    strip(job, now),
     list(first),
     (failed || job.findings.length > 0) && labelledErrorOutput(job.lastIncident, failed, now),
+    failed && !stopReason(job, failed) && !job.lastIncident?.errorOutput && missingErrorOutput(job.source, failed.instanceId),
     job.runs.length > first.length && h('details', {}, h('summary', {}, `The last ${job.runs.length} runs`), list(job.runs)),
   ];
 }
@@ -209,24 +213,33 @@ function labelledErrorOutput(incident, failed, now) {
 /**
  * One mark for each run, the oldest on the left. A run that has gone wrong is taller, so that colour is not the only sign.
  *
- * @type {(all: JobRun[], now: number) => HTMLElement}
+ * @type {(job: Job, now: number) => HTMLElement}
  */
-function strip(all, now) {
-  const oldestFirst = [...all].reverse();
+function strip(job, now) {
+  const oldestFirst = [...job.runs].reverse();
   const label = `The last runs, oldest first: ${oldestFirst.map((run) => words(run.result, 'JOB_RESULT_')).join(', ')}`;
-  const marks = oldestFirst.map((run) => h('i', { class: toneOfRun(run), title: runText(run, now) }));
+  const marks = oldestFirst.map((run) => h('i', { class: toneOfRun(run), title: runText(job, run, now) }));
   return h('span', { class: 'run-strip', role: 'img', 'aria-label': label }, marks);
 }
 
 /** @type {(run: JobRun) => Tone} */
 const toneOfRun = (run) => RESULT_TONES[words(run.result, 'JOB_RESULT_')] ?? 'plain';
 
-/** @type {(run: JobRun, now: number) => HTMLElement} */
-const runLine = (run, now) => h('li', { class: toneOfRun(run) }, icon(toneOfRun(run)), runText(run, now));
+/** @type {(job: Job, run: JobRun, now: number) => HTMLElement} */
+const runLine = (job, run, now) => h('li', { class: toneOfRun(run) }, icon(toneOfRun(run)), runText(job, run, now));
 
-/** @type {(run: JobRun, now: number) => string} */
-function runText(run, now) {
-  const result = words(run.result, 'JOB_RESULT_');
+/**
+ * The record of a run only says that it has failed. The job's last incident tells whether it was stopped, and why.
+ *
+ * @type {(job: Job, run: JobRun) => string | undefined}
+ */
+function stopReason({ lastIncident }, run) {
+  return lastIncident?.due === run.due && !lastIncident.background && run.result === 'JOB_RESULT_FAILED' ? STOP_REASONS[lastIncident.kind] : undefined;
+}
+
+/** @type {(job: Job, run: JobRun, now: number) => string} */
+function runText(job, run, now) {
+  const result = stopReason(job, run) ?? words(run.result, 'JOB_RESULT_');
   const facts = [
     `${clock(run.started ?? run.due, now)} ${result}${run.instanceId && ` on ${run.instanceId}`}`,
     run.durationMs !== undefined && rough(Number(run.durationMs)),

@@ -1,16 +1,17 @@
 /** First page: the health of the cluster, what needs attention, and the events of the last day. */
 
-/** @import {Cluster, Context, Events, Host, Hosts, Page, Search, Tone} from './types.js' */
+/** @import {Cluster, Context, Events, Host, Hosts, Page, Search, Site, Tone} from './types.js' */
 
 import { get } from './api.js';
 import { activityCharts } from './charts.js';
 import { clusterFindings, isReachable } from './cluster-view.js';
 import { h } from './dom.js';
-import { eventList, incompleteNote } from './event-list.js';
+import { briefEventList, incompleteNote } from './event-list.js';
 import { Feed } from './feed.js';
 import { capitalized, card, counted, empty, findingList, icon, number, zoneNote } from './parts.js';
 import { conditionName, countOf, poolTable } from './pool-table.js';
 import { toPage } from './route.js';
+import { briefSiteCard, readSites } from './site-cards.js';
 
 const PAUSE_MS = 2_000;
 const PATIENCE_MS = 30_000;
@@ -38,6 +39,7 @@ export class OverviewView {
   #events;
   #jobs;
   #hosts;
+  #sites;
 
   /** @param {Context} context */
   constructor(context) {
@@ -55,6 +57,8 @@ export class OverviewView {
     this.#jobs = new Feed((_, signal) => get('jobs:count', {}, { signal, patience: PATIENCE_MS }), SLOW_PAUSE_MS, context);
     /** @type {Feed<Hosts>} */
     this.#hosts = new Feed((consistency, signal) => get('hosts', { consistency }, { signal, patience: PATIENCE_MS }), SLOW_PAUSE_MS, context);
+    /** @type {Feed<{sites: Site[]}>} */
+    this.#sites = new Feed((_, signal) => readSites(context, signal), SLOW_PAUSE_MS, context);
     this.source = this.#feed.source;
   }
 
@@ -64,6 +68,7 @@ export class OverviewView {
     this.#events.run(signal);
     this.#jobs.run(signal);
     this.#hosts.run(signal);
+    this.#sites.run(signal);
   }
 
   poolChanged() {
@@ -77,6 +82,7 @@ export class OverviewView {
     const cluster = this.#context.cluster.data;
     const search = this.#feed.data;
     const failedJobs = this.#jobs.data?.failed;
+    const sites = this.#sites.data?.sites ?? [];
     const [tone, sentence] = this.#health(cluster, search);
     return h(
       'article',
@@ -98,7 +104,13 @@ export class OverviewView {
       h(
         'div',
         { id: 'columns', class: 'columns' },
-        h('div', { class: 'column' }, search && this.#attention(search), cluster && activityCharts(cluster.activity.periods)),
+        h(
+          'div',
+          { class: 'column' },
+          search && this.#attention(search),
+          sites.length > 0 && briefSiteCard(sites),
+          cluster && activityCharts(cluster.activity.periods),
+        ),
         h('div', { class: 'column' }, this.#events.data && lastDay(this.#events.data)),
       ),
     );
@@ -204,7 +216,7 @@ function lastDay(events) {
     'latest',
     'Last 24 hours',
     h('a', { href: toPage('events') }, 'All events'),
-    events.groups.length > 0 ? eventList(events, true) : empty('Nothing has happened.'),
+    events.groups.length > 0 ? briefEventList(events) : empty('Nothing has happened.'),
     incompleteNote(events),
     h('div', { class: 'card-head' }, omitted > 0 && h('small', {}, `And ${counted(omitted, 'less important event')}`), zoneNote()),
   );

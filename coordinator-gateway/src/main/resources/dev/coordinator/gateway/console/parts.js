@@ -1,7 +1,7 @@
 /** Parts that all pages use: icons, badges, cards, meters, findings and commands. */
 
 /** @import {Child} from './dom.js' */
-/** @import {Change, Finding, JobIncident, Tone} from './types.js' */
+/** @import {Change, Finding, JobIncident, JobSource, Tone} from './types.js' */
 
 import { announce } from './announce.js';
 import { h, svg } from './dom.js';
@@ -197,6 +197,30 @@ function toneOfChange({ severity, planned, outageMs }) {
 export function errorOutput(incident) {
   const lines = incident?.errorOutput ? incident.errorOutput.split('\n') : [];
   return lines.length > 0 && h('samp', { class: 'error-output' }, lines.map((line) => h('span', {}, line)));
+}
+
+/**
+ * Says how to get the error output that a failed run lacks. Only `coordctl cron` can send it, whose jobs have a file.
+ *
+ * @type {(source: JobSource | undefined, instance: string) => HTMLElement}
+ */
+export function missingErrorOutput(source, instance) {
+  const option = source?.file && [' To see it here, give ', h('code', {}, 'coordctl cron'), ' the option ', h('code', {}, '--error-lines 5'), '.'];
+  return h('small', { class: 'no-output' }, `For its error output, see the log of ${instance || 'its instance'}.`, option);
+}
+
+/**
+ * Item of a list that shows one line, and its details on demand.
+ *
+ * @param {{key: string, tone: Tone, line: Child, aside: Child}} head
+ * @param {...Child} details
+ */
+export function foldedItem({ key, tone, line, aside }, ...details) {
+  return h(
+    'li',
+    { class: tone, 'data-key': key },
+    h('details', {}, h('summary', {}, icon(tone), h('span', { class: 'one-line' }, line), h('small', {}, aside)), h('div', { class: 'unfolded' }, details)),
+  );
 }
 
 /**

@@ -1,11 +1,13 @@
-/** Cards of the cluster's page: a picture of the sites with the verdicts on their loss, and the table of links. */
+/** Cards about sites: their picture or list with the verdicts on their loss, and the table of links. */
 
 /** @import {Child} from './dom.js' */
-/** @import {NodeLink, Site, Status, Tone} from './types.js' */
+/** @import {Context, NodeLink, Site, Status, Tone} from './types.js' */
 
+import { get } from './api.js';
 import { h, svg, table } from './dom.js';
 import { exact, micros } from './durations.js';
-import { badge, card, counted, findingList, number } from './parts.js';
+import { badge, capitalized, card, counted, findingList, foldedItem, number, remedy, toneOf } from './parts.js';
+import { toPage } from './route.js';
 
 const WIDTH = 520;
 const BOX = { width: 168, height: 84 };
@@ -16,7 +18,36 @@ const MAX_NAME = 18;
 /** @typedef {{site: Site, x: number, y: number}} Place */
 
 /** @type {(status: Status) => boolean} */
-export const hasSites = (status) => status.nodes.some((node) => node.site !== '');
+const hasSites = (status) => status.nodes.some((node) => node.site !== '');
+
+/**
+ * The read visits all pools, so it is made only if nodes name sites. It is stale, because it matters most without a quorum.
+ *
+ * @type {(context: Context, signal: AbortSignal) => Promise<{sites: Site[]}>}
+ */
+export async function readSites(context, signal) {
+  const status = context.cluster.data?.status ?? (await get('cluster/status', {}, { signal }));
+  return hasSites(status) ? get('sites', { consistency: 'CONSISTENCY_STALE' }, { signal }) : { sites: [] };
+}
+
+/**
+ * One line for each site, with the verdict on its loss.
+ *
+ * @param {Site[]} sites
+ */
+export function briefSiteCard(sites) {
+  return card('sites', 'Sites', h('a', { href: toPage('cluster') }, 'Cluster'), h('ul', { class: 'folded' }, sites.map(briefSite)));
+}
+
+/** @param {Site} site */
+function briefSite(site) {
+  const { name, verdict } = site;
+  return foldedItem(
+    { key: name, tone: verdict ? toneOf(verdict.severity) : 'plain', line: verdict ? capitalized(verdict.text) : name, aside: primaries(site) },
+    verdict && [h('p', {}, capitalized(verdict.text)), remedy(verdict)],
+    h('small', {}, `${counted(site.nodeIds.length, 'node')} · ${counted(site.instances, 'instance')}`),
+  );
+}
 
 /** @type {(status: Status, sites: Site[]) => HTMLElement} */
 export function siteCard(status, sites) {

@@ -9,8 +9,9 @@
  *   logIndex: string, text: string, severity: string, planned: boolean, outageMs: string,
  *   candidates: Candidate[], job?: JobIncident}} Change
  * @typedef {{title: string, file: string, line: number}} JobSource
- * @typedef {{job: string, kind: string, due: string, instanceId: string, errorOutput: string}} JobIncident
- * @typedef {{pool: string, time: string, severity: string, text: string, host: string, outageMs: string,
+ * @typedef {{job: string, kind: string, due: string, instanceId: string, errorOutput: string, background: boolean,
+ *   source?: JobSource}} JobIncident
+ * @typedef {{pool: string, time: string, cause: string, severity: string, text: string, to: string, host: string, outageMs: string,
  *   ongoing: boolean, job?: JobIncident}} PoolEvent
  * @typedef {{text: string, cause: string, severity: string, firstTime: string, lastTime: string, pool: string,
  *   host: string, count: number, events: PoolEvent[]}} EventGroup

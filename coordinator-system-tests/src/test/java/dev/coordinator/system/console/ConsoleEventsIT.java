@@ -8,6 +8,7 @@ import dev.coordinator.system.harness.TestNode;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -29,10 +30,14 @@ final class ConsoleEventsIT {
     @BeforeAll
     static void night() throws Exception {
         browser = Browser.open(folder);
-        node = ClusterSpec.embedded("dev-node").startOne(folder);
+        node = ClusterSpec.nodes(1)
+                .withEnvironment(Map.of("COORDINATOR_NODE_SITE", "fra"))
+                .startOne(folder);
         await().atMost(Browser.PATIENCE).until(node.rest()::isReady);
         hostDies();
         jobFailsOnce();
+        jobEndsWithoutErrorOutput("export", "FAILED");
+        jobEndsWithoutErrorOutput("report", "TIMED_OUT");
         settings("mailer", LONG_LEASE);
         for (int crash = 0; crash < 70; crash++) {
             checkIn("mailer", "m", "{}");
@@ -84,6 +89,25 @@ final class ConsoleEventsIT {
                         "{\"values\": {\"job/backup\": %s}}".formatted(Browser.quoted(record.replace("\n", ""))));
     }
 
+    /** The job is the only one of a pool with the same name. */
+    private static void jobEndsWithoutErrorOutput(String name, String kind) throws Exception {
+        long due = Instant.now().getEpochSecond() - 600;
+        String record = """
+                {"next": 4000000000, "due": %1$d, "result": "failed", "failed": 1, "failedAt": %1$d, \
+                "runs": [[%1$d, %1$d, "db-3", 0, "failed", 60000, 143]]}""".formatted(due);
+        settings(name, LONG_LEASE);
+        checkIn(name, "db-3", """
+                {"labels": {"coordinator/jobs": "%1$s|0 3 * * *|UTC"},
+                 "jobReport": {
+                   "jobs": [{"name": "%1$s", "source": {"file": "/etc/cron.d/shop", "line": 5}}],
+                   "incidents": [{"job": "%1$s", "kind": "JOB_INCIDENT_KIND_%2$s", "due": "%3$s", "instanceId": "db-3"}]}}""".formatted(name, kind, Instant.ofEpochSecond(due)));
+        node.rest()
+                .send(
+                        "POST",
+                        "/v1/pools/" + name + ":updateCheckpoints",
+                        "{\"values\": {\"job/%s\": %s}}".formatted(name, Browser.quoted(record)));
+    }
+
     @AfterAll
     static void stop() throws Exception {
         if (browser != null) {
@@ -112,8 +136,8 @@ final class ConsoleEventsIT {
                                 "[...document.querySelectorAll('.pools :is(.name, .holder)')].every((each) => each.scrollWidth <= each.clientWidth)"))
                 .as("no name is cut off")
                 .isTrue();
-        browser.awaitText(".latest", "job manage.py backup (/etc/cron.d/shop:4)");
 
+        browser.click(".latest li[data-key*=SILENT][data-key$=app-04] summary");
         browser.click(".latest a[href*='host=app-04'][href*='cause=silent']");
         browser.awaitText("#summary", "12 events");
 
@@ -127,9 +151,50 @@ final class ConsoleEventsIT {
     }
 
     @Test
+    void anEventOfTheOverviewIsOneLineAndUnfolds() throws Exception {
+        open("#/");
+        browser.awaitText(".latest", "nightly job failed: manage.py backup");
+        assertThat(browser.text(".latest")).doesNotContain("disk", "exit status");
+        assertThat(browser.holds(
+                        "[...document.querySelectorAll('.latest li')].every((each) => each.offsetHeight < 40)"))
+                .isTrue();
+
+        browser.click(".latest li[data-key*='JOB nightly'] summary");
+
+        browser.awaitText(".latest", "job manage.py backup (/etc/cron.d/shop:4)");
+        assertThat(browser.text(".latest .error-output")).contains("OSError: <b>disk</b> is full");
+        assertThat(browser.accessibilityViolations()).isEmpty();
+    }
+
+    @Test
+    void aRunSaysThatItReachedItsTimeLimitOrHowToGetItsErrorOutput() throws Exception {
+        open("#/");
+        browser.awaitText(".latest", "report time limit reached: report");
+        browser.click(".latest li[data-key*='JOB export'] summary");
+        browser.awaitText(
+                ".latest .no-output", "the log of db-3. To see it here, give coordctl cron the option --error-lines 5");
+
+        open("#/jobs");
+
+        browser.awaitText("tr[data-key='report report']", "reached its time limit on db-3");
+        assertThat(browser.text("tr[data-key='export export']")).contains("failed on db-3", "--error-lines 5");
+        assertThat(browser.text(".job-table")).containsOnlyOnce("--error-lines");
+    }
+
+    @Test
+    void overviewShowsTheSitesWithTheirVerdicts() throws Exception {
+        open("#/");
+        browser.awaitText(".sites summary", "Without fra: no quorum");
+
+        browser.click(".sites summary");
+
+        browser.awaitText(".sites .remedy", "Place the nodes in three sites");
+    }
+
+    @Test
     void oneClickShowsTheFailedJobAlthoughALaterRunHasSucceeded() throws Exception {
         open("#/");
-        browser.awaitText("#tile-failed_jobs strong", "1");
+        browser.awaitText("#tile-failed_jobs strong", "3");
 
         browser.click("#tile-failed_jobs");
 

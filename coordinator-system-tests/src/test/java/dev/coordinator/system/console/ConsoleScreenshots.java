@@ -8,6 +8,7 @@ import dev.coordinator.system.harness.ServerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -49,7 +50,9 @@ final class ConsoleScreenshots {
                 .startedBy((node, configuration, output) -> {
                     Files.writeString(
                             configuration,
-                            Files.readString(configuration).replace("cluster:\n", "cluster:\n  name: production-eu\n"));
+                            Files.readString(configuration)
+                                    .replace("cluster:\n", "cluster:\n  name: production-eu\n")
+                                    .replace("node:\n", "node:\n  site: " + DemoSite.zone(node) + "\n"));
                     return ServerProcess.start(configuration, output);
                 })
                 .start(folder);
@@ -78,6 +81,7 @@ final class ConsoleScreenshots {
         site.pool("nightly-reports", 1);
         site.pool("fraud-scoring", 2);
         storeCheckpoints();
+        failJobs();
         show("#/pools/billing", ".checkpoints code");
         site.send(
                 "POST",
@@ -105,7 +109,10 @@ final class ConsoleScreenshots {
         browser.awaitText(".state", "renewal overdue");
         save("overdue", "dark", 1280, 800, 1);
         show("#/", ".attention tbody tr");
-        save("overview", "light", 1280, 800, 1);
+        browser.click(".latest li[data-key*=JOB] summary");
+        browser.awaitText(".sites", "Without eu-a");
+        save("overview", "light", 1280, 860, 1);
+        save("overview", "dark", 1280, 860, 1);
         show("#/pools/billing", ".checkpoints code");
         browser.awaitText(".lease", "after " + primary);
         awaitPrimaryFor(10);
@@ -147,6 +154,26 @@ final class ConsoleScreenshots {
                 "billing:updateCheckpoints",
                 "{\"requestedBy\": \"ops\", \"values\": {\"last-invoice\": \"INV-204817\", \"job/invoices\": %s}}"
                         .formatted(Browser.quoted(job)));
+    }
+
+    private void failJobs() throws Exception {
+        Instant due = Instant.now().truncatedTo(ChronoUnit.HOURS);
+        site.send("PATCH", "shop-cron/settings", "{\"checkInIntervalMs\": 3600000, \"leaseTtlMs\": 10800000}");
+        site.send("POST", "shop-cron/instances/web-1:checkIn", """
+                {"labels": {"coordinator/jobs": "backup|0 * * * *|UTC;sitemap|0 * * * *|UTC"},
+                 "jobReport": {
+                   "jobs": [{"name": "backup", "source": {"file": "/etc/cron.d/shop", "line": 4}},
+                            {"name": "sitemap", "source": {"file": "/etc/cron.d/shop", "line": 5}}],
+                   "incidents": [
+                     {"job": "sitemap", "kind": "JOB_INCIDENT_KIND_TIMED_OUT", "due": "%1$s", "instanceId": "web-1"},
+                     {"job": "backup", "kind": "JOB_INCIDENT_KIND_FAILED", "due": "%1$s", "instanceId": "web-1", "exitStatus": 1}]}}""".formatted(due));
+        String record = "{\"next\":4000000000,\"due\":%1$d,\"result\":\"failed\",\"failed\":1,\"failedAt\":%1$d}"
+                .formatted(due.getEpochSecond());
+        site.send(
+                "POST",
+                "shop-cron:updateCheckpoints",
+                "{\"values\": {\"job/backup\": %1$s, \"job/sitemap\": %1$s}}".formatted(Browser.quoted(record)));
+        site.send("POST", "shop-cron/instances/web-2:checkIn", "{}");
     }
 
     private void saveWholePages() throws Exception {

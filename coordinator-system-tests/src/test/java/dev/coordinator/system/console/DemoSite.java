@@ -30,6 +30,11 @@ final class DemoSite implements AutoCloseable {
         this.nodes = nodes.clone();
     }
 
+    /** Each zone is also a site. */
+    static String zone(int number) {
+        return "eu-" + (char) ('a' + number % 3);
+    }
+
     /** Creates a pool with a lease of 12 s. Its first instance becomes primary, and the others follow in order. */
     void pool(String name, int instances) throws IOException, InterruptedException {
         send("PATCH", name + "/settings", "{\"checkInIntervalMs\": 3000, \"leaseTtlMs\": 12000}");
@@ -118,7 +123,7 @@ final class DemoSite implements AutoCloseable {
             boolean isElectable = !unelectable.contains(id);
             return """
                     {"incarnation": %d, "seq": %d, "holdingEpoch": %d, "priority": %d, "electable": %b, "unelectableReason": "%s",
-                     "address": "10.0.%d.%d:8080", "labels": {"host": "app-%02d", "zone": "eu-%c"}}""".formatted(
+                     "address": "10.0.%d.%d:8080", "labels": {"host": "app-%02d", "zone": "%s", "site": "%<s"}}""".formatted(
                             number,
                             ++seq,
                             epoch,
@@ -128,7 +133,7 @@ final class DemoSite implements AutoCloseable {
                             host % 3,
                             10 + number,
                             host + 1,
-                            (char) ('a' + host % 3));
+                            zone(host));
         }
     }
 }
