@@ -122,10 +122,14 @@ public final class Coordctl {
     public static void main(String[] arguments) {
         SilentLogging.configure();
         Environment environment = ProcessEnvironment.current();
+        startBackgroundTasks(environment);
+        ProcessEnvironment.exit(new Coordctl(environment).run(arguments));
+    }
+
+    static void startBackgroundTasks(Environment environment) {
         MissingClassArchive.writeInBackground(
                 "COORDCTL_ARCHIVE", "dev/coordinator/cli/classes.txt", environment.time());
         Preloader.start(environment.time(), List.of());
-        ProcessEnvironment.exit(new Coordctl(environment).run(arguments));
     }
 
     @Command(

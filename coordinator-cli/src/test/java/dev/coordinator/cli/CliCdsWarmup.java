@@ -4,7 +4,6 @@ import com.google.common.collect.ObjectArrays;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.coordinator.cli.Coordctl.SilentLogging;
-import dev.coordinator.common.launch.Preloader;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
@@ -62,7 +61,7 @@ final class CliCdsWarmup {
 
     public static void main(String[] arguments) throws IOException {
         SilentLogging.configure();
-        Preloader.start(ProcessEnvironment.current().time(), List.of());
+        Coordctl.startBackgroundTasks(ProcessEnvironment.current());
         Server node = serve(InsecureServerCredentials.create());
         String endpoints = "--endpoints=127.0.0.1:" + node.getPort();
         COMMANDS.forEach(command -> run(endpoints, command));
