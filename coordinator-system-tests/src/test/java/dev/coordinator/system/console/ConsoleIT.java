@@ -143,6 +143,7 @@ final class ConsoleIT {
 
         checkIn("moving", "a", "{}");
 
+        browser.click(".latest li[data-key*=START]:first-child summary");
         browser.awaitText(".latest li", "moving");
         browser.awaitText(".latest li", "a is primary");
     }
