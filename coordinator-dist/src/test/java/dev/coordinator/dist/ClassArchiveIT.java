@@ -40,7 +40,7 @@ final class ClassArchiveIT {
         Path cache = scratch.resolve("coordinator");
 
         assertThat(classesOfCoordctl("manual")).doesNotContain(OWN_CLASS_IS_SHARED);
-        assertThat(cache).isEmptyDirectory();
+        assertThat(cache).doesNotExist();
 
         assertThat(classesOfCoordctl("automatic")).doesNotContain(OWN_CLASS_IS_SHARED);
         // It is written at the lowest priority, beside other tests.
