@@ -39,7 +39,7 @@ enum ClassArchivePolicy {
      *
      * @param root of the file system
      */
-    record Surroundings(Path root, Map<String, String> variables, long pid) {
+    record Surroundings(Path root, Map<String, String> variables) {
 
         boolean isContainer() {
             return new File(root.toFile(), ".dockerenv").exists()
@@ -49,7 +49,13 @@ enum ClassArchivePolicy {
 
         /** Java would inherit the writer, and never reap it. */
         boolean isFirstProcess() {
-            return pid == 1;
+            try {
+                return Files.readSymbolicLink(root.resolve("proc/self"))
+                        .toString()
+                        .equals("1");
+            } catch (IOException absent) {
+                return false;
+            }
         }
 
         /** With less than one processor, the writer would use up the program's share, whatever its priority. */

@@ -54,8 +54,7 @@ public final class MissingClassArchive {
         try {
             Path archive = Path.of(named);
             ClassArchivePolicy policy = ClassArchivePolicy.of(System.getenv().getOrDefault(variable, ""), archive);
-            if (policy.writesIn(new Surroundings(
-                    Path.of("/"), System.getenv(), ProcessHandle.current().pid()))) {
+            if (policy.writesIn(new Surroundings(Path.of("/"), System.getenv()))) {
                 MissingClassArchive missing = new MissingClassArchive(archive, policy);
                 Optional<Path> folder = missing.beginAttempt(installedAt(), time.instant());
                 if (folder.isPresent()) {

@@ -32,17 +32,18 @@ final class ClassArchivePolicyTest {
             /volume/classes/, .dockerenv,        1,   true
             /elsewhere,       .dockerenv,        7,   false
             """)
-    void aContainerGetsAnArchiveOnlyOnRequest(String variable, String file, long pid, boolean writes)
+    void aContainerGetsAnArchiveOnlyOnRequest(String variable, String file, String pid, boolean writes)
             throws IOException {
         write(file, "");
+        Files.createSymbolicLink(Files.createDirectory(root.resolve("proc")).resolve("self"), Path.of(pid));
 
-        assertThat(ClassArchivePolicy.of(variable, ARCHIVE).writesIn(new Surroundings(root, Map.of(), pid)))
+        assertThat(ClassArchivePolicy.of(variable, ARCHIVE).writesIn(new Surroundings(root, Map.of())))
                 .isEqualTo(writes);
     }
 
     @Test
     void aPodIsAContainer() {
-        assertThat(new Surroundings(root, Map.of("KUBERNETES_SERVICE_HOST", "api"), 7).isContainer())
+        assertThat(new Surroundings(root, Map.of("KUBERNETES_SERVICE_HOST", "api")).isContainer())
                 .isTrue();
     }
 
@@ -54,7 +55,7 @@ final class ClassArchivePolicyTest {
         write("v1/sys/fs/cgroup/cpu/cpu.cfs_period_us", "100000\n");
 
         for (String version : new String[] {"v1", "v2"}) {
-            assertThat(ClassArchivePolicy.NAMED_FOLDER.writesIn(new Surroundings(root.resolve(version), Map.of(), 1)))
+            assertThat(ClassArchivePolicy.NAMED_FOLDER.writesIn(new Surroundings(root.resolve(version), Map.of())))
                     .as(version)
                     .isEqualTo(writes);
         }
