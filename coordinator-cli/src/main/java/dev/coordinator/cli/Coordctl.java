@@ -9,6 +9,7 @@ import dev.coordinator.cli.command.ErrorReporter;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.GlobalOptions;
 import dev.coordinator.cli.text.JsonObjectBuilder;
+import dev.coordinator.common.launch.MissingClassArchive;
 import dev.coordinator.common.launch.Preloader;
 import dev.coordinator.common.text.SpellingSuggestion;
 import java.io.ByteArrayInputStream;
@@ -121,8 +122,14 @@ public final class Coordctl {
     public static void main(String[] arguments) {
         SilentLogging.configure();
         Environment environment = ProcessEnvironment.current();
-        Preloader.start(environment.time(), List.of());
+        startBackgroundTasks(environment);
         ProcessEnvironment.exit(new Coordctl(environment).run(arguments));
+    }
+
+    static void startBackgroundTasks(Environment environment) {
+        MissingClassArchive.writeInBackground(
+                "COORDCTL_ARCHIVE", "dev/coordinator/cli/classes.txt", environment.time());
+        Preloader.start(environment.time(), List.of());
     }
 
     @Command(

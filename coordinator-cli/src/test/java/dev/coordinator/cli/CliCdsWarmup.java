@@ -4,7 +4,6 @@ import com.google.common.collect.ObjectArrays;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.coordinator.cli.Coordctl.SilentLogging;
-import dev.coordinator.common.launch.Preloader;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
@@ -33,7 +32,7 @@ import java.util.stream.Stream;
 /**
  * Warm-up run for a class data sharing (CDS) archive: runs commands in one process against a fake node that fills every
  * field of its responses. Java started with {@code -XX:DumpLoadedClassList} then lists the classes that the commands
- * need. {@code ClassArchiveIT} keeps that list in {@code classes.txt}, from which the launch script builds the archive.
+ * need. {@code ClassArchiveIT} keeps that list in {@code classes.txt}, from which the archive is written.
  */
 final class CliCdsWarmup {
 
@@ -62,7 +61,7 @@ final class CliCdsWarmup {
 
     public static void main(String[] arguments) throws IOException {
         SilentLogging.configure();
-        Preloader.start(ProcessEnvironment.current().time(), List.of());
+        Coordctl.startBackgroundTasks(ProcessEnvironment.current());
         Server node = serve(InsecureServerCredentials.create());
         String endpoints = "--endpoints=127.0.0.1:" + node.getPort();
         COMMANDS.forEach(command -> run(endpoints, command));
