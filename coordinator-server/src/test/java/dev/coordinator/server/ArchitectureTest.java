@@ -94,7 +94,7 @@ final class ArchitectureTest {
             "message",
             "drain",
             "text",
-            "jobreport");
+            "jobstatus");
 
     /** Packages of coordctl: the daemons, and then the operator's tool. Each may import only those after it. */
     private static final List<String> CLI_ORDER = List.of(

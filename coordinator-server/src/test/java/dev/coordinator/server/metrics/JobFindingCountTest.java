@@ -3,7 +3,7 @@ package dev.coordinator.server.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.lease.PoolName;
-import dev.coordinator.server.api.text.JobStatus.JobTrouble;
+import dev.coordinator.server.api.jobstatus.JobStatus.JobTrouble;
 import org.junit.jupiter.api.Test;
 
 final class JobFindingCountTest {

@@ -6,7 +6,7 @@ import dev.coordinator.lease.CommandResult.NextCheckIn;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.JobOrders;
 import dev.coordinator.lease.LeaseEpoch;
-import dev.coordinator.server.api.jobreport.JobMessages;
+import dev.coordinator.server.api.jobstatus.JobMessages;
 import dev.coordinator.server.api.message.EnumProtoMapper;
 import dev.coordinator.server.api.message.PoolProtoMapper;
 import dev.coordinator.server.replication.Urgency;

@@ -1,7 +1,7 @@
 package dev.coordinator.server.api.drain;
 
 import dev.coordinator.common.text.DurationText;
-import dev.coordinator.server.api.text.JobStatus;
+import dev.coordinator.server.api.jobstatus.JobStatus;
 import dev.coordinator.v1.DrainStep;
 import dev.coordinator.v1.DrainStepKind;
 import dev.coordinator.v1.Instance;

@@ -7,7 +7,7 @@ import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.HistoryView;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.JobEvent;
-import dev.coordinator.server.api.jobreport.JobMessages;
+import dev.coordinator.server.api.jobstatus.JobMessages;
 import dev.coordinator.server.api.message.PoolProtoMapper;
 import dev.coordinator.server.api.text.ChangeText;
 import dev.coordinator.v1.EventCause;

@@ -1,14 +1,14 @@
 package dev.coordinator.server.api.text;
 
 import dev.coordinator.common.text.DurationText;
+import dev.coordinator.common.text.WallTimeText;
 import dev.coordinator.lease.Change;
 import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.Requester;
+import dev.coordinator.server.api.jobstatus.JobEventText;
 import dev.coordinator.v1.Severity;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -171,7 +171,7 @@ public final class ChangeText {
 
     /** Like {@code 2026-03-01T12:00:00Z}. */
     static String time(long wallMillis) {
-        return Instant.ofEpochMilli(wallMillis).truncatedTo(ChronoUnit.SECONDS).toString();
+        return WallTimeText.of(wallMillis);
     }
 
     private static String name(Optional<InstanceId> instance) {

@@ -1,5 +1,6 @@
-package dev.coordinator.server.api.text;
+package dev.coordinator.server.api.jobstatus;
 
+import dev.coordinator.common.text.WallTimeText;
 import dev.coordinator.job.internal.JobReportLimits;
 import dev.coordinator.lease.JobEvent;
 import dev.coordinator.lease.ReportedJobs.JobOrigin;
@@ -12,7 +13,7 @@ public final class JobEventText {
     private JobEventText() {}
 
     /** "job manage.py clearsessions (/etc/cron.d/shop:4): the run for … failed on web-1 with exit status 1: disk full". */
-    static String of(JobEvent event) {
+    public static String of(JobEvent event) {
         return job(event.job(), event.origin()) + ": " + outcome(event);
     }
 
@@ -60,11 +61,11 @@ public final class JobEventText {
         return line.isEmpty() ? "" : ": " + JobReportLimits.firstOf(line, MAX_ERROR);
     }
 
-    static String stopRequest(JobEvent event) {
+    public static String stopRequest(JobEvent event) {
         return job(event.job(), event.origin()) + ": a stop of the run for " + time(event.due()) + " was requested";
     }
 
     private static String time(long seconds) {
-        return ChangeText.time(seconds * 1000);
+        return WallTimeText.of(seconds * 1000);
     }
 }

@@ -1,7 +1,8 @@
-package dev.coordinator.server.api.text;
+package dev.coordinator.server.api.jobstatus;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.Timestamp;
+import dev.coordinator.common.text.WallTimeText;
 import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.job.internal.JobRecord;
 import dev.coordinator.job.internal.JobRecord.RunResult;
@@ -15,7 +16,6 @@ import dev.coordinator.lease.JobsView.InstanceReport;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.ReportedJobs.JobOrigin;
 import dev.coordinator.lease.ReportedJobs.ReportedJob;
-import dev.coordinator.server.api.jobreport.JobMessages;
 import dev.coordinator.v1.Job;
 import dev.coordinator.v1.JobOrBuilder;
 import dev.coordinator.v1.JobResult;
@@ -264,7 +264,7 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
             if (job.getRunRequested() && job.getResult() != JobResult.JOB_RESULT_RUNNING && isLate(requestedAt)) {
                 troubles.putIfAbsent(
                         JobTrouble.OVERDUE,
-                        label + ": the run that was requested at " + ChangeText.time(requestedAt) + " has not started");
+                        label + ": the run that was requested at " + WallTimeText.of(requestedAt) + " has not started");
             }
         }
 
@@ -301,7 +301,7 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
                 job.setLastRun(Timestamp.newBuilder().setSeconds(due));
                 addRuns(history);
             }
-            String lastRun = "the run for " + ChangeText.time(due * 1000);
+            String lastRun = "the run for " + WallTimeText.of(due * 1000);
             checkTimes(record, lastRun);
             checkFailures(record, history, lastRun);
         }
@@ -343,7 +343,7 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
                 troubles.put(
                         JobTrouble.OVERDUE,
                         label + " is overdue since "
-                                + ChangeText.time(job.getNextRun().getSeconds() * 1000)
+                                + WallTimeText.of(job.getNextRun().getSeconds() * 1000)
                                 + (job.getResult() == JobResult.JOB_RESULT_RUNNING
                                         ? ", because " + lastRun + " has not ended"
                                         : ""));
@@ -377,7 +377,7 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
             } else if (isRecent(failedAt * 1000)) {
                 troubles.put(
                         JobTrouble.FAILED_RECENTLY,
-                        label + ": a run failed at " + ChangeText.time(failedAt * 1000)
+                        label + ": a run failed at " + WallTimeText.of(failedAt * 1000)
                                 + job.getRunsList().stream()
                                         .filter(run -> run.getResult() == JobResult.JOB_RESULT_FAILED)
                                         .findFirst()
@@ -409,7 +409,7 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
 
         private String tally(String kind, long count, long atMillis) {
             return label + " has " + count + " " + kind + (count == 1 ? " run" : " runs, the latest") + " noticed at "
-                    + ChangeText.time(atMillis);
+                    + WallTimeText.of(atMillis);
         }
     }
 }

@@ -1,4 +1,4 @@
-package dev.coordinator.server.api.text;
+package dev.coordinator.server.api.jobstatus;
 
 import dev.coordinator.job.internal.JobLabels;
 import dev.coordinator.job.internal.JobLabels.AnnouncedSchedule;

@@ -1,4 +1,4 @@
-package dev.coordinator.server.api.jobreport;
+package dev.coordinator.server.api.jobstatus;
 
 import com.google.protobuf.Timestamp;
 import dev.coordinator.lease.InstanceId;
