@@ -13,6 +13,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DrainTest {
 
@@ -207,6 +209,31 @@ class DrainTest {
         assertThat(drain("--wait-for-jobs 1s").status()).isEqualTo(1);
 
         assertThat(pools.operations).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3_600})
+    void anIdleJobIsHeldBeforeTheHandoverAndNeedsNoTimeForJobs(int periodSeconds) {
+        pools.add("backup", "a1", "b1");
+        Job.Builder job = pools.startJob("backup", "nightly");
+        job.setResult(JobResult.JOB_RESULT_OK).setHoldable(true);
+        job.getNextRunBuilder().setSeconds(periodSeconds);
+
+        assertThat(drain("--wait-for-jobs 0s").status()).isZero();
+
+        assertThat(pools.operations).containsExactly("backup: hold jobs", "backup: switch to b1", "backup: cordon a1");
+    }
+
+    @Test
+    void aRunThatStartsJustBeforeTheHoldIsSpared() {
+        pools.add("backup", "a1", "b1");
+        Job.Builder job = pools.startJob("backup", "nightly");
+        job.setResult(JobResult.JOB_RESULT_OK).setHoldable(true);
+        pools.before = operation -> job.setResult(JobResult.JOB_RESULT_RUNNING);
+
+        assertThat(drain("--wait-for-jobs 1s").status()).isEqualTo(1);
+
+        assertThat(pools.operations).containsExactly("backup: hold jobs");
     }
 
     @Test

@@ -14,6 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SiteCommandsTest {
 
@@ -133,6 +135,30 @@ class SiteCommandsTest {
         assertThat(prefer("ams").status()).isZero();
 
         assertThat(pools.operations).containsExactly("prefer ams for *", "queue: hold jobs", "queue: switch to ams1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void thePrimariesMoveInTheSameWayIfTheNodeIsTooOldToPlanIt(boolean isOld) {
+        pools.addInSites("idle", "fra1", "ams1", "ams2");
+        pools.instance("idle", "ams2").setPriority(1);
+        pools.startJob("idle", "nightly").setResult(JobResult.JOB_RESULT_OK).setHoldable(true);
+        pools.addInSites("joined", "fra1", "ams9");
+        pools.addInSites("long", "fra1", "ams1", "ams9");
+        pools.cordon("long", "ams9", "drain host=ams9");
+        pools.startJob("long", "nightly");
+        pools.beforePlan = request -> {
+            if (isOld) {
+                throw FakeNode.refusal(Code.INVALID_ARGUMENT, "label must be KEY=VALUE");
+            }
+            return request;
+        };
+
+        Result result = prefer("ams --wait-for-jobs 2s");
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.err()).contains("joined is left: no instance in ams", "long is left: its job nightly");
+        assertThat(pools.operations).containsExactly("prefer ams for *", "idle: hold jobs", "idle: switch to ams2");
     }
 
     @Test

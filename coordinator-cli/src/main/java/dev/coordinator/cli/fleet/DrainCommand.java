@@ -7,17 +7,14 @@ import dev.coordinator.v1.CordonRequest;
 import dev.coordinator.v1.DrainStep;
 import dev.coordinator.v1.DrainStepKind;
 import dev.coordinator.v1.Instance;
-import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.UncordonRequest;
-import java.util.Comparator;
+import dev.coordinator.v1.internal.PrimaryMove;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -35,7 +32,7 @@ import picocli.CommandLine.Option;
             "  coordctl drain --label host=web-3 --comment 'kernel update'",
             "  coordctl drain --label host=web-3 --undo",
         })
-public final class DrainCommand extends FleetCommand {
+public final class DrainCommand extends NodePlanCommand {
 
     /** A switchover and the cordons, and both again for a pool that changes in the meantime. */
     private static final int MAX_ACTIONS = 5;
@@ -58,12 +55,6 @@ public final class DrainCommand extends FleetCommand {
             paramLabel = "KEY=VALUE",
             description = "Label of the instances, such as host=web-3 or zone=b.")
     private String given = "";
-
-    @Mixin
-    private final JobWait jobWait = new JobWait();
-
-    /** From the latest plan for all pools. The plan for one pool doesn't see the cordons of the others. */
-    private volatile String drainedLabels = "";
 
     private boolean hasWarnedOfStandbys;
 
@@ -107,36 +98,13 @@ public final class DrainCommand extends FleetCommand {
                 : Optional.of(noInstanceWith(pools, Optional.of(value)));
     }
 
-    private PreviewDrainRequest.Builder request() {
-        return PreviewDrainRequest.newBuilder()
-                .setLabel(given)
-                .setUndo(undo)
-                .setPrefix(prefix())
-                .setInterruptJobs(interruptsJobs())
-                .setHoldsJobs(true);
-    }
-
-    /** Asks a node for the plan. Pools that wait for a job come last, so that they don't hold up the others. */
     @Override
-    List<PoolStep> plan(PoolWorkers workers, List<PoolMembers> pools, Set<String> failed) {
-        NodePlan plan = workers.call(client -> NodePlan.read(client, request().build(), pools));
-        drainedLabels = plan.drainedLabels();
-        warnOfLastStandbys(plan, pools);
-        return pools.stream()
-                .filter(pool -> !failed.contains(pool.name()))
-                .sorted(Comparator.comparing(pool -> plan.step(pool.name())
-                        .flatMap(step -> awaitedJob(pool, step))
-                        .isPresent()))
-                .flatMap(pool -> plan
-                        .step(pool.name())
-                        .map(step -> describe(pool, step))
-                        .or(() -> plan.note(pool.name())
-                                .map(note -> PoolStep.of(pool.name(), StepResult.UNCHANGED, note)))
-                        .stream())
-                .toList();
+    PreviewDrainRequest.Builder goal() {
+        return PreviewDrainRequest.newBuilder().setLabel(given).setUndo(undo);
     }
 
-    private void warnOfLastStandbys(NodePlan plan, List<PoolMembers> pools) {
+    @Override
+    void warnOf(NodePlan plan, List<PoolMembers> pools) {
         List<String> exposed = pools.stream()
                 .map(PoolMembers::name)
                 .filter(pool ->
@@ -149,21 +117,15 @@ public final class DrainCommand extends FleetCommand {
         }
     }
 
-    /** What this step and the later ones of its pool will do. */
-    private PoolStep describe(PoolMembers pool, DrainStep step) {
-        if (step.getKind() == DrainStepKind.DRAIN_STEP_KIND_SKIP) {
-            return PoolStep.of(pool.name(), StepResult.LEFT, reason(step));
-        }
-        String note = awaitedJob(pool, step)
-                .map(job -> "it waits for the end of the job " + job)
-                .orElse(step.getWarning());
+    @Override
+    PoolStep describe(PoolMembers pool, DrainStep step, PoolStep bare) {
         List<String> instances = undo
                 ? step.getInstanceIdsList()
                 : pool.instances().stream()
                         .filter(each -> isOnHost(each) && !each.hasCordon())
                         .map(Instance::getInstanceId)
                         .toList();
-        PoolStep planned = PoolStep.of(pool.name(), StepResult.PLANNED, note).withInstances(instances);
+        PoolStep planned = bare.withInstances(instances);
         String to = step.getKind() == DrainStepKind.DRAIN_STEP_KIND_SWITCH_OVER
                 ? step.getInstanceIds(0)
                 : step.getSuccessor();
@@ -175,34 +137,12 @@ public final class DrainCommand extends FleetCommand {
                 .orElse(planned);
     }
 
-    private static String reason(DrainStep skipped) {
-        return skipped.getText() + (skipped.getRemedy().isEmpty() ? "" : ". " + skipped.getRemedy());
-    }
-
-    /** A node of release 1.0 plans a switchover even during a job, so this looks at the pool too. */
-    private Optional<String> awaitedJob(PoolMembers pool, DrainStep step) {
-        if (step.getKind() == DrainStepKind.DRAIN_STEP_KIND_SWITCH_OVER && !interruptsJobs()) {
-            return pool.runningJob();
-        }
-        return Optional.of(step.getJob()).filter(job -> !job.isEmpty());
-    }
-
-    private Optional<DrainStep> nextStep(PatientClient client, PoolStep planned) {
-        PreviewDrainRequest request = request()
-                .setPool(planned.pool())
-                .setDrainedLabels(drainedLabels)
-                .setPlannedSuccessor(planned.to())
-                .build();
-        return client.read(OverviewServiceGrpc.getPreviewDrainMethod(), request).getStepsList().stream()
-                .findFirst();
-    }
-
     @Override
     Optional<PoolStep> execute(PatientClient client, PoolStep planned) {
         if (!undo) {
             return drain(client, planned);
         }
-        return nextStep(client, planned).map(step -> {
+        return nextStep(client, planned.pool(), planned.to()).map(step -> {
             uncordon(client, step);
             return PoolStep.of(step.getPool(), StepResult.DONE, "").withInstances(step.getInstanceIdsList());
         });
@@ -220,16 +160,11 @@ public final class DrainCommand extends FleetCommand {
                     && pool.primary().filter(each -> !isOnHost(each)).isPresent()) {
                 done = done.withMove(planned.from(), pool.primary().get(), key);
             }
-            Optional<DrainStep> next = nextStep(client, planned);
+            Optional<DrainStep> next = nextStepAfterJobs(client, pool, planned.to());
             if (next.isEmpty()) {
                 return Optional.of(done);
             }
             DrainStep step = next.get();
-            Optional<String> job = awaitedJob(pool, step);
-            if (job.isPresent()) {
-                holdBack(client, step, job.get());
-                throw new PoolWaitsException();
-            }
             actions++;
             if (done.note().isEmpty()) {
                 done = done.with(StepResult.DONE, step.getWarning());
@@ -253,17 +188,6 @@ public final class DrainCommand extends FleetCommand {
         return Optional.empty();
     }
 
-    /** Holds back the job's next run, unless the time for jobs is over. */
-    private void holdBack(PatientClient client, DrainStep step, String job) {
-        if (jobWait.isOver(context.time())) {
-            throw new PoolLeftException("its job " + job + " is still running. Drain again later, or use "
-                    + "--wait-for-jobs or --interrupt-jobs");
-        }
-        if (step.getHoldJobs()) {
-            holdJobs(client, step.getPool());
-        }
-    }
-
     /**
      * Cordons, and takes that back if the other candidates have gone since the pool was read. Of two drains at the
      * same time, at least one sees the cordons of the other here.
@@ -280,7 +204,7 @@ public final class DrainCommand extends FleetCommand {
                             .build());
         }
         Predicate<PoolMembers> hasNoCandidate =
-                pool -> pool.instances().stream().noneMatch(PoolMembers::isEligible);
+                pool -> pool.instances().stream().noneMatch(PrimaryMove::isEligible);
         if (!hasNoCandidate.test(before)
                 && client.members(before.pool()).filter(hasNoCandidate).isPresent()) {
             uncordon(client, step);

@@ -9,9 +9,7 @@ import dev.coordinator.cli.fleet.PoolStep.StepResult;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.common.text.SiteName;
 import dev.coordinator.common.text.SpellingSuggestion;
-import dev.coordinator.v1.HoldJobsRequest;
 import dev.coordinator.v1.Instance;
-import dev.coordinator.v1.JobServiceGrpc;
 import io.grpc.StatusRuntimeException;
 import java.util.Collection;
 import java.util.List;
@@ -117,9 +115,8 @@ abstract class FleetCommand extends CliCommand {
     /** Heading for the instances of the steps; empty if they have none. */
     abstract Optional<String> instancesHeading();
 
-    /** Instances that may receive a lease. One that has joined on a drained host has no cordon, but is none of them. */
-    final List<Instance> candidates(PoolMembers pool) {
-        return pool.candidates(drained);
+    final Set<String> drained() {
+        return drained;
     }
 
     final String prefix() {
@@ -141,17 +138,6 @@ abstract class FleetCommand extends CliCommand {
 
     final String comment() {
         return requester.comment().isEmpty() ? mark() : mark() + ": " + requester.comment();
-    }
-
-    /** Lets the primary start no run for a while, so that it can be moved between two runs. */
-    final void holdJobs(PatientClient client, String pool) {
-        client.write(
-                JobServiceGrpc.getHoldJobsMethod(),
-                HoldJobsRequest.newBuilder()
-                        .setPool(pool)
-                        .setRequestedBy(requestedBy())
-                        .setComment(comment())
-                        .build());
     }
 
     @Override

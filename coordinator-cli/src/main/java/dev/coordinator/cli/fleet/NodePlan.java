@@ -1,29 +1,29 @@
 package dev.coordinator.cli.fleet;
 
 import dev.coordinator.v1.DrainStep;
-import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.PreviewDrainResponse;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
-/** The plan of a drain as a node has made it, read from all its pages. */
+/** The plan that a node has made, read from all its pages. */
 final class NodePlan {
 
-    private final PatientClient client;
+    private final Function<PreviewDrainRequest, PreviewDrainResponse> node;
     private final Map<String, DrainStep> steps = new HashMap<>();
     private final Map<String, String> notes = new HashMap<>();
     private String drainedLabels = "";
 
-    private NodePlan(PatientClient client) {
-        this.client = client;
+    private NodePlan(Function<PreviewDrainRequest, PreviewDrainResponse> node) {
+        this.node = node;
     }
 
     /** @param pools all pools that the request concerns */
-    static NodePlan read(PatientClient client, PreviewDrainRequest request, List<PoolMembers> pools) {
-        NodePlan plan = new NodePlan(client);
+    static NodePlan read(Function<PreviewDrainRequest, PreviewDrainResponse> node, PreviewDrainRequest request, List<PoolMembers> pools) {
+        NodePlan plan = new NodePlan(node);
         PreviewDrainResponse page = plan.add(request);
         String token = "";
         // Tokens are names of pools, in ascending order.
@@ -43,7 +43,7 @@ final class NodePlan {
     }
 
     private PreviewDrainResponse add(PreviewDrainRequest request) {
-        PreviewDrainResponse page = client.read(OverviewServiceGrpc.getPreviewDrainMethod(), request);
+        PreviewDrainResponse page = node.apply(request);
         page.getStepsList().forEach(step -> steps.put(step.getPool(), step));
         page.getNotesList().forEach(note -> notes.put(note.getPool(), note.getText()));
         return page;

@@ -6,6 +6,8 @@ import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.fleet.EvenAssignment.HostChoice;
 import dev.coordinator.cli.fleet.PoolStep.StepResult;
 import dev.coordinator.v1.Instance;
+import dev.coordinator.v1.internal.PrimaryMove;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -113,7 +115,7 @@ public final class RebalanceCommand extends FleetCommand {
     }
 
     private static Optional<String> obstacle(PoolMembers pool, boolean movesJobs) {
-        if (PoolMembers.isMoving(pool.pool())) {
+        if (PrimaryMove.isMoving(pool.pool())) {
             return Optional.of("a handover is running");
         }
         if (pool.pool().getPaused()) {
@@ -127,10 +129,14 @@ public final class RebalanceCommand extends FleetCommand {
                 .map(job -> "its job " + job + " is running. Try again later, or use --interrupt-jobs");
     }
 
+    private List<Instance> candidates(PoolMembers pool) {
+        return pool.move().candidates(drained());
+    }
+
     /** The candidates, or only those of the preferred site if the primary is there. */
     private List<Instance> allowedCandidates(PoolMembers pool) {
-        return pool.primary().filter(pool::isInPreferredSite).isPresent()
-                ? candidates(pool).stream().filter(pool::isInPreferredSite).toList()
+        return pool.primary().filter(pool.move()::isInPreferredSite).isPresent()
+                ? candidates(pool).stream().filter(pool.move()::isInPreferredSite).toList()
                 : candidates(pool);
     }
 
@@ -139,10 +145,23 @@ public final class RebalanceCommand extends FleetCommand {
         if (!pool.pool().getSettings().getFailback()) {
             return allowedCandidates(pool);
         }
-        List<Instance> highest = pool.highestRanked();
+        List<Instance> highest = highestRanked(pool);
         return pool.primary().filter(highest::contains).isPresent()
                 ? candidates(pool).stream().filter(highest::contains).toList()
                 : List.of();
+    }
+
+    /** The eligible instances that no other one outranks. */
+    private static List<Instance> highestRanked(PoolMembers pool) {
+        Comparator<Instance> rank = pool.move().byRank();
+        List<Instance> eligible =
+                pool.instances().stream().filter(PrimaryMove::isEligible).toList();
+        return eligible.stream()
+                .min(rank)
+                .map(best -> eligible.stream()
+                        .filter(each -> rank.compare(each, best) == 0)
+                        .toList())
+                .orElse(List.of());
     }
 
     private Optional<PoolStep> step(Placement placement, String host, Multiset<String> loads) {
@@ -157,7 +176,10 @@ public final class RebalanceCommand extends FleetCommand {
             String note = pool.runningJob()
                     .map(job -> "the handover interrupts the job " + job)
                     .orElse("");
-            return PoolMembers.best(targets(pool), label, host)
+            return targets(pool).stream()
+                    .filter(each -> PoolMembers.host(each, label).equals(host))
+                    .min(Comparator.comparing(Instance::getPriority, Comparator.reverseOrder())
+                            .thenComparingInt(Instance::getRecentLosses))
                     .map(to -> planned.with(StepResult.PLANNED, note).withMove(from, to, label));
         }
         boolean shouldMove = PoolMembers.hosts(allowedCandidates(pool), label).stream()

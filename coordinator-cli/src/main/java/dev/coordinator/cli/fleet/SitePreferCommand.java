@@ -4,6 +4,7 @@ import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.fleet.PoolStep.StepResult;
 import dev.coordinator.common.text.QuotedText;
 import dev.coordinator.common.text.SiteName;
+import dev.coordinator.v1.DrainStep;
 import dev.coordinator.v1.GetPolicyRequest;
 import dev.coordinator.v1.GetPolicyResponse;
 import dev.coordinator.v1.Instance;
@@ -11,16 +12,18 @@ import dev.coordinator.v1.ListSitesRequest;
 import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PolicyServiceGrpc;
 import dev.coordinator.v1.PreferSiteRequest;
+import dev.coordinator.v1.PreviewDrainRequest;
+import dev.coordinator.v1.PreviewDrainResponse;
 import dev.coordinator.v1.Site;
 import dev.coordinator.v1.SitePreference;
-import java.util.Comparator;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -38,19 +41,13 @@ import picocli.CommandLine.Parameters;
             "  coordctl site prefer ams --comment 'quarterly drill'",
             "  coordctl site prefer fra --prefix billing-",
         })
-public final class SitePreferCommand extends FleetCommand {
-
-    /** A hold with less time left might end before the primary has learned of the handover. */
-    private static final long MIN_HOLD_MILLIS = 10_000;
-
-    /** One hold is enough for idle jobs, unless the primary changes or the requests are very slow. */
-    private static final int MAX_IDLE_LOOKS = 5;
+public final class SitePreferCommand extends NodePlanCommand {
 
     @Parameters(paramLabel = "SITE", description = "The site, as nodes and instances name it.")
     private String site = "";
 
-    @Mixin
-    private final JobWait jobWait = new JobWait();
+    /** Whether a node has rejected the request for a plan, as those of release 1.2.0 do. */
+    private volatile boolean hasOldNode;
 
     @Override
     void validate() {
@@ -125,119 +122,67 @@ public final class SitePreferCommand extends FleetCommand {
                 + (prefix().isEmpty() ? ". The leader follows if a node there can lead." : "."));
     }
 
-    /** Pools that wait for a job come last, so that they don't hold up the others. */
     @Override
-    List<PoolStep> plan(PoolWorkers workers, List<PoolMembers> pools, Set<String> failed) {
-        return pools.stream()
-                .filter(pool -> !failed.contains(pool.name()))
-                .sorted(Comparator.comparing(pool -> awaitedJob(pool).isPresent()))
-                .flatMap(pool -> step(pool).stream())
-                .toList();
+    PreviewDrainRequest.Builder goal() {
+        return PreviewDrainRequest.newBuilder().setToSite(site);
     }
 
-    /** Empty if the pool has no primary, or has it in the site. The rules choose the next one by the preference. */
-    private Optional<PoolStep> step(PoolMembers pool) {
-        Optional<Instance> successor = pool.successor().filter(this::isInSite);
-        if (successor.isPresent()) {
-            // It only waits, for example for a handover of an interrupted run.
-            return Optional.of(
-                    PoolStep.of(pool.name(), StepResult.PLANNED, "").withMove("", successor.get(), SiteName.LABEL));
+    @Override
+    PreviewDrainResponse preview(PatientClient client, PreviewDrainRequest request, Supplier<List<PoolMembers>> pools) {
+        if (!hasOldNode) {
+            try {
+                return super.preview(client, request, pools);
+            } catch (StatusRuntimeException rejection) {
+                if (rejection.getStatus().getCode() != Status.Code.INVALID_ARGUMENT) {
+                    throw rejection;
+                }
+                hasOldNode = true;
+            }
         }
-        return pool.successor()
+        PreviewDrainResponse.Builder plan = PreviewDrainResponse.newBuilder();
+        for (PoolMembers pool : pools.get()) {
+            pool.move().intoSite(request, drained()).ifPresent(step -> plan.addSteps(step.setPool(pool.name())));
+        }
+        return plan.build();
+    }
+
+    @Override
+    PoolStep describe(PoolMembers pool, DrainStep step, PoolStep planned) {
+        // If a handover into the site is running, for example one of an interrupted command, the step only waits.
+        String from = pool.successor()
                 .or(pool::primary)
                 .filter(primary -> !isInSite(primary))
-                .map(primary -> move(pool, primary));
-    }
-
-    private PoolStep move(PoolMembers pool, Instance primary) {
-        Optional<Instance> to = PoolMembers.best(
-                candidates(pool).stream().filter(this::isInSite).toList(), SiteName.LABEL, site);
-        if (to.isEmpty()) {
-            boolean hasInstance = pool.instances().stream().anyMatch(each -> each.getLive() && isInSite(each));
-            return left(
-                    pool,
-                    hasInstance
-                            ? "no instance in " + site + " can be primary. To see why: coordctl explain " + pool.name()
-                            : "it has no live instance in " + site);
-        }
-        if (pool.pool().getPaused()) {
-            return left(pool, "it is paused");
-        }
-        if (pool.pool().hasScheduledSwitchover()) {
-            return left(pool, "a switchover is scheduled");
-        }
-        String note = pool.runningJob()
-                .map(job -> (interruptsJobs() ? "the handover interrupts the job " : "it waits for the end of the job ")
-                        + job)
+                .map(Instance::getInstanceId)
                 .orElse("");
-        return PoolStep.of(pool.name(), StepResult.PLANNED, note)
-                .withMove(primary.getInstanceId(), to.get(), SiteName.LABEL);
-    }
-
-    private static PoolStep left(PoolMembers pool, String reason) {
-        return PoolStep.of(pool.name(), StepResult.LEFT, reason);
+        return pool.instance(step.getSuccessor())
+                .map(to -> planned.withMove(from, to, SiteName.LABEL))
+                .orElse(planned);
     }
 
     private boolean isInSite(Instance instance) {
         return PoolMembers.host(instance, SiteName.LABEL).equals(site);
     }
 
-    private Optional<String> awaitedJob(PoolMembers pool) {
-        return pool.runningJob().filter(job -> !interruptsJobs());
-    }
-
-    /** Plans again, because the pool may have changed while it waited for its job. */
+    /** Asks again, because the pool may have changed since the plan. */
     @Override
     Optional<PoolStep> execute(PatientClient client, PoolStep planned) {
         Handovers handovers = new Handovers(client, planned.pool());
         Optional<PoolMembers> current = handovers.awaitEnd();
-        Optional<PoolStep> step = current.flatMap(this::step);
-        int idleLooks = 0;
-        while (isPlanned(step) && mustWait(current.get())) {
-            if (current.get().runningJob().isEmpty() && ++idleLooks > MAX_IDLE_LOOKS) {
-                throw new PoolLeftException("its jobs can't be held back. Try again, or use --interrupt-jobs");
+        Optional<DrainStep> next = current.flatMap(pool -> nextStepAfterJobs(client, pool, ""));
+        if (next.isPresent()) {
+            DrainStep step = next.get();
+            switch (step.getKind()) {
+                case DRAIN_STEP_KIND_SKIP -> throw new PoolLeftException(reason(step));
+                case DRAIN_STEP_KIND_SWITCH_OVER ->
+                    current = handovers.switchOver(current.orElseThrow(), step.getSuccessor(), requestedBy(), comment());
+                case DRAIN_STEP_KIND_WAIT -> current = handovers.awaitEnd();
+                case DRAIN_STEP_KIND_CORDON, DRAIN_STEP_KIND_UNCORDON, DRAIN_STEP_KIND_UNSPECIFIED, UNRECOGNIZED ->
+                    throw new PoolLeftException("this coordctl can't " + step.getText());
             }
-            waitForJobs(client, current.get());
-            current = handovers.awaitEnd();
-            step = current.flatMap(this::step);
         }
-        if (isPlanned(step)) {
-            current = handovers.switchOver(current.get(), step.get().to(), requestedBy(), comment());
-        } else if (step.isPresent()) {
-            return step;
-        }
-        String note = step.map(PoolStep::note).orElse("");
+        String note = next.map(DrainStep::getWarning).orElse("");
         return current.flatMap(PoolMembers::primary)
                 .filter(this::isInSite)
                 .map(primary -> planned.with(StepResult.DONE, note).withMove(planned.from(), primary, SiteName.LABEL));
-    }
-
-    private static boolean isPlanned(Optional<PoolStep> step) {
-        return step.filter(each -> each.result() == StepResult.PLANNED).isPresent();
-    }
-
-    private boolean mustWait(PoolMembers pool) {
-        return awaitedJob(pool).isPresent() || needsHold(pool);
-    }
-
-    /** Without a hold, a busy job never pauses, and an idle one may start a run just before the handover. */
-    private boolean needsHold(PoolMembers pool) {
-        return !interruptsJobs()
-                && pool.pool().getJobsList().stream()
-                        .anyMatch(job -> job.getHoldable() && job.getHeldForMs() < MIN_HOLD_MILLIS);
-    }
-
-    private void waitForJobs(PatientClient client, PoolMembers pool) {
-        Optional<String> running = pool.runningJob();
-        if (running.isPresent() && jobWait.isOver(context.time())) {
-            throw new PoolLeftException("its job " + running.get()
-                    + " is still running. Try again later, or use --wait-for-jobs or --interrupt-jobs");
-        }
-        if (needsHold(pool)) {
-            holdJobs(client, pool.name());
-        }
-        if (running.isPresent()) {
-            throw new PoolWaitsException();
-        }
     }
 }

@@ -1,6 +1,5 @@
 package dev.coordinator.server.api.drain;
 
-import dev.coordinator.common.text.SiteName;
 import dev.coordinator.v1.DrainNote;
 import dev.coordinator.v1.DrainStep;
 import dev.coordinator.v1.DrainStepKind;
@@ -8,6 +7,7 @@ import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.PreviewDrainResponse;
+import dev.coordinator.v1.internal.PrimaryMove;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +17,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Next steps of the drain of a host, one for each pool. It chooses the successors; {@link PoolDrain} decides the rest.
+ * Next steps of the drain of a host, or of the move into a site, one for each pool. For a drain, it spreads the
+ * successors over the hosts, and {@link PoolDrain} decides the rest. Both follow the rules of {@link PrimaryMove}.
  *
  * <p>First count the cordons and primaries of all pools, then add the pools in the order of their names. Not
  * thread-safe.
@@ -47,11 +48,11 @@ public final class DrainPlan {
     private int steps;
     private int skipped;
 
-    /** @param request with a label of the form {@code KEY=VALUE} */
+    /** @param request with a label of the form {@code KEY=VALUE}, or else with a site */
     public DrainPlan(PreviewDrainRequest request) {
         this.request = request;
         int equals = request.getLabel().indexOf('=');
-        this.key = request.getLabel().substring(0, equals);
+        this.key = request.getLabel().substring(0, Math.max(0, equals));
         this.value = request.getLabel().substring(equals + 1);
         if (!request.getPool().isEmpty()) {
             request.getDrainedLabels().lines().forEach(drainedLabels::add);
@@ -82,25 +83,45 @@ public final class DrainPlan {
         primaries.merge(labels.getOrDefault(key, ""), 1, Integer::sum);
     }
 
+    private boolean isDrain() {
+        return request.getToSite().isEmpty();
+    }
+
+    /** Whether {@link #add} needs this pool. A drain plans those of earlier pages too, because their successors count. */
+    public boolean needs(String pool) {
+        return pool.startsWith(request.getPrefix()) && (isDrain() || (!isOfEarlierPage(pool) && !response.getTruncated()));
+    }
+
+    private boolean isOfEarlierPage(String pool) {
+        return pool.compareTo(request.getPageToken()) < 0;
+    }
+
     /** Adds the next step of a pool, if it needs one. */
     public void add(Pool pool, List<Instance> instances) {
-        if (!pool.getName().startsWith(request.getPrefix())) {
+        if (!needs(pool.getName())) {
             return;
         }
         instances.stream()
                 .filter(Instance::hasCordon)
                 .forEach(each ->
                         countCordon(each.getLabelsMap(), each.getCordon().getComment()));
-        Optional<Instance> successor = bestElsewhere(pool, instances);
-        PoolDrain drain = new PoolDrain(pool, instances, request.getLabel(), this::isOnHost);
-        Optional<DrainStep.Builder> next = request.getUndo()
-                ? drain.undo()
-                : drain.next(successor, request.getInterruptJobs(), request.getHoldsJobs());
+        if (isDrain()) {
+            addDrain(pool, instances);
+        } else {
+            new PrimaryMove(pool, instances)
+                    .intoSite(request, drainedLabels)
+                    .ifPresent(step -> addStep(step.setPool(pool.getName())));
+        }
+    }
+
+    private void addDrain(Pool pool, List<Instance> instances) {
+        Optional<Instance> successor = bestElsewhere(new PrimaryMove(pool, instances));
+        PoolDrain drain = new PoolDrain(pool, instances, request, this::isOnHost);
+        Optional<DrainStep.Builder> next = request.getUndo() ? drain.undo() : drain.next(successor);
         if (next.filter(step -> !step.getSuccessor().isEmpty()).isPresent()) {
             countPrimary(successor.orElseThrow().getLabelsMap());
         }
-        // Pools of earlier pages were planned too, because their successors count.
-        if (pool.getName().compareTo(request.getPageToken()) < 0) {
+        if (isOfEarlierPage(pool.getName())) {
             return;
         }
         next.ifPresentOrElse(
@@ -110,7 +131,7 @@ public final class DrainPlan {
 
     private void addStep(DrainStep.Builder step) {
         boolean fits =
-                step.getKind() == DrainStepKind.DRAIN_STEP_KIND_SKIP ? skipped++ < MAX_SKIPPED : steps++ < MAX_STEPS;
+                isDrain() && step.getKind() == DrainStepKind.DRAIN_STEP_KIND_SKIP ? skipped++ < MAX_SKIPPED : steps++ < MAX_STEPS;
         if (fits) {
             response.addSteps(step);
         } else if (!response.getTruncated()) {
@@ -129,31 +150,21 @@ public final class DrainPlan {
     }
 
     /**
-     * The highest priority elsewhere, in the preferred site if possible. Among equals, the one whose host has the fewest primaries, and then the cluster's
-     * own choice. An instance without the label is the last choice, because it may be on the drained host.
+     * A candidate of the best rank elsewhere. Among equals, the one whose host has the fewest primaries, and then the
+     * cluster's own choice. An instance without the label is the last choice, because it may be on the drained host.
      */
-    private Optional<Instance> bestElsewhere(Pool pool, List<Instance> instances) {
-        List<String> nextInLine = pool.getNextInLineList();
-        return instances.stream()
-                .filter(each -> !isOnHost(each) && PoolDrain.isEligible(each) && each.getFresh())
-                .filter(each -> each.getLabelsMap().entrySet().stream()
-                        .noneMatch(label -> drainedLabels.contains(label.getKey() + "=" + label.getValue())))
+    private Optional<Instance> bestElsewhere(PrimaryMove move) {
+        return move.candidates(drainedLabels).stream()
+                .filter(each -> !isOnHost(each))
                 .min(Comparator.comparing((Instance each) -> !each.containsLabels(key))
-                        .thenComparing(each -> !isInPreferredSite(pool, each))
-                        .thenComparing(Instance::getPriority, Comparator.reverseOrder())
+                        .thenComparing(move.byRank())
                         .thenComparing(each -> !each.getInstanceId().equals(request.getPlannedSuccessor()))
                         .thenComparingInt(each -> primaries.getOrDefault(each.getLabelsOrDefault(key, ""), 0))
-                        .thenComparing(each -> !nextInLine.contains(each.getInstanceId()))
-                        .thenComparingInt(each -> nextInLine.indexOf(each.getInstanceId())));
-    }
-
-    private static boolean isInPreferredSite(Pool pool, Instance instance) {
-        return !pool.getPreferredSite().isEmpty()
-                && pool.getPreferredSite().equals(instance.getLabelsOrDefault(SiteName.LABEL, ""));
+                        .thenComparing(move.byPlaceInLine()));
     }
 
     public PreviewDrainResponse response() {
-        return response.setComment(comment(request.getLabel()))
+        return response.setComment(isDrain() ? comment(request.getLabel()) : "")
                 .setDrainedLabels(String.join("\n", drainedLabels))
                 .build();
     }

@@ -1,15 +1,15 @@
 package dev.coordinator.server.api.drain;
 
+import static dev.coordinator.v1.internal.PrimaryMove.step;
+
 import dev.coordinator.common.text.DurationText;
-import dev.coordinator.server.api.jobstatus.JobStatus;
 import dev.coordinator.v1.DrainStep;
 import dev.coordinator.v1.DrainStepKind;
 import dev.coordinator.v1.Instance;
-import dev.coordinator.v1.Job;
-import dev.coordinator.v1.JobResult;
 import dev.coordinator.v1.Pool;
-import dev.coordinator.v1.PoolState;
+import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.Suspension;
+import dev.coordinator.v1.internal.PrimaryMove;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -22,23 +22,21 @@ import java.util.function.Predicate;
  */
 final class PoolDrain {
 
-    /** A hold lasts 20 s, so the caller repeats it every 5 s. */
-    private static final long RENEW_HOLD_BELOW_MILLIS = 15_000;
-
     private final Pool pool;
     private final List<Instance> instances;
-    private final String label;
+    private final PrimaryMove move;
+    private final PreviewDrainRequest request;
     private final List<Instance> onHost;
     private final List<Instance> elsewhere;
 
     /** The instances of the host that have no cordon yet. */
     private final List<Instance> open;
 
-    /** @param label of the host, as {@code KEY=VALUE} */
-    PoolDrain(Pool pool, List<Instance> instances, String label, Predicate<Instance> isOnHost) {
+    PoolDrain(Pool pool, List<Instance> instances, PreviewDrainRequest request, Predicate<Instance> isOnHost) {
         this.pool = pool;
         this.instances = instances;
-        this.label = label;
+        this.move = new PrimaryMove(pool, instances);
+        this.request = request;
         this.onHost = instances.stream().filter(isOnHost).toList();
         this.elsewhere = instances.stream().filter(isOnHost.negate()).toList();
         this.open = onHost.stream().filter(each -> !each.hasCordon()).toList();
@@ -57,23 +55,23 @@ final class PoolDrain {
      * The next step of the drain; empty if the pool is finished.
      *
      * @param successor the best candidate on another host
-     * @param holdsJobs whether the caller can hold back the next runs of jobs
      */
-    Optional<DrainStep.Builder> next(Optional<Instance> successor, boolean interruptsJobs, boolean holdsJobs) {
+    Optional<DrainStep.Builder> next(Optional<Instance> successor) {
         boolean hasPrimary = pool.hasPrimary() && ids(onHost).contains(primaryId());
         if (open.isEmpty() && !hasPrimary) {
             return expiringCordon();
         }
-        if (pool.getState() == PoolState.POOL_STATE_DRAINING || pool.getState() == PoolState.POOL_STATE_DESIGNATED) {
-            return Optional.of(step(DrainStepKind.DRAIN_STEP_KIND_WAIT, "wait for the running handover")
-                    .setWithinMs(handoverMillis()));
+        if (PrimaryMove.isMoving(pool)) {
+            return Optional.of(move.awaitHandover());
         }
         Optional<DrainStep.Builder> obstacle = obstacle(hasPrimary, successor.isPresent());
         if (obstacle.isPresent()) {
             return !hasPrimary && haveLeft() ? Optional.empty() : obstacle;
         }
         if (hasPrimary) {
-            return Optional.of(switchOver(successor.orElseThrow().getInstanceId(), interruptsJobs, holdsJobs));
+            String to = successor.orElseThrow().getInstanceId();
+            return Optional.of(move.switchOver(to, "switch over to " + to + ", then cordon " + few(ids(open)), request)
+                    .setLosesLastStandby(losesLastStandby()));
         }
         return Optional.of(step(DrainStepKind.DRAIN_STEP_KIND_CORDON, "cordon " + few(ids(open)))
                 .addAllInstanceIds(ids(open))
@@ -85,7 +83,7 @@ final class PoolDrain {
             return Optional.of(skip("it is paused", "Resume it first: coordctl resume " + pool.getName()));
         }
         // If the instances of the host can't be primary now, it is enough that another one may return.
-        boolean takesCandidate = hasPrimary || open.stream().anyMatch(PoolDrain::isEligible);
+        boolean takesCandidate = hasPrimary || open.stream().anyMatch(PrimaryMove::isEligible);
         boolean keepsCandidate =
                 takesCandidate ? hasSuccessor : elsewhere.stream().anyMatch(each -> !each.hasCordon());
         return keepsCandidate
@@ -93,39 +91,9 @@ final class PoolDrain {
                 : Optional.of(skip("no other instance can be primary", "Start or uncordon one on another host"));
     }
 
-    private DrainStep.Builder switchOver(String to, boolean interruptsJobs, boolean holdsJobs) {
-        String move = "switch over to " + to + ", then cordon " + few(ids(open));
-        Optional<String> job = pool.getJobsList().stream()
-                .filter(each -> isBusy(each) || (holdsJobs && !interruptsJobs && needsHold(each)))
-                .map(Job::getName)
-                .findFirst();
-        DrainStep.Builder step;
-        if (job.isPresent() && !interruptsJobs) {
-            step = step(DrainStepKind.DRAIN_STEP_KIND_WAIT, "wait for the job " + job.get() + ", " + move)
-                    .setJob(job.get())
-                    .setHoldJobs(holdsJobs
-                            && pool.getJobsList().stream()
-                                    .anyMatch(each ->
-                                            each.getHoldable() && each.getHeldForMs() < RENEW_HOLD_BELOW_MILLIS));
-        } else {
-            step = step(DrainStepKind.DRAIN_STEP_KIND_SWITCH_OVER, move).addInstanceIds(to);
-            job.ifPresent(name -> step.setWarning("the handover interrupts the job " + name));
-        }
-        return step.setSuccessor(to).setWithinMs(handoverMillis()).setLosesLastStandby(losesLastStandby());
-    }
-
-    private static boolean isBusy(Job job) {
-        return job.getResult() == JobResult.JOB_RESULT_RUNNING || job.hasBackground() || job.getStartsSoon();
-    }
-
-    /** A frequent job has no idle moment that lasts until the handover. */
-    private static boolean needsHold(Job job) {
-        return job.getHoldable() && JobStatus.isFrequent(job) && !JobStatus.isHeld(job);
-    }
-
     private boolean losesLastStandby() {
-        return open.stream().anyMatch(PoolDrain::isEligible)
-                && elsewhere.stream().filter(PoolDrain::isEligible).count() == 1;
+        return open.stream().anyMatch(PrimaryMove::isEligible)
+                && elsewhere.stream().filter(PrimaryMove::isEligible).count() == 1;
     }
 
     /** A cordon with another reason is never replaced, so one that expires leaves the drain incomplete. */
@@ -160,31 +128,15 @@ final class PoolDrain {
     }
 
     private boolean isDrained(Instance instance) {
-        return DrainPlan.isCordonOf(label, instance.getCordon().getComment());
-    }
-
-    static boolean isEligible(Instance instance) {
-        return instance.getLive()
-                && !instance.getLeft()
-                && instance.getElectable()
-                && !instance.hasCordon()
-                && !instance.hasEviction();
+        return DrainPlan.isCordonOf(request.getLabel(), instance.getCordon().getComment());
     }
 
     private String primaryId() {
         return pool.getPrimary().getInstanceId();
     }
 
-    private long handoverMillis() {
-        return pool.getSettings().getDrainTimeoutMs() + pool.getSettings().getLeaseTtlMs();
-    }
-
     private static DrainStep.Builder skip(String why, String remedy) {
-        return step(DrainStepKind.DRAIN_STEP_KIND_SKIP, why).setRemedy(remedy);
-    }
-
-    private static DrainStep.Builder step(DrainStepKind kind, String text) {
-        return DrainStep.newBuilder().setKind(kind).setText(text);
+        return PrimaryMove.skip(why).setRemedy(remedy);
     }
 
     private static List<String> ids(List<Instance> instances) {

@@ -17,10 +17,10 @@ import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.ReportedJobs.JobOrigin;
 import dev.coordinator.lease.ReportedJobs.ReportedJob;
 import dev.coordinator.v1.Job;
-import dev.coordinator.v1.JobOrBuilder;
 import dev.coordinator.v1.JobResult;
 import dev.coordinator.v1.JobRun;
 import dev.coordinator.v1.Suspension;
+import dev.coordinator.v1.internal.JobTiming;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -45,11 +45,6 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
     private static final long GRACE_MILLIS = 10_000;
 
     private static final long RECENT_MILLIS = Duration.ofDays(1).toMillis();
-
-    private static final long SOON_SECONDS = 3;
-
-    /** A shorter hold may end before a handover has reached the primary. */
-    private static final long MIN_HOLD_MILLIS = 5_000;
 
     /** Limits what the labels of a pool can add to a response. */
     private static final int MAX_JOBS = 64;
@@ -99,17 +94,6 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
 
     public String name() {
         return job.getName();
-    }
-
-    /** Whether the primary starts no run of the job for long enough to hand over. */
-    public static boolean isHeld(JobOrBuilder job) {
-        return job.getHeldForMs() >= MIN_HOLD_MILLIS;
-    }
-
-    /** Whether the job is due so often that a run may start at any moment. */
-    public static boolean isFrequent(JobOrBuilder job) {
-        return job.hasNextRun()
-                && job.getNextRun().getSeconds() - job.getLastRun().getSeconds() <= 2 * SOON_SECONDS;
     }
 
     public boolean hasFailed() {
@@ -270,9 +254,9 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
 
         private boolean startsSoon() {
             long next = job.getNextRun().getSeconds();
-            boolean isDue = job.hasNextRun() && next * 1000 - wallMillis <= SOON_SECONDS * 1000 && !isFrequent(job);
+            boolean isDue = job.hasNextRun() && next * 1000 - wallMillis <= JobTiming.SOON_SECONDS * 1000 && !JobTiming.isFrequent(job);
             return (isDue || job.getRunRequested())
-                    && !isHeld(job)
+                    && !JobTiming.isHeld(job)
                     && pool.primary().isPresent()
                     && !troubles.containsKey(JobTrouble.OVERDUE)
                     && !troubles.containsKey(JobTrouble.NOT_RUN);

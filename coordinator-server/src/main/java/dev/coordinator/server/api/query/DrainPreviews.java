@@ -1,5 +1,6 @@
 package dev.coordinator.server.api.query;
 
+import dev.coordinator.common.text.SiteName;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView;
@@ -18,6 +19,7 @@ import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.PreviewDrainResponse;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /** Answers {@code PreviewDrain}: checks the request, and shows the pools of this node to a {@link DrainPlan}. */
 final class DrainPreviews {
@@ -51,8 +53,14 @@ final class DrainPreviews {
 
     void preview(PreviewDrainRequest request, Responder<PreviewDrainResponse> responder) {
         FieldViolations violations = new FieldViolations();
-        violations.requireText("label", request.getLabel(), LabelFilter.MAX_CHARACTERS);
-        violations.require(request.getLabel().indexOf('=') > 0, "label", "KEY=VALUE", request.getLabel());
+        if (request.getToSite().isEmpty()) {
+            violations.requireText("label", request.getLabel(), LabelFilter.MAX_CHARACTERS);
+            violations.require(request.getLabel().indexOf('=') > 0, "label", "KEY=VALUE", request.getLabel());
+        } else {
+            violations.require(SiteName.isValid(request.getToSite()), "to_site", SiteName.RULE, request.getToSite());
+            violations.require(request.getLabel().isEmpty(), "label", "empty with to_site", request.getLabel());
+            violations.require(!request.getUndo(), "undo", "false with to_site", true);
+        }
         if (!request.getPool().isEmpty()) {
             violations.requirePool(request.getPool());
         }
@@ -63,21 +71,29 @@ final class DrainPreviews {
                 "at most " + DrainPlan.MAX_DRAINED_LABELS + " lines",
                 drainedLabels);
         violations.validated(() -> new DrainPlan(request)).ifValid(responder, plan -> {
-            LabelFilter label = LabelFilter.parse(request.getLabel());
+            Predicate<InstanceView> isConcerned = concernedBy(request);
             if (request.getPool().isEmpty()) {
-                planAll(label, plan, responder);
+                planAll(isConcerned, plan, responder);
             } else {
-                planOne(new PoolName(request.getPool()), label, plan, responder);
+                planOne(new PoolName(request.getPool()), isConcerned, plan, responder);
             }
         });
     }
 
+    private static Predicate<InstanceView> concernedBy(PreviewDrainRequest request) {
+        if (!request.getToSite().isEmpty()) {
+            return any -> true;
+        }
+        LabelFilter label = LabelFilter.parse(request.getLabel());
+        return each -> label.matches(each) || label.hasDrained(each);
+    }
+
     /** Needs two passes, because the step of each pool depends on the cordons and primaries of all others. */
-    private void planAll(LabelFilter label, DrainPlan plan, Responder<PreviewDrainResponse> responder) {
+    private void planAll(Predicate<InstanceView> isConcerned, DrainPlan plan, Responder<PreviewDrainResponse> responder) {
         Caller caller = Caller.current();
         Runnable secondPass = () -> scan(
                 caller,
-                (pool, instances) -> add(pool, instances, label, plan),
+                (pool, instances) -> add(pool, instances, isConcerned, plan),
                 () -> responder.buildAndSend(plan::response),
                 responder);
         queries.run(
@@ -93,14 +109,14 @@ final class DrainPreviews {
         scanner.scan(caller, new InstanceVisitor(action), done, failure -> responder.fail(queries.toError(failure)));
     }
 
-    private void planOne(PoolName name, LabelFilter label, DrainPlan plan, Responder<PreviewDrainResponse> responder) {
+    private void planOne(PoolName name, Predicate<InstanceView> isConcerned, DrainPlan plan, Responder<PreviewDrainResponse> responder) {
         queries.read(
                 ReadConsistency.LINEARIZABLE,
                 machine -> machine.view(name)
                         .map(view -> new PoolWithInstances(view, PoolScanner.instances(machine, name))),
                 responder,
                 (logIndex, found) -> {
-                    found.ifPresent(pool -> add(pool.view(), pool.instances(), label, plan));
+                    found.ifPresent(pool -> add(pool.view(), pool.instances(), isConcerned, plan));
                     return plan.response();
                 });
     }
@@ -119,8 +135,8 @@ final class DrainPreviews {
     }
 
     /** Most pools of a large cluster have no instance on the host, and are not converted. */
-    private void add(PoolView pool, List<InstanceView> instances, LabelFilter label, DrainPlan plan) {
-        if (instances.stream().anyMatch(each -> label.matches(each) || label.hasDrained(each))) {
+    private void add(PoolView pool, List<InstanceView> instances, Predicate<InstanceView> isConcerned, DrainPlan plan) {
+        if (plan.needs(pool.name().value()) && instances.stream().anyMatch(isConcerned)) {
             plan.add(
                     PoolProtoMapper.pool(pool, required, time.millis()),
                     instances.stream().map(PoolProtoMapper::instance).toList());

@@ -332,6 +332,29 @@ final class OverviewTest {
     }
 
     @Test
+    void moveIntoASiteHasAStepForEachPrimaryElsewhere() {
+        for (String member : List.of("alone a fra", "away a fra", "away b ams", "there b ams", "there a fra")) {
+            List<String> words = List.of(member.split(" "));
+            node.leases()
+                    .checkIn(request(words.get(0), words.get(1), "h1")
+                            .putLabels("site", words.get(2))
+                            .build());
+        }
+        PreviewDrainRequest all =
+                PreviewDrainRequest.newBuilder().setToSite("ams").build();
+
+        assertThat(steps(all)).containsExactly("alone SKIP []", "away SWITCH_OVER [b]");
+        assertThat(steps(all.toBuilder().setPageToken("away").build())).containsExactly("away SWITCH_OVER [b]");
+        assertThat(steps(all.toBuilder().setPool("alone").build())).containsExactly("alone SKIP []");
+        assertThat(violations(statusOf(() -> steps(all.toBuilder()
+                        .setToSite("ams/1")
+                        .setLabel("host=h1")
+                        .setUndo(true)
+                        .build()))))
+                .hasSize(3);
+    }
+
+    @Test
     void activityHasChangesSamplesAndACursorForLaterChanges() {
         checkIn("orders", "a", "h1");
         node.server.report();
@@ -484,11 +507,11 @@ final class OverviewTest {
     }
 
     private List<String> drain(String label, boolean undo) {
-        List<DrainStep> steps = overview.previewDrain(PreviewDrainRequest.newBuilder()
-                        .setLabel(label)
-                        .setUndo(undo)
-                        .build())
-                .getStepsList();
+        return steps(PreviewDrainRequest.newBuilder().setLabel(label).setUndo(undo).build());
+    }
+
+    private List<String> steps(PreviewDrainRequest request) {
+        List<DrainStep> steps = overview.previewDrain(request).getStepsList();
         return steps.stream()
                 .map(step -> step.getPool() + " " + step.getKind().name().substring("DRAIN_STEP_KIND_".length()) + " "
                         + List.copyOf(step.getInstanceIdsList()))
