@@ -3,15 +3,17 @@ package dev.coordinator.server.membership;
 import dev.coordinator.common.text.SiteName;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.NodeId;
-import dev.coordinator.server.membership.LeaderPlacement.LeaderRank;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Candidates for the next leader, ranked. Queries each candidate directly, because only the node itself knows that it
@@ -28,6 +30,7 @@ public final class LeaderCandidates {
     private final Consumer<LeaderCandidates> callback;
     private final Map<NodeId, NodeInfo> ready = new TreeMap<>();
     private final Map<NodeId, String> unavailable = new TreeMap<>();
+    private final Set<NodeId> drained = new HashSet<>();
 
     /**
      * @param candidates reachable voters
@@ -52,6 +55,7 @@ public final class LeaderCandidates {
         if (same.isEmpty()) {
             unavailable.put(candidate.id(), found.isEmpty() ? "does not respond" : "was replaced by another node");
         } else if (same.get().draining()) {
+            drained.add(candidate.id());
             unavailable.put(candidate.id(), "is being drained");
         } else if (same.get().isStalled()) {
             unavailable.put(candidate.id(), "is stalled");
@@ -65,7 +69,7 @@ public final class LeaderCandidates {
 
     /** As {@link #best(Optional)}, whatever their sites are. */
     Optional<ClusterMember> best() {
-        return best(Optional.empty());
+        return best(SuccessorOrder.ANY_SITE);
     }
 
     /**
@@ -74,39 +78,31 @@ public final class LeaderCandidates {
      * transfer waits for it.
      */
     Optional<ClusterMember> best(Optional<SiteName> preferred) {
-        return candidates.stream()
-                .filter(each -> ready.containsKey(each.id()))
-                .min(Comparator.comparing(this::isCatchingUp)
-                        .thenComparing(each -> rank(each, preferred))
-                        .thenComparing(this::lastLogIndex, Comparator.reverseOrder()));
+        return readyInOrder(preferred).findFirst();
     }
 
-    private boolean isCatchingUp(ClusterMember candidate) {
-        return ready.containsKey(candidate.id())
-                && ready.values().stream().anyMatch(other -> other.lastLogIndex() - lastLogIndex(candidate) > MAX_LAG);
+    private Stream<ClusterMember> readyInOrder(Optional<SiteName> preferred) {
+        return ready.values().stream()
+                .sorted(Comparator.comparing(this::isCatchingUp)
+                        .thenComparing(SuccessorOrder.of(preferred, SuccessorOrder.LONGEST_LOG)))
+                .flatMap(info -> candidates.stream().filter(each -> each.id().equals(info.node())));
+    }
+
+    private boolean isCatchingUp(NodeInfo candidate) {
+        return ready.values().stream().anyMatch(other -> other.lastLogIndex() - candidate.lastLogIndex() > MAX_LAG);
     }
 
     /** Reasons for a message, as of {@link #describeUnavailable}, and also "n3 is catching up". */
     String describeUnfit() {
         Map<NodeId, String> unfit = new TreeMap<>(unavailable);
-        candidates.stream().filter(this::isCatchingUp).forEach(each -> unfit.put(each.id(), "is catching up"));
+        ready.values().stream().filter(this::isCatchingUp).forEach(each -> unfit.put(each.node(), "is catching up"));
         return describe(unfit);
     }
 
     boolean isWitness(ClusterMember candidate) {
-        return rank(candidate, Optional.empty()) == LeaderRank.WITNESS;
-    }
-
-    private LeaderRank rank(ClusterMember candidate, Optional<SiteName> preferred) {
         return Optional.ofNullable(ready.get(candidate.id()))
-                .map(info -> LeaderRank.of(info.placement(), preferred))
-                .orElse(LeaderRank.ORDINARY);
-    }
-
-    private long lastLogIndex(ClusterMember candidate) {
-        return Optional.ofNullable(ready.get(candidate.id()))
-                .map(NodeInfo::lastLogIndex)
-                .orElse(0L);
+                .filter(info -> info.placement().witness())
+                .isPresent();
     }
 
     /**
@@ -118,13 +114,10 @@ public final class LeaderCandidates {
      * stands for election only after some seconds without a leader, or never if it has release 1.1.0 or earlier.
      */
     public List<ClusterMember> inPreferredOrder() {
-        return candidates.stream()
-                .sorted(Comparator.comparing((ClusterMember each) -> isBeingDrained(each.id()))
-                        .thenComparing(each -> !ready.containsKey(each.id()))
-                        .thenComparing(this::isCatchingUp)
-                        .thenComparing(this::isWitness)
-                        .thenComparing(this::lastLogIndex, Comparator.reverseOrder()))
-                .toList();
+        Stream<ClusterMember> others = candidates.stream()
+                .filter(each -> !ready.containsKey(each.id()))
+                .sorted(Comparator.comparing(each -> isBeingDrained(each.id())));
+        return Stream.concat(readyInOrder(SuccessorOrder.ANY_SITE), others).toList();
     }
 
     /** Number of candidates that responded and are not being drained. */
@@ -144,6 +137,6 @@ public final class LeaderCandidates {
     }
 
     boolean isBeingDrained(NodeId candidate) {
-        return "is being drained".equals(unavailable.get(candidate));
+        return drained.contains(candidate);
     }
 }

@@ -10,6 +10,7 @@ import dev.coordinator.server.membership.ClusterMembershipService.MembershipResu
 import dev.coordinator.server.membership.ClusterMembershipService.MembershipResult.MembershipRejection;
 import dev.coordinator.server.membership.NodeInfo.LeaderChoice;
 import dev.coordinator.server.membership.PeerStatusTracker.PeerStatus;
+import dev.coordinator.server.membership.SuccessorOrder.LeaderRank;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.time.Time;
 import java.time.Duration;
@@ -68,20 +69,6 @@ public final class LeaderPlacement {
     private long drainAttemptAtNanos;
     private long attemptAtNanos;
     private Duration pause = FIRST_PAUSE;
-
-    /** How well a node that is not drained suits as the leader, the best first. */
-    public enum LeaderRank {
-        PREFERRED,
-        ORDINARY,
-        WITNESS;
-
-        static LeaderRank of(NodePlacement placement, Optional<SiteName> preferred) {
-            if (placement.witness()) {
-                return WITNESS;
-            }
-            return preferred.isPresent() && preferred.equals(placement.site()) ? PREFERRED : ORDINARY;
-        }
-    }
 
     /**
      * Site that is preferred for all pools.
@@ -213,22 +200,20 @@ public final class LeaderPlacement {
             peers.refresh();
         }
         LinkMatrix links = peers.links();
-        Optional<PeerStatus> successor = peers.statuses().stream()
+        Optional<NodeInfo> successor = peers.statuses().stream()
                 // An older report may be from a node that was lost together with the previous leader.
                 .filter(peer -> peer.age().compareTo(Comparators.min(FRESH, leading)) <= 0)
                 .filter(peer -> LeaderRank.of(peer.info().placement(), site).compareTo(own) < 0)
                 .filter(peer -> isFit(peer, links, steady))
-                .min(Comparator.comparing(
-                                (PeerStatus peer) -> LeaderRank.of(peer.info().placement(), site))
-                        .thenComparing(peer -> -reached(peer.info().node(), links))
-                        .thenComparing(peer -> peer.info().node()));
+                .map(PeerStatus::info)
+                .min(SuccessorOrder.of(site, Comparator.comparingLong(peer -> -reached(peer.node(), links))));
         if (successor.isPresent()) {
             boolean wasCalm = now - attemptAtNanos > CALM.toNanos();
             Duration thisPause = wasCalm ? FIRST_PAUSE : pause;
             attemptAtNanos = now + thisPause.toNanos();
             pause = Comparators.min(LONGEST_PAUSE, thisPause.multipliedBy(2));
             String why = own == LeaderRank.WITNESS ? "witness" : "preferred-site";
-            transfers.handOver(self, Optional.of(successor.get().info().node()), site, result -> {
+            transfers.handOver(self, Optional.of(successor.get().node()), site, result -> {
                 if (isBusy(result)) {
                     pause = thisPause;
                     attemptAtNanos = time.nanoTime() + BUSY_PAUSE.toNanos();

@@ -39,22 +39,12 @@ public final class ProgressRule {
     /** Both the time for which a healthy node has had no slow work, and for which a stalled one yields in elections. */
     private static final int LIMITS_REMEMBERED = 15;
 
-    /** Healthy nodes need up to three election timeouts. */
-    private static final int TIMEOUTS_YIELDED = 5;
-
     /** A write may pause for this long while the followers commit without it. */
     private static final int LIMITS_OF_A_LONG_HANG = 5;
 
     private static final long MAX_PROMPT_NANOS = TimeUnit.DAYS.toNanos(1);
 
-    private static final Comparator<NodeInfo> LONGEST_LOG_FIRST =
-            Comparator.comparingLong(NodeInfo::lastLogIndex).reversed().thenComparing(NodeInfo::node);
-
-    private static final Comparator<NodeInfo> WITNESSES_LAST =
-            Comparator.comparing((NodeInfo peer) -> peer.placement().witness()).thenComparing(NodeInfo::node);
-
     private final long limitNanos;
-    private final long yieldNanos;
     private final Map<StallCause, StallMeter> meters = new EnumMap<>(StallCause.class);
     private Optional<StallCause> stalledBy = Optional.empty();
     private long promptNanos = MAX_PROMPT_NANOS;
@@ -121,7 +111,6 @@ public final class ProgressRule {
 
     public ProgressRule(Duration electionTimeout) {
         limitNanos = limit(electionTimeout).toNanos();
-        yieldNanos = yieldTime(electionTimeout).toNanos();
         for (StallCause cause : StallCause.values()) {
             // Slow commits may be due to the network, and would be slow for any leader. They don't add up.
             meters.put(cause, new StallMeter(limitNanos / 4, cause == StallCause.COMMIT ? 0 : 2 * limitNanos));
@@ -131,11 +120,6 @@ public final class ProgressRule {
     /** How long a node may be held up. The election timeout is the operator's bound for disks and round trips. */
     public static Duration limit(Duration electionTimeout) {
         return Comparators.max(MIN_LIMIT, electionTimeout.multipliedBy(3));
-    }
-
-    /** How long a node that should not lead leaves an election to the others. */
-    public static Duration yieldTime(Duration electionTimeout) {
-        return electionTimeout.multipliedBy(TIMEOUTS_YIELDED);
     }
 
     /** Takes the next observation, and decides. */
@@ -183,9 +167,11 @@ public final class ProgressRule {
             return new ProgressVerdict.Halt();
         }
         boolean allDrain = healthy.stream().allMatch(NodeInfo::draining);
+        Comparator<NodeInfo> byRank = SuccessorOrder.of(SuccessorOrder.ANY_SITE);
+        // The peers of an unreachable leader may lag, and can't fetch its snapshot.
         List<NodeInfo> successors = healthy.stream()
                 .filter(peer -> allDrain || !peer.draining())
-                .sorted(isUnreachable() ? LONGEST_LOG_FIRST : WITNESSES_LAST)
+                .sorted(isUnreachable() ? SuccessorOrder.LONGEST_LOG.thenComparing(byRank) : byRank)
                 .toList();
         // The second half of the time is for another successor.
         return new ProgressVerdict.HandOver(
@@ -290,14 +276,10 @@ public final class ProgressRule {
         return meters.values().stream().anyMatch(meter -> meter.totalNanos() > 0);
     }
 
-    /**
-     * How long there must have been no leader before this node stands for election. It is limited, because this node
-     * may be the only one with all entries.
-     */
-    public Duration electionDelay() {
-        boolean yields = sinceStalledNanos < LIMITS_REMEMBERED * limitNanos
+    /** Whether this node is or was held up, so that it should let the others stand for election first. */
+    public boolean yieldsElections() {
+        return sinceStalledNanos < LIMITS_REMEMBERED * limitNanos
                 || own().anyMatch(meter -> meter.totalNanos() >= limitNanos / 2);
-        return Duration.ofNanos(yields ? yieldNanos : 0);
     }
 
     /**

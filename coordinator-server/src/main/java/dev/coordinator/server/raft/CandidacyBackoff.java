@@ -1,6 +1,7 @@
 package dev.coordinator.server.raft;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -44,8 +45,9 @@ final class CandidacyBackoff {
         return Duration.ofNanos(inARow == DELAYED_AFTER && isRecent(nowNanos) ? random.nextLong(timeoutNanos) : 0);
     }
 
-    synchronized boolean hasStoodWithin(Duration duration, long nowNanos) {
-        return inARow > 0 && nowNanos - latestNanos < duration.toNanos();
+    /** Time since this node has last stood; empty if it never has. */
+    synchronized Optional<Duration> sinceCandidacy(long nowNanos) {
+        return inARow > 0 ? Optional.of(Duration.ofNanos(nowNanos - latestNanos)) : Optional.empty();
     }
 
     private boolean isRecent(long nowNanos) {

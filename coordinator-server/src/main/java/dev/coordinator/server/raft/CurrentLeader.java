@@ -67,9 +67,9 @@ final class CurrentLeader {
         return time.nanoTime() - lastContactNanos >= LONG_SILENCE_NANOS;
     }
 
-    /** Whether there has been no message from a leader, and no change of leader, for this long. */
-    boolean isSilentFor(Duration duration) {
-        return time.nanoTime() - lastContactNanos >= duration.toNanos();
+    /** Time since the last message from a leader, or since the last change of leader. */
+    Duration silence() {
+        return time.since(lastContactNanos);
     }
 
     /** Whether the leader has been the same for a minute. */

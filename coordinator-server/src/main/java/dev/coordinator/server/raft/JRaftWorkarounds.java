@@ -18,12 +18,13 @@ import com.alipay.sofa.jraft.storage.LogManager;
 import com.google.protobuf.Message;
 import dev.coordinator.server.link.ElectionTimeout;
 import dev.coordinator.server.membership.ProgressRule;
+import dev.coordinator.server.raft.CandidacyRule.CandidacyFacts;
+import dev.coordinator.server.raft.CandidacyRule.Handicap;
+import dev.coordinator.server.raft.CandidacyRule.LeaderLoss;
 import dev.coordinator.server.raft.transport.PeerClient;
 import dev.coordinator.time.Time;
 import java.lang.reflect.Field;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
@@ -33,29 +34,11 @@ import java.util.random.RandomGenerator;
  * Changes to JRaft's behaviour for which it has no option: this class withholds or delays its requests, corrects its
  * pre-votes, and uses its private fields. None of that changes a real vote or an entry, so Raft's safety is unaffected.
  *
- * <p>Only one node may have all entries, so <b>no reason may keep a node from an election for ever</b>. These are the
- * delays, with their limits in election timeouts; {@code JRaftWorkaroundsTest} checks that they end.
- *
- * <ul>
- *   <li>5 without a leader, for a node that is drained or was stalled: {@link ProgressRule#yieldTime}
- *   <li>50 without a leader, for a former leader that the others still don't reach: {@link LeaderReachability}
- *   <li>2 without a leader, for a witness and for a node whose turn has not come: {@link CandidacyOrder}. Over slow
- *       links, that also follows each of its candidacies
- *   <li>1 after a slow write of term or vote: {@link SlowVotes#isSettling}
- *   <li>1 after two candidacies in a row: {@link CandidacyBackoff}
- *   <li>5 for each rival that writes its own vote, once per term: {@link RivalCandidates}
- *   <li>10 for a candidate that waits for a vote: {@link SlowVotes#isAwaitingVote}, {@link VoteTimer}
- * </ul>
- *
- * <p>These are timeouts of one network. Slow links add their {@linkplain ElectionTimeout#extension extension} once to each
- * of the first three.
+ * <p>{@link CandidacyRule} lists the delays of an election.
  */
 final class JRaftWorkarounds {
 
     private static final CompletableFuture<Boolean> WITHHELD = CompletableFuture.completedFuture(false);
-
-    /** Longer than an election on slow disks. A node that the others don't reach would have to hand over again. */
-    private static final int TIMEOUTS_YIELDED_IF_UNREACHABLE = 50;
 
     private final Node node;
     private final NodeCondition condition;
@@ -63,8 +46,6 @@ final class JRaftWorkarounds {
     private final SlowVotes slowVotes;
     private final CandidacyBackoff candidacyBackoff;
     private final ElectionTimeout electionTimeout;
-    private final Duration drainDelay;
-    private final Duration unreachableDelay;
     private final Time time;
 
     /** Whether this node has denied a pre-vote since it lost the leader. The rival's turn is over then. */
@@ -83,8 +64,8 @@ final class JRaftWorkarounds {
         /** Whether the roster has this node. */
         boolean isMember(PeerId peer);
 
-        /** See {@link ProgressRule#electionDelay}. */
-        Duration electionDelay();
+        /** See {@link ProgressRule#yieldsElections}. */
+        boolean yieldsElections();
 
         /** See {@link CandidacyOrder#delay}. */
         Duration turnDelay();
@@ -110,8 +91,6 @@ final class JRaftWorkarounds {
         this.slowVotes = slowVotes;
         this.candidacyBackoff = new CandidacyBackoff(electionTimeout.base(), random);
         this.electionTimeout = electionTimeout;
-        this.drainDelay = ProgressRule.yieldTime(electionTimeout.base());
-        this.unreachableDelay = electionTimeout.base().multipliedBy(TIMEOUTS_YIELDED_IF_UNREACHABLE);
         this.time = time;
     }
 
@@ -162,14 +141,17 @@ final class JRaftWorkarounds {
         return false;
     }
 
-    /** A node stands for election by asking for pre-votes. One that is held back still votes and stores entries. */
+    /** A node stands for election by asking for pre-votes. */
     private CompletableFuture<Boolean> mayStand() {
-        Duration withoutLeader = Collections.max(List.of(
-                condition.electionDelay(),
-                condition.isDraining() ? drainDelay : Duration.ZERO,
-                condition.wasUnreachableAsLeader() ? unreachableDelay : Duration.ZERO));
-        Duration withLinks = withoutLeader.isZero() ? withoutLeader : withoutLeader.plus(electionTimeout.extension());
-        boolean mayStand = currentLeader.isSilentFor(withLinks) && hasTurn() && !slowVotes.isSettling();
+        boolean mayStand = CandidacyRule.mayStand(new CandidacyFacts(
+                electionTimeout.base(),
+                electionTimeout.extension(),
+                handicap(),
+                condition.turnDelay(),
+                leaderLoss(),
+                currentLeader.silence(),
+                candidacyBackoff.sinceCandidacy(time.nanoTime()),
+                slowVotes.isSettling()));
         Duration delay = candidacyBackoff.delay(time.nanoTime());
         if (delay.isZero()) {
             return CompletableFuture.completedFuture(mayStand);
@@ -179,20 +161,18 @@ final class JRaftWorkarounds {
         return delayed;
     }
 
-    /** The apply thread reports the loss of the leader a moment after JRaft's first request, or never if it hangs. */
-    private boolean hasTurn() {
-        Duration delay = condition.turnDelay();
-        if (delay.isZero()) {
-            return true;
+    private Handicap handicap() {
+        if (condition.wasUnreachableAsLeader()) {
+            return Handicap.UNREACHABLE_AS_LEADER;
         }
-        // After a split vote over slow links, the nodes take turns again.
-        if (!electionTimeout.extension().isZero()
-                && candidacyBackoff.hasStoodWithin(electionTimeout.current().plus(delay), time.nanoTime())) {
-            return false;
+        return condition.isDraining() || condition.yieldsElections() ? Handicap.DRAINED_OR_STALLED : Handicap.NONE;
+    }
+
+    private LeaderLoss leaderLoss() {
+        if (currentLeader.current().isPresent()) {
+            return LeaderLoss.UNREPORTED;
         }
-        return currentLeader.current().isPresent()
-                ? currentLeader.isSilentFor(electionTimeout.current().plus(delay))
-                : hasDeniedRival || currentLeader.isSilentFor(delay);
+        return hasDeniedRival ? LeaderLoss.RIVAL_DENIED : LeaderLoss.REPORTED;
     }
 
     /** To be called whenever the leader changes. */
@@ -243,7 +223,7 @@ final class JRaftWorkarounds {
      */
     private boolean supportsNewVoter(RequestVoteRequest request) {
         Duration timeout = Duration.ofMillis(node.getOptions().getElectionTimeoutMs());
-        if (!currentLeader.isSilentFor(timeout)) {
+        if (currentLeader.silence().compareTo(timeout) < 0) {
             return false;
         }
         Configuration voters = ((NodeImpl) node).getCurrentConf();

@@ -64,7 +64,7 @@ final class ProgressMonitor {
 
     private volatile Consumer<Boolean> listener = isStalled -> {};
     private volatile NodeInfo.NodeProgress progress;
-    private volatile Duration electionDelay = Duration.ZERO;
+    private volatile boolean yieldsElections;
     private volatile boolean mustStopHeartbeats;
     private long lastCheckNanos;
     private boolean isResting;
@@ -127,9 +127,9 @@ final class ProgressMonitor {
         return progress;
     }
 
-    /** See {@link ProgressRule#electionDelay}. */
-    Duration electionDelay() {
-        return electionDelay;
+    /** See {@link ProgressRule#yieldsElections}. */
+    boolean yieldsElections() {
+        return yieldsElections;
     }
 
     /** See {@link ProgressRule#mustStopHeartbeats}. */
@@ -159,7 +159,7 @@ final class ProgressMonitor {
                 new ProgressSample(elapsed, isResting, collecting, current, subject.isLeading(), voters.size(), peers));
         setPace(current.keySet());
         progress = rule.progress();
-        electionDelay = rule.electionDelay();
+        yieldsElections = rule.yieldsElections();
         if (rule.mustStopHeartbeats() && !mustStopHeartbeats) {
             LOG.error(
                     "event=heartbeats-stopped why=\"this leader hangs, and the others may be able to elect another\"");

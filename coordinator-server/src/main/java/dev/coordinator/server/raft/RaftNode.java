@@ -401,7 +401,7 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
     }
 
     private NodeInfo nodeInfo() {
-        boolean yields = !progressMonitor.electionDelay().isZero() || reachability.hasFailedAsLeader();
+        boolean yields = progressMonitor.yieldsElections() || reachability.hasFailedAsLeader();
         NodeInfo info = new NodeInfo(
                         name,
                         directory.storageId(),
@@ -674,8 +674,8 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
         }
 
         @Override
-        public Duration electionDelay() {
-            return progressMonitor.electionDelay();
+        public boolean yieldsElections() {
+            return progressMonitor.yieldsElections();
         }
 
         @Override

@@ -17,9 +17,6 @@ import java.util.concurrent.CompletableFuture;
  */
 final class RivalCandidates {
 
-    /** How long a silent rival counts. With the default timeout, this is enough for two syncs of almost 1.5 s. */
-    private static final int TIMEOUTS_PER_WRITE = 5;
-
     private record SilentRival(long term, long endNanos) {}
 
     private record Waiting(long term, CompletableFuture<Boolean> mayCount) {}
@@ -38,7 +35,7 @@ final class RivalCandidates {
     synchronized void recordRequest(String node, long term) {
         SilentRival known = rivals.get(node);
         if (known == null || known.term() != term) {
-            rivals.put(node, new SilentRival(term, time.nanoTime() + electionTimeout.toNanos() * TIMEOUTS_PER_WRITE));
+            rivals.put(node, new SilentRival(term, time.nanoTime() + electionTimeout.toNanos() * CandidacyRule.TIMEOUTS_PER_RIVAL));
         }
     }
 

@@ -34,9 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlowVotes implements PeerClient.Interceptor {
 
-    /** With the default timeout, this is enough for four syncs of almost 1.5 s. */
-    private static final int TIMEOUTS_PER_VOTE = 10;
-
     /** Half of the shortest timeout that the {@link FastFailureDetector} sets. */
     private static final int SLOW_WRITE_DIVISOR = 8;
 
@@ -111,7 +108,7 @@ final class SlowVotes implements PeerClient.Interceptor {
             connection.send(
                     vote,
                     new RecordingCallback(vote, callback),
-                    vote.getPreVote() ? timeoutMillis : electionTimeout.toMillis() * TIMEOUTS_PER_VOTE);
+                    vote.getPreVote() ? timeoutMillis : electionTimeout.toMillis() * CandidacyRule.TIMEOUTS_PER_VOTE);
         } catch (RemotingException notSent) {
             recordEnd(vote, false);
             throw notSent;

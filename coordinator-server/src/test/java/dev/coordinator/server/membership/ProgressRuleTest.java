@@ -58,16 +58,16 @@ final class ProgressRuleTest {
 
     @Test
     void followerIsStalledUntilItHasRecoveredAndYieldsInElectionsForLonger() {
-        assertThat(rule.electionDelay()).isZero();
+        assertThat(rule.yieldsElections()).isFalse();
         assertThat(hold(StallCause.APPLY, 600, false, 2, HEALTHY)).containsOnly(new ProgressVerdict.Carry());
         assertThat(rule.progress()).isEqualTo(new NodeInfo.NodeProgress(Duration.ZERO, true));
 
         idle(41);
         assertThat(rule.stalledBy()).isEmpty();
-        assertThat(rule.electionDelay()).isEqualTo(Duration.ofSeconds(3));
+        assertThat(rule.yieldsElections()).isTrue();
 
         idle(300);
-        assertThat(rule.electionDelay()).isZero();
+        assertThat(rule.yieldsElections()).isFalse();
         assertThat(rule.needsPeers()).isFalse();
     }
 

@@ -13,7 +13,6 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import dev.coordinator.server.link.ElectionTimeout;
-import dev.coordinator.server.membership.ProgressRule;
 import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +48,7 @@ final class JRaftWorkaroundsTest {
     @CsvSource({"true, false", "false, true", "true, true"})
     void drainedOrStalledNodeStandsAfterFiveTimeoutsWithoutALeader(boolean isDrained, boolean wasStalled) {
         node.isDraining = isDrained;
-        node.electionDelay = wasStalled ? ProgressRule.yieldTime(TIMEOUT) : Duration.ZERO;
+        node.yieldsElections = wasStalled;
         time.advance(Duration.ofHours(1));
         currentLeader.recordContact();
 
@@ -254,7 +253,7 @@ final class JRaftWorkaroundsTest {
         boolean isDraining;
         boolean wasUnreachableAsLeader;
         boolean mustStopHeartbeats;
-        Duration electionDelay = Duration.ZERO;
+        boolean yieldsElections;
         Duration turnDelay = Duration.ZERO;
 
         @Override
@@ -295,8 +294,8 @@ final class JRaftWorkaroundsTest {
         }
 
         @Override
-        public Duration electionDelay() {
-            return electionDelay;
+        public boolean yieldsElections() {
+            return yieldsElections;
         }
 
         @Override

@@ -44,13 +44,13 @@ enum PlantedDefect {
             "server/membership/ProgressRule",
             "MIN_LIMIT = Duration.ofSeconds(2)",
             "MIN_LIMIT = Duration.ofHours(2)"),
-    /** A drained node never stands for election. Only the liveness mode finds that. */
+    /** A drained or stalled node never stands for election. Only the liveness mode finds that. */
     DRAINED_NODE_NEVER_STANDS(
             Property.CHECK_INS_SUCCEED,
             "coordinator-server",
-            "server/raft/JRaftWorkarounds",
-            "condition.isDraining() ? drainDelay",
-            "condition.isDraining() ? Duration.ofDays(1)"),
+            "server/raft/CandidacyRule",
+            "timeouts(TIMEOUTS_YIELDED, node)",
+            "Duration.ofDays(1)"),
     /** The agent takes a closed connection for the exit of its process. */
     TRUSTED_CLOSE(
             Property.LIVING_PROCESS_KEEPS_LEASE,
