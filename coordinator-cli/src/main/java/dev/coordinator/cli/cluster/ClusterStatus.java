@@ -5,6 +5,8 @@ import dev.coordinator.cli.connection.CallResult;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.connection.FailedAttempt;
+import dev.coordinator.cli.connection.FailureReason;
+import dev.coordinator.cli.connection.FailureReason.FailureKind;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.cli.text.MessageJson;
 import dev.coordinator.client.Endpoint;
@@ -126,7 +128,7 @@ public final class ClusterStatus {
                         id,
                         node.getApiAddress(),
                         Optional.of(node),
-                        endpoint.map(this::errorAt).orElse("no usable API address")));
+                        endpoint.map(this::failureAt).orElse(new FailureReason(FailureKind.OTHER, "no usable API address"))));
             }
         });
         List<FailedAttempt> unlisted = failures().stream()
@@ -150,11 +152,11 @@ public final class ClusterStatus {
         for (FailedAttempt attempt : silent) {
             String address = attempt.endpoint().toString();
             if (attempt.endpoint() instanceof UnixEndpoint || nodes-- > 0) {
-                views.add(NodeView.unreachableAlias(address, attempt.description()));
+                views.add(NodeView.unreachableAlias(address, attempt.reason()));
             } else if (hasRoster) {
-                views.add(NodeView.unknownEndpoint(address, attempt.description()));
+                views.add(NodeView.unknownEndpoint(address, attempt.reason()));
             } else {
-                views.add(NodeView.unreachable("", address, Optional.empty(), attempt.description()));
+                views.add(NodeView.unreachable("", address, Optional.empty(), attempt.reason()));
             }
         }
         return views;
@@ -277,11 +279,11 @@ public final class ClusterStatus {
                 : node.getApiAddress();
     }
 
-    private String errorAt(Endpoint endpoint) {
+    private FailureReason failureAt(Endpoint endpoint) {
         return Optional.ofNullable(results.get(endpoint))
                 .flatMap(CallResult::failure)
-                .map(FailedAttempt::description)
-                .orElse("another node responds there");
+                .map(FailedAttempt::reason)
+                .orElse(new FailureReason(FailureKind.WRONG_ADDRESS, "another node responds there"));
     }
 
     private static Optional<Endpoint> endpoint(Node node) {

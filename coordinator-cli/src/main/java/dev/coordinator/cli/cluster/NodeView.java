@@ -1,5 +1,6 @@
 package dev.coordinator.cli.cluster;
 
+import dev.coordinator.cli.connection.FailureReason;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeRole;
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
  * @param nodeId empty if an endpoint didn't respond and no other node lists it
  * @param status empty if the node didn't respond
  * @param listed the node's entry in the newest list of nodes; empty if it is not in that list
- * @param error why the node didn't respond; empty if it did
+ * @param failure why the node didn't respond; empty if it did
  * @param provesQuorum whether a read that needs a quorum has succeeded through the node
  */
 public record NodeView(
@@ -23,7 +24,7 @@ public record NodeView(
         String apiAddress,
         Optional<StatusResponse> status,
         Optional<Node> listed,
-        String error,
+        Optional<FailureReason> failure,
         AddressKind kind,
         boolean provesQuorum) {
 
@@ -50,32 +51,37 @@ public record NodeView(
         return responding(status, apiAddress, Optional.of(own));
     }
 
-    public static NodeView unreachable(String nodeId, String apiAddress, String error) {
-        return unreachable(nodeId, apiAddress, Optional.empty(), error);
+    public static NodeView unreachable(String nodeId, String apiAddress, FailureReason failure) {
+        return unreachable(nodeId, apiAddress, Optional.empty(), failure);
     }
 
     /** An endpoint that doesn't respond and probably belongs to a listed node that doesn't respond either. */
-    static NodeView unreachableAlias(String apiAddress, String error) {
-        return new NodeView("", apiAddress, Optional.empty(), Optional.empty(), error, AddressKind.ALIAS, false);
+    static NodeView unreachableAlias(String apiAddress, FailureReason failure) {
+        return new NodeView("", apiAddress, Optional.empty(), Optional.empty(), Optional.of(failure), AddressKind.ALIAS, false);
     }
 
     /** An endpoint that doesn't respond and belongs to no listed node. */
-    public static NodeView unknownEndpoint(String apiAddress, String error) {
+    public static NodeView unknownEndpoint(String apiAddress, FailureReason failure) {
         return new NodeView(
-                "", apiAddress, Optional.empty(), Optional.empty(), error, AddressKind.UNKNOWN_ENDPOINT, false);
+                "", apiAddress, Optional.empty(), Optional.empty(), Optional.of(failure), AddressKind.UNKNOWN_ENDPOINT, false);
     }
 
     public static NodeView responding(StatusResponse status, String apiAddress, Optional<Node> listed) {
-        return new NodeView(status.getNodeId(), apiAddress, Optional.of(status), listed, "", AddressKind.NODE, false);
+        return new NodeView(status.getNodeId(), apiAddress, Optional.of(status), listed, Optional.empty(), AddressKind.NODE, false);
     }
 
-    public static NodeView unreachable(String nodeId, String apiAddress, Optional<Node> listed, String error) {
-        return new NodeView(nodeId, apiAddress, Optional.empty(), listed, error, AddressKind.NODE, false);
+    public static NodeView unreachable(String nodeId, String apiAddress, Optional<Node> listed, FailureReason failure) {
+        return new NodeView(nodeId, apiAddress, Optional.empty(), listed, Optional.of(failure), AddressKind.NODE, false);
     }
 
     /** The same node after a read that needs a quorum has succeeded through it. */
     public NodeView provingQuorum() {
-        return new NodeView(nodeId, apiAddress, status, listed, error, kind, true);
+        return new NodeView(nodeId, apiAddress, status, listed, failure, kind, true);
+    }
+
+    /** Why the node didn't respond, for people; empty if it did. */
+    public String error() {
+        return failure.map(FailureReason::text).orElse("");
     }
 
     /** Its site; empty if it names none, or that is unknown. */

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.connection;
 
 import com.google.common.base.Throwables;
+import dev.coordinator.cli.connection.FailureReason.FailureKind;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.UnixEndpoint;
 import dev.coordinator.client.internal.ErrorDetails;
@@ -11,6 +12,7 @@ import io.grpc.StatusRuntimeException;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
+import java.security.cert.CertificateExpiredException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -102,31 +104,48 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
 
     /** Describes the failure for people, such as "connection refused". */
     public String description() {
-        Status status = failure.getStatus();
-        String description = status.getDescription() == null ? "" : status.getDescription();
-        if (hasNoLeader()) {
-            return "responds, but knows no leader";
+        return reason().text();
+    }
+
+    /** The failure with its kind. */
+    public FailureReason reason() {
+        Optional<String> ofCluster = clusterProblem();
+        if (ofCluster.isPresent()) {
+            return new FailureReason(FailureKind.OTHER, ofCluster.get());
         }
-        if (isNotLeader()) {
-            return "responds, but is not the leader";
-        }
-        if (OUTCOME_UNKNOWN.equals(ErrorDetails.of(failure).reason())) {
-            return "responds, but doesn't know the outcome";
-        }
-        Optional<String> problem = TlsErrorMessages.suspected(failure);
-        if (problem.isPresent()) {
-            return problem.get();
+        Optional<String> ofTls = TlsErrorMessages.suspected(failure);
+        if (ofTls.isPresent()) {
+            boolean hasExpired = hasCause(CertificateExpiredException.class::isInstance);
+            return new FailureReason(hasExpired ? FailureKind.CERTIFICATE_EXPIRED : FailureKind.TLS, ofTls.get());
         }
         if (hasCause(UnknownHostException.class::isInstance)) {
-            return "unknown host";
+            return new FailureReason(FailureKind.UNKNOWN_HOST, "unknown host");
         }
-        Optional<String> socket = SocketErrors.of(endpoint, failure);
-        if (socket.isPresent()) {
-            return socket.get();
+        Optional<FailureReason> ofSocket = SocketErrors.of(endpoint, failure);
+        if (ofSocket.isPresent()) {
+            return ofSocket.get();
         }
         if (isOtherProtocol()) {
-            return "not a coordinator's gRPC port";
+            return new FailureReason(FailureKind.WRONG_ADDRESS, "not a coordinator's gRPC port");
         }
+        return new FailureReason(isDenied() ? FailureKind.DENIED : FailureKind.OTHER, describeStatus());
+    }
+
+    private Optional<String> clusterProblem() {
+        if (hasNoLeader()) {
+            return Optional.of("responds, but knows no leader");
+        }
+        if (isNotLeader()) {
+            return Optional.of("responds, but is not the leader");
+        }
+        return OUTCOME_UNKNOWN.equals(ErrorDetails.of(failure).reason())
+                ? Optional.of("responds, but doesn't know the outcome")
+                : Optional.empty();
+    }
+
+    private String describeStatus() {
+        Status status = failure.getStatus();
+        String description = status.getDescription() == null ? "" : status.getDescription();
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED || wasCancelledByNode()) {
             return "no response in time";
         }
@@ -150,19 +169,19 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
     /** Explanations of socket errors: the operating system reports them, gRPC only passes them on as the cause. */
     static final class SocketErrors {
 
-        private record SocketErrorText(String systemMessage, String forTcp, String forUnixSocket) {}
+        private record SocketErrorText(String systemMessage, FailureKind kind, String forTcp, String forUnixSocket) {}
 
         private static final List<SocketErrorText> EXPLANATIONS = List.of(
-                new SocketErrorText("Connection refused", "connection refused", "no process listens on this socket"),
-                new SocketErrorText("No such file or directory", "no such file", "there is no such file"),
-                new SocketErrorText("Permission denied", "permission denied", "permission denied"),
-                new SocketErrorText("No route to host", "no route to host", "no route to host"),
-                new SocketErrorText("Network is unreachable", "network unreachable", "network unreachable"));
+                new SocketErrorText("Connection refused", FailureKind.REFUSED, "connection refused", "no process listens on this socket"),
+                new SocketErrorText("No such file or directory", FailureKind.OTHER, "no such file", "there is no such file"),
+                new SocketErrorText("Permission denied", FailureKind.OTHER, "permission denied", "permission denied"),
+                new SocketErrorText("No route to host", FailureKind.OTHER, "no route to host", "no route to host"),
+                new SocketErrorText("Network is unreachable", FailureKind.OTHER, "network unreachable", "network unreachable"));
 
         private SocketErrors() {}
 
-        /** Returns a text such as "there is no such file"; empty for unknown errors. */
-        static Optional<String> of(Endpoint endpoint, Throwable failure) {
+        /** Returns a reason such as "there is no such file"; empty for unknown errors. */
+        static Optional<FailureReason> of(Endpoint endpoint, Throwable failure) {
             for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
                 if (cause instanceof SocketException) {
                     String message = String.valueOf(cause.getMessage());
@@ -171,7 +190,7 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
                             .findFirst();
                     if (explanation.isPresent()) {
                         return explanation.map(
-                                known -> endpoint instanceof UnixEndpoint ? known.forUnixSocket() : known.forTcp());
+                                known -> new FailureReason(known.kind(), endpoint instanceof UnixEndpoint ? known.forUnixSocket() : known.forTcp()));
                     }
                 }
             }

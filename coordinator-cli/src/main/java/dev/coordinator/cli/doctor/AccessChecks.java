@@ -4,7 +4,6 @@ import dev.coordinator.v1.AccessRules;
 import dev.coordinator.v1.StatusResponse;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,13 +48,5 @@ final class AccessChecks {
         }
         return (rules.getSetupRevision() > 0 ? "revision " + rules.getSetupRevision() + ", " : "") + "digest "
                 + rules.getDigest();
-    }
-
-    /** The remedy for a node that can't be asked how it was installed, because its certificate has expired. */
-    static Optional<String> expiredCertificateRemedy(String problem) {
-        return problem.contains("its certificate has expired")
-                ? Optional.of("coordctl setup DIR --renew, and on each node's machine: sudo coordinator-server install"
-                        + " NODE.node; for other clusters, see \"Rotate\" in docs/operate/tls.md")
-                : Optional.empty();
     }
 }

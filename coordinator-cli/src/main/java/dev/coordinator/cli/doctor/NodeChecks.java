@@ -4,6 +4,7 @@ import dev.coordinator.cli.cluster.LinkTable;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
 import dev.coordinator.cli.command.ConnectionAdvice;
+import dev.coordinator.cli.connection.FailureReason.FailureKind;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Node;
@@ -58,8 +59,9 @@ final class NodeChecks {
         String what =
                 "does not respond" + (node.nodeId().isEmpty() ? "" : " at " + node.apiAddress()) + ": " + node.error();
         List<String> reaching = links.reaching(node);
-        if (reaching.isEmpty() || isAboutTls(node.error())) {
-            return Finding.problem(node.name(), what, remedy(node.error()));
+        FailureKind kind = node.failure().orElseThrow().kind();
+        if (reaching.isEmpty() || isAboutCredentials(kind)) {
+            return Finding.problem(node.name(), what, remedy(kind));
         }
         return Finding.problem(
                 node.name(),
@@ -67,22 +69,23 @@ final class NodeChecks {
                 "check routes and firewalls between this machine and that address");
     }
 
-    private static boolean isAboutTls(String problem) {
-        return problem.contains("certificate") || problem.contains("TLS");
+    /** Such a failure shows that the network works. */
+    private static boolean isAboutCredentials(FailureKind kind) {
+        return kind == FailureKind.CERTIFICATE_EXPIRED || kind == FailureKind.TLS || kind == FailureKind.DENIED;
     }
 
-    private static String remedy(String problem) {
-        if (isAboutTls(problem)) {
-            return AccessChecks.expiredCertificateRemedy(problem)
-                    .orElse(
-                            "check --ca, --cert and --key; on the node's machine run: openssl x509 -text on its certificate");
-        }
-        return switch (problem) {
-            case "connection refused" -> "on its machine run: systemctl status coordinator-server";
-            case "unknown host" -> "correct the name in --endpoints, the profile or the node's cluster.nodes";
-            case "not a coordinator's gRPC port", "another node responds there" ->
-                "use the node's api address, as in cluster.nodes of its configuration";
-            default -> "check the machine and the firewall; on the machine run: systemctl status coordinator-server";
+    private static String remedy(FailureKind kind) {
+        return switch (kind) {
+            case REFUSED -> "on its machine run: systemctl status coordinator-server";
+            case UNKNOWN_HOST -> "correct the name in --endpoints, the profile or the node's cluster.nodes";
+            case WRONG_ADDRESS -> "use the node's api address, as in cluster.nodes of its configuration";
+            // The node can't be asked how it was installed.
+            case CERTIFICATE_EXPIRED ->
+                "coordctl setup DIR --renew, and on each node's machine: sudo coordinator-server install"
+                        + " NODE.node; for other clusters, see \"Rotate\" in docs/operate/tls.md";
+            case TLS -> "check --ca, --cert and --key; on the node's machine run: openssl x509 -text on its certificate";
+            case DENIED -> "check the connection file, the token, or --cert and --key; see docs/operate/access.md";
+            case OTHER -> "check the machine and the firewall; on the machine run: systemctl status coordinator-server";
         };
     }
 

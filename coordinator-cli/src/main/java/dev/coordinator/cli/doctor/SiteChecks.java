@@ -2,6 +2,7 @@ package dev.coordinator.cli.doctor;
 
 import dev.coordinator.cli.cluster.LinkTable;
 import dev.coordinator.cli.cluster.NodeView;
+import dev.coordinator.common.text.BrokenLinkText;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.NodeLink;
 import dev.coordinator.v1.Severity;
@@ -38,20 +39,13 @@ final class SiteChecks {
         return links.stream()
                 .map(link -> describe(link.getFrom(), link.getTo(), links))
                 .distinct()
-                .map(
-                        text -> Finding.warning(
-                                Finding.CLUSTER,
-                                "broken link: " + text,
-                                "check routes and firewalls between the nodes' raft addresses in both directions, and their logs for rejected certificates"));
+                .map(text -> Finding.warning(Finding.CLUSTER, text, BrokenLinkText.REMEDY));
     }
 
     private static String describe(String from, String to, List<NodeLink> broken) {
-        if (broken.stream()
-                .noneMatch(back -> back.getFrom().equals(to) && back.getTo().equals(from))) {
-            return from + " does not reach " + to + ", although " + to + " runs";
-        }
-        return (from.compareTo(to) < 0 ? from + " and " + to : to + " and " + from)
-                + " both run, but don't reach each other";
+        boolean isBackBroken = broken.stream()
+                .anyMatch(back -> back.getFrom().equals(to) && back.getTo().equals(from));
+        return isBackBroken ? BrokenLinkText.bothWays(from, to) : BrokenLinkText.oneWay(from, to);
     }
 
     static Stream<Finding> siteLoss(InspectionData data) {

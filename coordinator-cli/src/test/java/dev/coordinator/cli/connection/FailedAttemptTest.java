@@ -2,9 +2,14 @@ package dev.coordinator.cli.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.cli.connection.FailureReason.FailureKind;
 import dev.coordinator.client.Endpoint;
 import io.grpc.Status;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
+import java.security.cert.CertificateExpiredException;
+import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 
 final class FailedAttemptTest {
@@ -22,6 +27,26 @@ final class FailedAttemptTest {
         assertThat(attempt(closed).isWorthAnotherNode())
                 .as("a node's own error")
                 .isFalse();
+    }
+
+    @Test
+    void kindFollowsTheCauseAndNotTheWords() {
+        assertThat(kind(new ConnectException("Connection refused"))).isEqualTo(FailureKind.REFUSED);
+        assertThat(kind(new UnknownHostException("certificate.example"))).isEqualTo(FailureKind.UNKNOWN_HOST);
+        assertThat(kind(new SSLHandshakeException("bad"))).isEqualTo(FailureKind.TLS);
+        assertThat(kind(new SSLHandshakeException("bad").initCause(new CertificateExpiredException())))
+                .isEqualTo(FailureKind.CERTIFICATE_EXPIRED);
+        assertThat(kind(Status.UNAUTHENTICATED.withDescription("its certificate has expired")))
+                .isEqualTo(FailureKind.DENIED);
+        assertThat(kind(Status.INTERNAL.withDescription("connection refused"))).isEqualTo(FailureKind.OTHER);
+    }
+
+    private static FailureKind kind(Throwable cause) {
+        return kind(Status.UNAVAILABLE.withCause(cause));
+    }
+
+    private static FailureKind kind(Status status) {
+        return attempt(status).reason().kind();
     }
 
     private static FailedAttempt attempt(Status status) {

@@ -10,6 +10,8 @@ import dev.coordinator.cli.GoldenFiles;
 import dev.coordinator.cli.Samples;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
+import dev.coordinator.cli.connection.FailureReason;
+import dev.coordinator.cli.connection.FailureReason.FailureKind;
 import dev.coordinator.cli.doctor.ClockRateProbe.ClockRateMeasurement;
 import dev.coordinator.cli.doctor.Finding.Severity;
 import dev.coordinator.cli.doctor.InspectionData.PoolReadResult;
@@ -31,6 +33,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Checks on samples of a cluster. */
 class DoctorChecksTest {
+
+    private static final FailureReason REFUSED = new FailureReason(FailureKind.REFUSED, "connection refused");
 
     private static final Instant NOON = Instant.ofEpochSecond(Samples.NOON.getSeconds());
 
@@ -54,7 +58,7 @@ class DoctorChecksTest {
 
     @Test
     void anUnreachableNodeIsAProblemAndSoIsAQuorumWithoutReserve() {
-        later = nodes(status("n1"), status("n2"), silent("n3", "connection refused"));
+        later = nodes(status("n1"), status("n2"), silent("n3", REFUSED));
 
         assertFindings("problem quorum cluster", "problem reachability n3", "warning steadiness n3");
     }
@@ -70,7 +74,7 @@ class DoctorChecksTest {
     void recoveryIsNotAdvisedWhileAMajorityResponds() {
         StatusResponse.Builder candidate =
                 status("n1").setRole(NodeRole.NODE_ROLE_CANDIDATE).setLeaderId("");
-        later = nodes(candidate, status("n2").setLeaderId(""), silent("n3", "connection refused"), former(4));
+        later = nodes(candidate, status("n2").setLeaderId(""), silent("n3", REFUSED), former(4));
 
         assertThat(report().entries().get(0).finding().remedy())
                 .startsWith("start n3, and check that the nodes reach each other")
@@ -83,7 +87,7 @@ class DoctorChecksTest {
                 .addLinks(NodeLink.newBuilder().setFrom("n3").setTo("n1").setUp(true));
         StatusResponse.Builder cutOff =
                 status("n2").setRole(NodeRole.NODE_ROLE_CANDIDATE).setLeaderId("");
-        NodeView leader = NodeView.unreachable("n1", "n1:7400", Optional.of(bridge.getNodes(0)), "timed out");
+        NodeView leader = NodeView.unreachable("n1", "n1:7400", Optional.of(bridge.getNodes(0)), new FailureReason(FailureKind.OTHER, "timed out"));
         later = nodes(leader, cutOff, bridge);
         assertThat(QuorumStatus.of(later).hasQuorum()).isFalse();
 
@@ -112,7 +116,7 @@ class DoctorChecksTest {
     @Test
     void linkToANodeThatHasJustStartedOrIsSilentIsNotBroken() {
         NodeView silent =
-                NodeView.unreachable("n2", "n2:7400", Optional.of(status("n1").getNodes(1)), "timed out");
+                NodeView.unreachable("n2", "n2:7400", Optional.of(status("n1").getNodes(1)), new FailureReason(FailureKind.OTHER, "timed out"));
         later = nodes(
                 status("n1").addLinks(down("n1", "n2")).addLinks(down("n1", "n3")),
                 silent,
@@ -141,12 +145,12 @@ class DoctorChecksTest {
     }
 
     private static NodeView former(int number) {
-        return NodeView.unknownEndpoint("n" + number + ":7400", "connection refused");
+        return NodeView.unknownEndpoint("n" + number + ":7400", REFUSED);
     }
 
     @Test
     void withoutAMajorityTheNodesToStartAreListed() {
-        later = nodes(status("n1"), silent("n2", "no answer in time"), silent("n3", "connection refused"));
+        later = nodes(status("n1"), silent("n2", new FailureReason(FailureKind.OTHER, "no answer in time")), silent("n3", REFUSED));
         earlier = later;
 
         assertFindings("problem quorum cluster", "problem reachability n2", "problem reachability n3");
@@ -276,7 +280,7 @@ class DoctorChecksTest {
                 status("n2")
                         .setNodes(0, Node.newBuilder().setNodeId("n1").setContradicted(true))
                         .setNodes(2, Node.newBuilder().setNodeId("n3").setContradicted(false)),
-                silent("n3", "connection refused"));
+                silent("n3", REFUSED));
 
         assertThat(report().entries())
                 .filteredOn(entry -> entry.check().equals("same-log"))
@@ -411,7 +415,7 @@ class DoctorChecksTest {
                 .extracting(DoctorReport.CheckFinding::check)
                 .contains("versions", "lag");
 
-        later = nodes(status("n1"), status("n2"), silent("n3", "connection refused"));
+        later = nodes(status("n1"), status("n2"), silent("n3", REFUSED));
 
         assertThat(report().entries())
                 .extracting(DoctorReport.CheckFinding::check)

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.doctor;
 
 import dev.coordinator.cli.cluster.NodeView;
+import dev.coordinator.cli.connection.FailureReason;
 import dev.coordinator.v1.AccessRules;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeRole;
@@ -32,8 +33,8 @@ final class NodeViews {
         return NodeView.responding(status, status.getNodeId() + ":7400", Optional.empty());
     }
 
-    static NodeView silent(String id, String error) {
-        return NodeView.unreachable(id, id + ":7400", error);
+    static NodeView silent(String id, FailureReason failure) {
+        return NodeView.unreachable(id, id + ":7400", failure);
     }
 
     static StatusResponse.Builder status(String id) {

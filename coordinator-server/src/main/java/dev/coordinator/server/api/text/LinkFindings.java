@@ -1,5 +1,6 @@
 package dev.coordinator.server.api.text;
 
+import dev.coordinator.common.text.BrokenLinkText;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.server.link.ElectionTimeout;
 import dev.coordinator.v1.Finding;
@@ -16,9 +17,6 @@ import java.util.Optional;
 
 /** What an operator should know about the links between the nodes, as far as one node can tell. */
 final class LinkFindings {
-
-    static final String REMEDY =
-            "check routes and firewalls between the nodes' raft addresses in both directions, and their logs for rejected certificates";
 
     /** The advice has room for a link that becomes a little slower. */
     private static final long ADVICE_STEP_MILLIS = 500;
@@ -56,11 +54,9 @@ final class LinkFindings {
         String from = link.getFrom();
         String to = link.getTo();
         boolean isOneWay = link(status, to, from).filter(NodeLink::getUp).isPresent();
-        String text = isOneWay
-                ? from + " does not reach " + to + ", although " + to + " runs and reaches " + from
-                : (from.compareTo(to) < 0 ? from + " and " + to : to + " and " + from)
-                        + " both run, but don't reach each other";
-        return NodeFindings.finding(Severity.SEVERITY_WARNING, "links", "", "broken link: " + text, REMEDY);
+        String text =
+                isOneWay ? BrokenLinkText.oneWay(from, to) + " and reaches " + from : BrokenLinkText.bothWays(from, to);
+        return NodeFindings.finding(Severity.SEVERITY_WARNING, "links", "", text, BrokenLinkText.REMEDY);
     }
 
     private static Optional<Finding> shortTimeout(Node self, StatusResponseOrBuilder status) {

@@ -1,5 +1,6 @@
 package dev.coordinator.server.api.text;
 
+import dev.coordinator.common.text.BrokenLinkText;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.common.text.SiteName;
 import dev.coordinator.server.cluster.NodeId;
@@ -143,7 +144,7 @@ public final class SiteVerdict {
             remedy("remove raft.election_timeout from the configuration, or raise it");
             return Optional.of("the link between " + one + " and " + other + " is too slow for the election timeout");
         }
-        remedy(LinkFindings.REMEDY);
+        remedy(BrokenLinkText.REMEDY);
         if (links.link(one, other).filter(link -> link.reachable()).isPresent()) {
             return Optional.of(other + " does not reach " + one);
         }
