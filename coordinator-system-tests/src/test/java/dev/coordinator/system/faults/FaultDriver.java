@@ -36,14 +36,25 @@ public final class FaultDriver {
 
     /** Arguments: folder, release, plan, abilities. */
     public static void main(String[] arguments) {
+        drive(() -> run(
+                Path.of(arguments[0]),
+                Path.of(arguments[1]),
+                Plan.parse(arguments[2]),
+                Stream.of(arguments).skip(3).map(Ability::valueOf).collect(toSet())));
+    }
+
+    /** The work of a driver. */
+    @FunctionalInterface
+    interface DriverWork {
+        void run() throws Exception;
+    }
+
+    /** Does the work of any driver, logs its failure, and ends the process with all that it has started. */
+    static void drive(DriverWork work) {
         Threads.start("parent", FaultDriver::endWithParent);
         try {
-            run(
-                    Path.of(arguments[0]),
-                    Path.of(arguments[1]),
-                    Plan.parse(arguments[2]),
-                    Stream.of(arguments).skip(3).map(Ability::valueOf).collect(toSet()));
-        } catch (IOException | RuntimeException failed) {
+            work.run();
+        } catch (Exception | AssertionError failed) {
             log(Throwables.getStackTraceAsString(failed));
         } finally {
             end();
@@ -165,7 +176,7 @@ public final class FaultDriver {
     }
 
     /** Standard input ends when the test's process does. */
-    static void endWithParent() {
+    private static void endWithParent() {
         try {
             System.in.transferTo(OutputStream.nullOutputStream());
         } catch (IOException closed) {
@@ -178,7 +189,7 @@ public final class FaultDriver {
         ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
     }
 
-    static void end() {
+    private static void end() {
         killChildren();
         Runtime.getRuntime().halt(0);
     }

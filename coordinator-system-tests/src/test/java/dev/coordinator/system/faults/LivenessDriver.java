@@ -3,7 +3,6 @@ package dev.coordinator.system.faults;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.base.Throwables;
 import dev.coordinator.system.faults.LivenessStage.DisturbedException;
 import dev.coordinator.system.faults.Network.Link;
 import java.nio.file.Files;
@@ -42,17 +41,10 @@ public final class LivenessDriver {
 
     /** Arguments: folder, release, cases with the same layout. */
     public static void main(String[] arguments) {
-        Threads.start("parent", FaultDriver::endWithParent);
-        try {
-            runAll(
-                    Path.of(arguments[0]),
-                    Path.of(arguments[1]),
-                    Stream.of(arguments).skip(2).map(LivenessCase::parse).toList());
-        } catch (Exception | AssertionError failed) {
-            FaultDriver.log(Throwables.getStackTraceAsString(failed));
-        } finally {
-            FaultDriver.end();
-        }
+        FaultDriver.drive(() -> runAll(
+                Path.of(arguments[0]),
+                Path.of(arguments[1]),
+                Stream.of(arguments).skip(2).map(LivenessCase::parse).toList()));
     }
 
     private static void runAll(Path folder, Path release, List<LivenessCase> cases) throws Exception {
@@ -160,11 +152,11 @@ public final class LivenessDriver {
      * with a hung disk still commits through its followers for some time.
      */
     private LivenessResult measure(LivenessCase tested, List<Integer> serving) {
-        serving.forEach(node -> stage.probes.get(node).reset());
+        serving.forEach(node -> stage.probe(node).reset());
         BooleanSupplier isOverdue = () -> longestSilence(serving).compareTo(tested.bound()) > 0;
         long endOfBound = System.nanoTime() + tested.bound().toNanos();
         // Followers with slow disks are no better, so that leader may rightly stay for as long as it commits.
-        BooleanSupplier hasLeader = () -> serving.stream().anyMatch(stage::leads)
+        BooleanSupplier hasLeader = () -> stage.leaderAmong(serving).isPresent()
                 || (tested.state() == StandingState.SLOW_DISKS && System.nanoTime() > endOfBound);
         Threads.waitFor("a healthy leader", () -> hasLeader.getAsBoolean() || isOverdue.getAsBoolean());
         for (Duration pause : List.of(Duration.ZERO, STEADY)) {
@@ -179,7 +171,7 @@ public final class LivenessDriver {
 
     private Duration longestSilence(List<Integer> serving) {
         return serving.stream()
-                .map(node -> stage.probes.get(node).longestGap())
+                .map(node -> stage.probe(node).longestGap())
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
     }

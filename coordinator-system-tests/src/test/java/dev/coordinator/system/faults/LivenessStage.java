@@ -2,33 +2,24 @@ package dev.coordinator.system.faults;
 
 import static java.util.function.Predicate.not;
 
-import dev.coordinator.cli.CliRunner;
 import dev.coordinator.server.tls.TestAuthority;
-import dev.coordinator.system.faults.Network.Link;
-import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.system.harness.ServerProcess;
-import dev.coordinator.time.Time;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.Node;
-import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.NodeStanding;
 import dev.coordinator.v1.RemoveNodeRequest;
-import dev.coordinator.v1.StatusResponse;
 import dev.coordinator.v1.TransferLeadershipRequest;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -38,7 +29,7 @@ import java.util.stream.IntStream;
  * Nodes of the liveness mode, each on its own host, with TLS between them and default timeouts. One instance checks in
  * at all of them, five times a second.
  */
-final class LivenessStage {
+final class LivenessStage extends NodeStage {
 
     private static final String POOL = "liveness";
     private static final Duration PROBE_PAUSE = Duration.ofMillis(200);
@@ -46,14 +37,8 @@ final class LivenessStage {
     /** More than a new voter may lack. */
     private static final int MANY_ENTRIES = 120;
 
-    final List<Integer> all;
     final int subject;
     final NodeCluster nodes;
-    final List<SickNode> patients = new ArrayList<>();
-    final List<CheckInProbe> probes = new ArrayList<>();
-
-    private final Network network;
-    private final Deque<AutoCloseable> faults = new ArrayDeque<>();
 
     /**
      * What can't change while the nodes run.
@@ -79,37 +64,20 @@ final class LivenessStage {
     }
 
     LivenessStage(Path folder, Path release, Layout layout) throws IOException, InterruptedException {
-        all = IntStream.range(0, layout.hosts()).boxed().toList();
+        super(folder, layout.hosts(), Optional.of(new Network(folder, numbers(layout.hosts()), 0)));
         subject = layout.hosts() - 1;
-        network = new Network(folder, all, 0);
-        all.forEach(node -> patients.add(new SickNode(Network.address(node))));
         boolean isMixed = layout.subjectIsEarlier() || layout.othersAreEarlier();
         // A cluster that this release creates has the latest lease rules, which the earlier one may not know.
         AtomicBoolean allAreEarlier = new AtomicBoolean(isMixed);
-        nodes = ClusterSpec.onHosts(all.stream().map(Network::address).toList())
+        nodes = spec(node -> new NodeLaunch(
+                        allAreEarlier.get() || layout.isEarlier(node) ? Stage.earlierRelease() : release,
+                        List.of(),
+                        patients.get(node).debuggerOption() + " " + SHORT_LIFE))
                 .withRaftTls(new TestAuthority("Liveness"))
                 .withRaft("snapshot_interval: " + (layout.takesSnapshots() ? "10s" : "24h"))
                 .ofRelease(isMixed ? Stage.earlierRelease() : ServerProcess.THIS_RELEASE)
-                .startedBy((node, configuration, output) -> {
-                    boolean isEarlier = allAreEarlier.get() || layout.isEarlier(node);
-                    SickNode patient = patients.get(node);
-                    // The launch script compiles early, which is half of the work of a node that lives for a minute.
-                    String options = patient.debuggerOption() + " -XX:CompileThresholdScaling=1";
-                    return patient.start(
-                            network.on(node),
-                            isEarlier ? Stage.earlierRelease() : release,
-                            configuration,
-                            output,
-                            options);
-                })
                 .start(folder);
-        HttpClient client =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-        for (int node : all) {
-            CheckInProbe probe = new CheckInProbe(client, nodes.http(node));
-            probes.add(probe);
-            Threads.start("probe", () -> checkInUntilTheEnd(probe));
-        }
+        startProbes(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(), node -> POOL, PROBE_PAUSE);
         if (isMixed) {
             awaitCheckIns(all);
             allAreEarlier.set(false);
@@ -117,18 +85,16 @@ final class LivenessStage {
         }
     }
 
+    @Override
+    NodeCluster nodes() {
+        return nodes;
+    }
+
     private void restart(List<Integer> some) throws InterruptedException {
         for (int node : some) {
             nodes.node(node).kill();
         }
         awaitCheckIns(all);
-    }
-
-    private static void checkInUntilTheEnd(CheckInProbe probe) {
-        while (!Thread.currentThread().isInterrupted()) {
-            probe.checkIn(POOL);
-            Threads.pause(PROBE_PAUSE);
-        }
     }
 
     /** Epoch of the instance that the probes keep alive. */
@@ -180,26 +146,14 @@ final class LivenessStage {
 
     /** Whether each of these nodes has answered a check-in that was sent after this call. */
     BooleanSupplier checkInsSinceNow(List<Integer> some) {
-        List<Long> before = probes.stream().map(CheckInProbe::answered).toList();
-        return () -> some.stream().allMatch(node -> probes.get(node).answered() > before.get(node) + 1);
-    }
-
-    StatusResponse status(int node) {
-        return Threads.awaiting("the status of n" + node)
-                .until(() -> nodes.status(node), Optional::isPresent)
-                .orElseThrow();
-    }
-
-    boolean leads(int node) {
-        return nodes.status(node)
-                .filter(status -> status.getRole() == NodeRole.NODE_ROLE_LEADER)
-                .isPresent();
+        List<Long> before = all.stream().map(node -> probe(node).answered()).toList();
+        return () -> some.stream().allMatch(node -> probe(node).answered() > before.get(node) + 1);
     }
 
     /** A node that was removed follows no leader, so this doesn't wait for agreement. */
     private int awaitAnyLeader() {
         return Threads.awaiting("a leader")
-                .until(() -> all.stream().filter(this::leads).findFirst(), Optional::isPresent)
+                .until(() -> leaderAmong(all).map(NodeStage::numberOf), Optional::isPresent)
                 .orElseThrow();
     }
 
@@ -294,29 +248,10 @@ final class LivenessStage {
         operate(arguments.toArray(String[]::new));
     }
 
-    void operate(String... arguments) {
-        Procedures.operate(
-                new CliRunner().withTime(Time.system()).with("COORDCTL_ENDPOINTS", nodes.endpointList()), arguments);
-    }
-
-    /** The result may be closed before the repair. */
-    Network.Impaired impair(Set<Link> links, Impairment how) throws IOException, InterruptedException {
-        Network.Impaired impaired = network.impair(links, how);
-        faults.push(impaired::close);
-        return impaired;
-    }
-
-    /** Keeps a fault until the repair. Closing it twice must do no harm. */
-    <T extends AutoCloseable> T untilRepair(T fault) {
-        faults.push(fault);
-        return fault;
-    }
-
-    /** Ends all faults, the last one first, and starts the nodes that have stopped. */
+    /** Also starts the nodes that have stopped. */
+    @Override
     void repair() throws Exception {
-        while (!faults.isEmpty()) {
-            faults.pop().close();
-        }
+        super.repair();
         nodes.launchMissing();
     }
 }

@@ -145,7 +145,7 @@ final class SickNodeIT {
 
     private void untilUndisturbed(Experiment experiment) throws Exception {
         for (int turn = 0; turn < 4; turn++) {
-            cluster.cure();
+            cluster.repair();
             for (int node = 0; node < 3; node++) {
                 if (!cluster.nodes().process(node).isAlive()) {
                     assertThat(cluster.nodes().process(node).exitStatus()).isEqualTo(Stage.FAIL_STOP);

@@ -3,7 +3,6 @@ package dev.coordinator.system.faults;
 import static java.util.stream.Collectors.toCollection;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.base.Throwables;
 import dev.coordinator.cli.CliRunner;
 import dev.coordinator.system.faults.SiteLayout.SiteNodes;
 import dev.coordinator.system.faults.check.Availability;
@@ -48,8 +47,7 @@ public final class SiteDriver {
 
     /** Arguments: the folder, then layouts with the same nodes, or {@link #DRILL}. */
     public static void main(String[] arguments) {
-        Threads.start("parent", FaultDriver::endWithParent);
-        try {
+        FaultDriver.drive(() -> {
             Path folder = Path.of(arguments[0]);
             if (arguments[1].equals(DRILL)) {
                 new SiteDriver(folder, SiteNodes.WITH_WITNESS).drill();
@@ -59,11 +57,7 @@ public final class SiteDriver {
             for (String name : List.of(arguments).subList(1, arguments.length)) {
                 driver.loseEachSite(SiteLayout.valueOf(name));
             }
-        } catch (Exception | AssertionError failed) {
-            FaultDriver.log(Throwables.getStackTraceAsString(failed));
-        } finally {
-            FaultDriver.end();
-        }
+        });
     }
 
     private void loseEachSite(SiteLayout layout) throws Exception {

@@ -1,6 +1,5 @@
 package dev.coordinator.system.faults;
 
-import dev.coordinator.cli.CliRunner;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.system.faults.Network.Link;
 import dev.coordinator.system.faults.RecordingClient.Language;
@@ -9,30 +8,25 @@ import dev.coordinator.system.faults.check.History;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.system.harness.ServerProcess;
-import dev.coordinator.time.Time;
-import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.StatusResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.IntStream;
 
 /**
  * Nodes in sites that are 30 ms apart, each on its own host and with TLS, and pools with instances in these sites.
  *
  * <p>Each of the two data centres also has a host for each language. Every language uses an agent in one of them.
  */
-final class SiteStage {
+final class SiteStage extends NodeStage {
 
     static final Duration TTL = Duration.ofSeconds(8);
 
@@ -41,7 +35,6 @@ final class SiteStage {
     private static final List<String> DATA_CENTRES = List.of("fra", "ams");
     private static final List<Language> LANGUAGES = List.of(Language.values());
 
-    final List<Integer> all;
     final NodeCluster nodes;
     final List<RecordingClient> instances = new CopyOnWriteArrayList<>();
 
@@ -50,40 +43,27 @@ final class SiteStage {
 
     private final List<Integer> hosts;
     private final Map<Integer, HostAgent> agents = new HashMap<>();
-    private final Path folder;
-    private final Network network;
-    private final Deque<AutoCloseable> repairs = new ArrayDeque<>();
     private volatile String lostSite = "";
     private int addedPools;
 
     SiteStage(Path folder, SiteNodes layout) throws IOException, InterruptedException {
-        this.folder = folder;
-        sites = new ArrayList<>(layout.sites());
-        all = IntStream.range(0, sites.size()).boxed().toList();
-        DATA_CENTRES.forEach(site -> sites.addAll(Collections.nCopies(LANGUAGES.size(), site)));
-        hosts = IntStream.range(0, sites.size()).boxed().toList();
-        network = new Network(folder, hosts, 0);
+        this(folder, layout, sitesOfHosts(layout));
+    }
+
+    private SiteStage(Path folder, SiteNodes layout, List<String> sites) throws IOException, InterruptedException {
+        super(folder, layout.sites().size(), Optional.of(new Network(folder, numbers(sites.size()), 0)));
+        this.sites = sites;
+        hosts = numbers(sites.size());
         Set<Link> distant = Link.between(all, hosts);
         distant.removeIf(link -> sites.get(link.from()).equals(sites.get(link.to())));
-        network.impair(distant, Impairment.delay(BETWEEN_SITES.dividedBy(2), Duration.ZERO));
-        ClusterSpec spec = ClusterSpec.onHosts(
-                        all.stream().map(Network::address).toList())
-                .withTls(new TestAuthority("Sites"))
-                .startedBy((node, configuration, output) -> {
-                    List<String> wrapper = new ArrayList<>(network.on(node));
-                    wrapper.addAll(List.of(
-                            "env",
-                            "COORDINATOR_NODE_SITE=" + sites.get(node),
-                            "COORDINATOR_NODE_WITNESS=" + layout.isWitness(node)));
-                    // The launch script compiles early, which is half of the work of a node that lives for minutes.
-                    return new SickNode(Network.address(node))
-                            .start(
-                                    wrapper,
-                                    ServerProcess.THIS_RELEASE,
-                                    configuration,
-                                    output,
-                                    "-XX:CompileThresholdScaling=1");
-                });
+        network().impair(distant, Impairment.delay(BETWEEN_SITES.dividedBy(2), Duration.ZERO));
+        ClusterSpec spec = spec(node -> new NodeLaunch(
+                        ServerProcess.THIS_RELEASE,
+                        List.of(
+                                "COORDINATOR_NODE_SITE=" + sites.get(node),
+                                "COORDINATOR_NODE_WITNESS=" + layout.isWitness(node)),
+                        SHORT_LIFE))
+                .withTls(new TestAuthority("Sites"));
         nodes = (layout == SiteNodes.WITH_SET_TIMEOUT ? spec.withRaft("election_timeout: 600ms") : spec).start(folder);
         for (int language = 0; language < LANGUAGES.size(); language++) {
             int host = hostOf(DATA_CENTRES.get(language % 2), language);
@@ -94,17 +74,27 @@ final class SiteStage {
         agents.values().forEach(HostAgent::awaitStart);
     }
 
+    private static List<String> sitesOfHosts(SiteNodes layout) {
+        List<String> sites = new ArrayList<>(layout.sites());
+        DATA_CENTRES.forEach(site -> sites.addAll(Collections.nCopies(LANGUAGES.size(), site)));
+        return sites;
+    }
+
+    @Override
+    NodeCluster nodes() {
+        return nodes;
+    }
+
     private int hostOf(String dataCentre, int language) {
         return all.size() + DATA_CENTRES.indexOf(dataCentre) * LANGUAGES.size() + language;
     }
 
     private List<String> on(int host) {
-        List<String> wrapper = new ArrayList<>(network.on(host));
-        wrapper.addAll(List.of("env", "COORDINATOR_SITE=" + siteOf(host)));
-        return wrapper;
+        return on(host, List.of("COORDINATOR_SITE=" + siteOf(host)));
     }
 
-    private Optional<Path> authority() {
+    @Override
+    Optional<Path> authority() {
         return Optional.of(folder.resolve("ca.crt"));
     }
 
@@ -137,12 +127,6 @@ final class SiteStage {
                     "a check-in in " + pool, () -> isFirst ? instance.hasRenewed(since) : instance.hasCheckedIn(since));
         }
         instances.addAll(added);
-        repairs.addLast(() -> {
-            instances.removeAll(added);
-            for (RecordingClient instance : added) {
-                instance.kill();
-            }
-        });
         return added;
     }
 
@@ -160,31 +144,34 @@ final class SiteStage {
     }
 
     void cut(Set<Integer> some, Set<Integer> others) throws IOException, InterruptedException {
-        repairs.push(network.impair(Link.between(some, others), Impairment.CUT)::close);
+        impair(Link.between(some, others), Impairment.CUT);
     }
 
     void delay(int one, int other, Duration roundTrip) throws IOException, InterruptedException {
         Impairment more = Impairment.delay(roundTrip.minus(BETWEEN_SITES).dividedBy(2), Duration.ZERO);
-        repairs.push(network.impair(Link.between(Set.of(one), Set.of(other)), more)::close);
+        impair(Link.between(Set.of(one), Set.of(other)), more);
     }
 
     void stop(int node) throws InterruptedException {
         nodes.kill(node);
-        repairs.push(nodes::startMissing);
+        untilRepair(nodes::startMissing);
     }
 
     void drain(int node) {
         operate("cluster", "drain", "n" + node);
-        repairs.push(() -> operate("cluster", "drain", "n" + node, "--undo"));
+        untilRepair(() -> operate("cluster", "drain", "n" + node, "--undo"));
     }
 
-    /** Ends the layout. */
+    /** Ends the layout, and removes its pools. */
+    @Override
     void repair() throws Exception {
         List<String> pools =
                 instances.stream().map(RecordingClient::steadyPool).distinct().toList();
-        while (!repairs.isEmpty()) {
-            repairs.pop().close();
+        super.repair();
+        for (RecordingClient instance : instances) {
+            instance.kill();
         }
+        instances.clear();
         pools.forEach(pool -> operate("pool", "delete", pool, "--yes"));
     }
 
@@ -195,7 +182,7 @@ final class SiteStage {
         List<Integer> outside =
                 hosts.stream().filter(host -> !inside.contains(host)).toList();
         lostSite = site;
-        Network.Impaired cut = network.impair(Link.between(inside, outside), Impairment.CUT);
+        Network.Impaired cut = network().impair(Link.between(inside, outside), Impairment.CUT);
         return () -> {
             cut.close();
             lostSite = "";
@@ -212,20 +199,6 @@ final class SiteStage {
 
     /** The status of the survivor that leads. */
     Optional<StatusResponse> leader() {
-        return survivors().stream()
-                .flatMap(node -> nodes.status(node).stream())
-                .filter(status -> status.getRole() == NodeRole.NODE_ROLE_LEADER)
-                .findFirst();
-    }
-
-    CliRunner coordctl() {
-        return new CliRunner()
-                .withTime(Time.system())
-                .with("COORDCTL_ENDPOINTS", nodes.endpointList())
-                .with("COORDCTL_CA", folder.resolve("ca.crt").toString());
-    }
-
-    void operate(String... arguments) {
-        Procedures.operate(coordctl(), arguments);
+        return leaderAmong(survivors());
     }
 }

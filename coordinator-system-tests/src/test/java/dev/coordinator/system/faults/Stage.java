@@ -2,7 +2,6 @@ package dev.coordinator.system.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.cli.CliRunner;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.system.faults.Network.Link;
 import dev.coordinator.system.faults.Plan.Option;
@@ -14,10 +13,7 @@ import dev.coordinator.system.faults.check.History;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.system.harness.ServerProcess;
-import dev.coordinator.time.Time;
 import dev.coordinator.v1.ChangeCause;
-import dev.coordinator.v1.NodeRole;
-import dev.coordinator.v1.StatusResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -40,7 +35,7 @@ import java.util.stream.IntStream;
  * Nodes, clients and probes of a run, and which nodes must serve. A fault announces the nodes that it takes out of
  * service before it acts; the history has that as its phases.
  */
-final class Stage {
+final class Stage extends NodeStage {
 
     /** Log events that report a defect. */
     private static final Pattern DEFECT = Pattern.compile(
@@ -57,14 +52,11 @@ final class Stage {
     static final int KILLED = 137;
     static final int STOPPED = 143;
 
-    final Path folder;
     final History history;
     final Random random;
-    final List<Integer> all;
     final NodeCluster nodes;
     final Probes probes;
     final List<RecordingClient> clients = new ArrayList<>();
-    final List<SickNode> patients = new ArrayList<>();
     final List<LoopDisk> disks = new ArrayList<>();
     final List<SkewedClock> clocks = new ArrayList<>();
 
@@ -74,7 +66,6 @@ final class Stage {
     final Path testedRelease;
 
     private final Plan plan;
-    private final Optional<Network> network;
     private final SiteLoss siteLoss;
     private final List<String> notes;
     private final Set<Integer> impaired = new HashSet<>();
@@ -90,25 +81,17 @@ final class Stage {
     /** @param notes receives lines for the report */
     Stage(Path folder, Path release, Plan plan, Set<Ability> abilities, History history, List<String> notes)
             throws IOException, InterruptedException {
-        this.folder = folder;
+        super(folder, plan.nodes(), networkOf(folder, plan, abilities));
         this.plan = plan;
         this.history = history;
         this.notes = notes;
         testedRelease = release;
         random = Plan.random(~plan.seed());
-        all = IntStream.range(0, plan.nodes()).boxed().toList();
-        List<RecordingClient.Language> languages = new ArrayList<>(RecordingClient.Language.within(abilities));
-        if (plan.has(Option.DISTANT_SITES)) {
-            languages.addAll(List.copyOf(languages));
-        }
+        List<RecordingClient.Language> languages = languagesOfClients(plan, abilities);
         int hosts = all.size() + languages.size();
         siteLoss = new SiteLoss(
                 Math.floorMod(plan.seed(), all.size()),
                 IntStream.range(all.size(), hosts).boxed().toList());
-        network = abilities.contains(Ability.NETWORK)
-                ? Optional.of(
-                        new Network(folder, IntStream.range(0, hosts).boxed().toList(), plan.seed()))
-                : Optional.empty();
         if (plan.has(Option.THREE_SITES)) {
             network()
                     .impair(Link.between(Set.of(0), Set.of(1)), Impairment.delay(Duration.ofMillis(15), Duration.ZERO));
@@ -121,7 +104,6 @@ final class Stage {
             siteLoss.delayLinks(network());
         }
         for (int node : all) {
-            patients.add(new SickNode(address(node)));
             if (abilities.contains(Ability.DISKS)) {
                 disks.add(new LoopDisk(folder.resolve("disk-" + node), data(node)));
             }
@@ -132,28 +114,53 @@ final class Stage {
         }
         releases =
                 new ArrayList<>(Collections.nCopies(all.size(), plan.has(Option.UPGRADE) ? earlierRelease() : release));
-        ClusterSpec spec = ClusterSpec.onHosts(all.stream().map(this::address).toList())
-                .ofRelease(plan.has(Option.UPGRADE) ? earlierRelease() : ServerProcess.THIS_RELEASE)
-                .startedBy(this::start);
+        ClusterSpec spec =
+                spec(this::launch).ofRelease(plan.has(Option.UPGRADE) ? earlierRelease() : ServerProcess.THIS_RELEASE);
         nodes = (plan.has(Option.TLS) ? spec.withTls(new TestAuthority("Faults")) : spec).launch(folder);
         probes = new Probes(nodes, all, history, node -> plan.has(Option.MEASURED) && serving.contains(node));
         for (RecordingClient.Language language : languages) {
             int host = all.size() + clients.size();
-            clients.add(new RecordingClient(language, host, on(host), folder, history));
+            clients.add(new RecordingClient(language, host, on(host, List.of()), folder, history));
         }
     }
 
-    private ServerProcess start(int node, Path configuration, Path output) throws IOException {
-        List<String> wrapper = new ArrayList<>(on(node));
-        wrapper.add("env");
+    private static List<RecordingClient.Language> languagesOfClients(Plan plan, Set<Ability> abilities) {
+        List<RecordingClient.Language> languages = new ArrayList<>(RecordingClient.Language.within(abilities));
+        if (plan.has(Option.DISTANT_SITES)) {
+            languages.addAll(List.copyOf(languages));
+        }
+        return languages;
+    }
+
+    /** A host for each node, and one for each client. */
+    private static Optional<Network> networkOf(Path folder, Plan plan, Set<Ability> abilities)
+            throws IOException, InterruptedException {
+        int hosts = plan.nodes() + languagesOfClients(plan, abilities).size();
+        return abilities.contains(Ability.NETWORK)
+                ? Optional.of(new Network(folder, numbers(hosts), plan.seed()))
+                : Optional.empty();
+    }
+
+    @Override
+    NodeCluster nodes() {
+        return nodes;
+    }
+
+    @Override
+    Optional<Path> authority() {
+        return plan.has(Option.TLS) ? Optional.of(folder.resolve("ca.crt")) : Optional.empty();
+    }
+
+    private NodeLaunch launch(int node) {
+        List<String> variables = new ArrayList<>();
         if (!plan.has(Option.MEASURED)) {
-            wrapper.add("COORDINATOR_RAFT_SNAPSHOT_INTERVAL=10s");
+            variables.add("COORDINATOR_RAFT_SNAPSHOT_INTERVAL=10s");
         }
         if (plan.has(Option.DISTANT_SITES)) {
-            SiteLoss.environment(node).forEach((name, value) -> wrapper.add(name + "=" + value));
+            SiteLoss.environment(node).forEach((name, value) -> variables.add(name + "=" + value));
         }
         if (!clocks.isEmpty()) {
-            wrapper.addAll(clocks.get(node).environment());
+            variables.addAll(clocks.get(node).environment());
         }
         // The agent of a debugger slows the node down.
         boolean needsDebugger = plan.steps().stream()
@@ -162,10 +169,9 @@ final class Stage {
                 .anyMatch(Fault::needsDebugger);
         String options = needsDebugger ? patients.get(node).debuggerOption() : "";
         if (!plan.has(Option.MEASURED)) {
-            // The launch script compiles early, which is half of the work of a node that lives for a minute.
-            options += " -XX:CompileThresholdScaling=1";
+            options += " " + SHORT_LIFE;
         }
-        return patients.get(node).start(wrapper, releases.get(node), configuration, output, options);
+        return new NodeLaunch(releases.get(node), variables, options);
     }
 
     static Path earlierRelease() {
@@ -174,18 +180,6 @@ final class Stage {
                 .as("-Dupgrade.from, a built checkout of an earlier release")
                 .isNotEmpty();
         return Path.of(checkout);
-    }
-
-    private String address(int host) {
-        return network.isPresent() ? Network.address(host) : "127.0.0.1";
-    }
-
-    private List<String> on(int host) {
-        return network.map(hosts -> hosts.on(host)).orElse(List.of());
-    }
-
-    Network network() {
-        return network.orElseThrow();
     }
 
     SiteLoss siteLoss() {
@@ -210,13 +204,12 @@ final class Stage {
             }
             return leaderAmong(all).isPresent();
         });
-        Optional<Path> authority = plan.has(Option.TLS) ? Optional.of(folder.resolve("ca.crt")) : Optional.empty();
         // The agents come first, because on a loaded machine the probes would starve their start.
         Map<RecordingClient, HostAgent> agents = new HashMap<>();
         for (RecordingClient client : behindAgents()) {
             agents.put(
                     client,
-                    new HostAgent("agent-" + client.host, on(client.host), testedRelease, folder, nodes, authority));
+                    new HostAgent("agent-" + client.host, on(client.host, List.of()), testedRelease, folder, nodes, authority()));
         }
         agents.values().forEach(HostAgent::awaitStart);
         List<String> steadyPools =
@@ -233,7 +226,7 @@ final class Stage {
         for (RecordingClient client : clients) {
             HostAgent agent = agents.get(client);
             if (agent == null) {
-                client.start(nodes, all, authority);
+                client.start(nodes, all, authority());
             } else {
                 client.startBehind(agent);
             }
@@ -332,17 +325,9 @@ final class Stage {
         long giveUp = System.nanoTime() + Duration.ofSeconds(3).toNanos();
         return Threads.awaiting("a leader")
                 .until(
-                        () -> leaderAmong(healthy),
+                        () -> leaderAmong(healthy).map(NodeStage::numberOf),
                         found -> found.isPresent() || (!impaired.isEmpty() && System.nanoTime() > giveUp))
                 .orElse(fallback);
-    }
-
-    private Optional<Integer> leaderAmong(List<Integer> some) {
-        return some.stream()
-                .flatMap(node -> nodes.status(node).stream())
-                .filter(status -> status.getRole() == NodeRole.NODE_ROLE_LEADER)
-                .max(Comparator.comparingLong(StatusResponse::getTerm))
-                .map(status -> Integer.parseInt(status.getNodeId().substring(1)));
     }
 
     /** The leader, then the other nodes in a random order. */
@@ -352,22 +337,6 @@ final class Stage {
         Collections.shuffle(order, random);
         order.add(0, leader);
         return order;
-    }
-
-    StatusResponse status(int node) {
-        return Threads.awaiting("the status of n" + node)
-                .until(() -> nodes.status(node), Optional::isPresent)
-                .orElseThrow();
-    }
-
-    /** See {@link Procedures#operate}. */
-    void operate(String... arguments) {
-        CliRunner coordctl =
-                new CliRunner().withTime(Time.system()).with("COORDCTL_ENDPOINTS", String.join(",", nodes.endpoints()));
-        if (plan.has(Option.TLS)) {
-            coordctl.with("COORDCTL_CA", folder.resolve("ca.crt").toString());
-        }
-        Procedures.operate(coordctl, arguments);
     }
 
     /**
