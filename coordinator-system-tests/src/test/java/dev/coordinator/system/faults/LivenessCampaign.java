@@ -44,11 +44,13 @@ final class LivenessCampaign {
         printSilences(results, result -> result.tested().state());
         printSilences(results, result -> result.tested().failure());
         List<LivenessResult> failed =
-                results.stream().filter(result -> !result.hasPassed()).toList();
+                results.stream().filter(LivenessResult::hasFailed).toList();
+        long passed = results.stream().filter(LivenessResult::hasPassed).count();
         System.out.printf(
-                "LIVENESS %d of %d cases passed, after %d s%n",
-                cases.size() - failed.size(),
+                "LIVENESS %d of %d cases passed, and %d more had no effect, after %d s%n",
+                passed,
                 cases.size(),
+                cases.size() - passed - failed.size(),
                 Duration.ofNanos(System.nanoTime() - began).toSeconds());
         assertThat(failed).as("failed cases, in target/faults").isEmpty();
     }

@@ -120,6 +120,16 @@ record LivenessCase(int nodes, StandingState state, LastingFailure failure, Vict
         return failure == LastingFailure.FIREWALLED ? bound.multipliedBy(nodes / 2) : bound;
     }
 
+    /** Followers with slow disks are no better than a leader whose disk hangs, so it may stay for as long as it commits. */
+    boolean mayKeepFailedLeader() {
+        return state == StandingState.SLOW_DISKS && failure == LastingFailure.HUNG_DISK && victims.includeLeader();
+    }
+
+    /** During a change of voters, a victim may be blocked, removed or out of reach before it uses its disk. */
+    boolean mayLackEffect() {
+        return failure == LastingFailure.HUNG_DISK && state.changesVoters();
+    }
+
     /** Cases with the same layout can run one after the other on the same nodes. */
     LivenessStage.Layout layout() {
         return new LivenessStage.Layout(

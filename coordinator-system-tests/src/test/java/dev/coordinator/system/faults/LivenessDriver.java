@@ -55,7 +55,7 @@ public final class LivenessDriver {
             FaultDriver.log(result.toString());
             Files.writeString(
                     folder.resolve(REPORT), result + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-            if (!result.hasPassed()) {
+            if (result.hasFailed()) {
                 return;
             }
         }
@@ -97,14 +97,17 @@ public final class LivenessDriver {
         List<Integer> serving =
                 roles.healthy().stream().filter(situation::mustServe).toList();
         LivenessResult result = measure(tested, serving);
-        if (result.hasPassed()) {
-            assertThat(stage.epoch(serving.get(0))).as("epoch of the primary").isEqualTo(epoch);
-            // During a change of voters, a victim may be blocked, removed or out of reach before it uses its disk.
-            if (tested.failure() != LastingFailure.HUNG_DISK || !tested.state().changesVoters()) {
-                effects.forEach(effect -> Threads.waitFor("an effect of the failure", effect::getAsBoolean));
-            }
-            stage.repair();
+        if (result.hasFailed()) {
+            return result;
         }
+        assertThat(stage.epoch(serving.get(0))).as("epoch of the primary").isEqualTo(epoch);
+        BooleanSupplier hasEffect = () -> effects.stream().allMatch(BooleanSupplier::getAsBoolean);
+        if (!tested.mayLackEffect()) {
+            Threads.waitFor("an effect of the failure", hasEffect::getAsBoolean);
+        } else if (!hasEffect.getAsBoolean()) {
+            result = new LivenessResult(tested, result.silence(), LivenessResult.NO_EFFECT);
+        }
+        stage.repair();
         return result;
     }
 
@@ -155,9 +158,8 @@ public final class LivenessDriver {
         serving.forEach(node -> stage.probe(node).reset());
         BooleanSupplier isOverdue = () -> longestSilence(serving).compareTo(tested.bound()) > 0;
         long endOfBound = System.nanoTime() + tested.bound().toNanos();
-        // Followers with slow disks are no better, so that leader may rightly stay for as long as it commits.
         BooleanSupplier hasLeader = () -> stage.leaderAmong(serving).isPresent()
-                || (tested.state() == StandingState.SLOW_DISKS && System.nanoTime() > endOfBound);
+                || (tested.mayKeepFailedLeader() && System.nanoTime() > endOfBound);
         Threads.waitFor("a healthy leader", () -> hasLeader.getAsBoolean() || isOverdue.getAsBoolean());
         for (Duration pause : List.of(Duration.ZERO, STEADY)) {
             Threads.pause(pause);

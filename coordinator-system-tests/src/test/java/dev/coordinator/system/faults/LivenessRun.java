@@ -36,7 +36,7 @@ final class LivenessRun {
             String part = "liveness-" + name + "-" + results.size();
             List<LivenessResult> more = untilOneFails(part, cases.subList(results.size(), cases.size()), release);
             more.forEach(result -> System.out.println(
-                    "LIVENESS " + result + (result.hasPassed() ? "" : "; logs: " + FaultRun.RUNS.resolve(part))));
+                    "LIVENESS " + result + (result.hasFailed() ? "; logs: " + FaultRun.RUNS.resolve(part) : "")));
             results.addAll(more);
         }
         return results;
@@ -57,7 +57,7 @@ final class LivenessRun {
         if (Files.exists(report)) {
             Files.readAllLines(report).forEach(line -> results.add(LivenessResult.parse(line)));
         }
-        if (results.stream().allMatch(LivenessResult::hasPassed)) {
+        if (results.stream().noneMatch(LivenessResult::hasFailed)) {
             if (results.size() < cases.size()) {
                 results.add(new LivenessResult(cases.get(results.size()), Duration.ZERO, "NOT COMPLETED"));
             } else {
