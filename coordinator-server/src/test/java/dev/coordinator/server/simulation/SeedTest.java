@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One seed, to reproduce a failure: {@code -Dseed=…}. Without it, checks that a seed gives the same run twice. */
+/**
+ * One seed, to reproduce a failure: {@code -Dseed=…}. Without it, checks that a seed gives the same run twice.
+ *
+ * <p>A seed draws another run as soon as the simulation changes. So keep what it has found in {@link WrittenRunsTest}.
+ */
 @Tag("search")
 final class SeedTest {
 
@@ -18,24 +22,5 @@ final class SeedTest {
 
         assertThat(second.digest()).isEqualTo(first.digest());
         assertThat(second.events()).isEqualTo(first.events());
-    }
-
-    /**
-     * Found by a soak test: an instance that yielded under a longer interval was mistaken for an overlooked candidate.
-     */
-    @Test
-    void seedsThatOnceFailedSucceed() {
-        assertThat(Simulation.run(1_797_561_294_237_570L).events()).isPositive();
-    }
-
-    @Test
-    void poolThatIsCreatedAgainUnderATtlCapHasTheCapsInterval() {
-        assertThat(Simulation.run(644).events()).isPositive();
-        assertThat(Simulation.run(1_440).events()).isPositive();
-    }
-
-    @Test
-    void instanceMayBeForgottenWhenItsReplacedIncarnationReleasesTheLease() {
-        assertThat(Simulation.run(225).events()).isPositive();
     }
 }
