@@ -128,7 +128,8 @@ public final class ClusterStatus {
                         id,
                         node.getApiAddress(),
                         Optional.of(node),
-                        endpoint.map(this::failureAt).orElse(new FailureReason(FailureKind.OTHER, "no usable API address"))));
+                        endpoint.map(this::failureAt)
+                                .orElse(new FailureReason(FailureKind.OTHER, "no usable API address"))));
             }
         });
         List<FailedAttempt> unlisted = failures().stream()

@@ -57,21 +57,30 @@ public record NodeView(
 
     /** An endpoint that doesn't respond and probably belongs to a listed node that doesn't respond either. */
     static NodeView unreachableAlias(String apiAddress, FailureReason failure) {
-        return new NodeView("", apiAddress, Optional.empty(), Optional.empty(), Optional.of(failure), AddressKind.ALIAS, false);
+        return new NodeView(
+                "", apiAddress, Optional.empty(), Optional.empty(), Optional.of(failure), AddressKind.ALIAS, false);
     }
 
     /** An endpoint that doesn't respond and belongs to no listed node. */
     public static NodeView unknownEndpoint(String apiAddress, FailureReason failure) {
         return new NodeView(
-                "", apiAddress, Optional.empty(), Optional.empty(), Optional.of(failure), AddressKind.UNKNOWN_ENDPOINT, false);
+                "",
+                apiAddress,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(failure),
+                AddressKind.UNKNOWN_ENDPOINT,
+                false);
     }
 
     public static NodeView responding(StatusResponse status, String apiAddress, Optional<Node> listed) {
-        return new NodeView(status.getNodeId(), apiAddress, Optional.of(status), listed, Optional.empty(), AddressKind.NODE, false);
+        return new NodeView(
+                status.getNodeId(), apiAddress, Optional.of(status), listed, Optional.empty(), AddressKind.NODE, false);
     }
 
     public static NodeView unreachable(String nodeId, String apiAddress, Optional<Node> listed, FailureReason failure) {
-        return new NodeView(nodeId, apiAddress, Optional.empty(), listed, Optional.of(failure), AddressKind.NODE, false);
+        return new NodeView(
+                nodeId, apiAddress, Optional.empty(), listed, Optional.of(failure), AddressKind.NODE, false);
     }
 
     /** The same node after a read that needs a quorum has succeeded through it. */

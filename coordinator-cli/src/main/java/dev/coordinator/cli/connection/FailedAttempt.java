@@ -172,11 +172,17 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
         private record SocketErrorText(String systemMessage, FailureKind kind, String forTcp, String forUnixSocket) {}
 
         private static final List<SocketErrorText> EXPLANATIONS = List.of(
-                new SocketErrorText("Connection refused", FailureKind.REFUSED, "connection refused", "no process listens on this socket"),
-                new SocketErrorText("No such file or directory", FailureKind.OTHER, "no such file", "there is no such file"),
+                new SocketErrorText(
+                        "Connection refused",
+                        FailureKind.REFUSED,
+                        "connection refused",
+                        "no process listens on this socket"),
+                new SocketErrorText(
+                        "No such file or directory", FailureKind.OTHER, "no such file", "there is no such file"),
                 new SocketErrorText("Permission denied", FailureKind.OTHER, "permission denied", "permission denied"),
                 new SocketErrorText("No route to host", FailureKind.OTHER, "no route to host", "no route to host"),
-                new SocketErrorText("Network is unreachable", FailureKind.OTHER, "network unreachable", "network unreachable"));
+                new SocketErrorText(
+                        "Network is unreachable", FailureKind.OTHER, "network unreachable", "network unreachable"));
 
         private SocketErrors() {}
 
@@ -189,8 +195,9 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
                             .filter(each -> message.contains(each.systemMessage()))
                             .findFirst();
                     if (explanation.isPresent()) {
-                        return explanation.map(
-                                known -> new FailureReason(known.kind(), endpoint instanceof UnixEndpoint ? known.forUnixSocket() : known.forTcp()));
+                        return explanation.map(known -> new FailureReason(
+                                known.kind(),
+                                endpoint instanceof UnixEndpoint ? known.forUnixSocket() : known.forTcp()));
                     }
                 }
             }

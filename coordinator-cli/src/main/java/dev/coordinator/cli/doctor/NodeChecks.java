@@ -83,7 +83,8 @@ final class NodeChecks {
             case CERTIFICATE_EXPIRED ->
                 "coordctl setup DIR --renew, and on each node's machine: sudo coordinator-server install"
                         + " NODE.node; for other clusters, see \"Rotate\" in docs/operate/tls.md";
-            case TLS -> "check --ca, --cert and --key; on the node's machine run: openssl x509 -text on its certificate";
+            case TLS ->
+                "check --ca, --cert and --key; on the node's machine run: openssl x509 -text on its certificate";
             case DENIED -> "check the connection file, the token, or --cert and --key; see docs/operate/access.md";
             case OTHER -> "check the machine and the firewall; on the machine run: systemctl status coordinator-server";
         };

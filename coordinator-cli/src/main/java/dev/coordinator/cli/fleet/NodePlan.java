@@ -22,7 +22,10 @@ final class NodePlan {
     }
 
     /** @param pools all pools that the request concerns */
-    static NodePlan read(Function<PreviewDrainRequest, PreviewDrainResponse> node, PreviewDrainRequest request, List<PoolMembers> pools) {
+    static NodePlan read(
+            Function<PreviewDrainRequest, PreviewDrainResponse> node,
+            PreviewDrainRequest request,
+            List<PoolMembers> pools) {
         NodePlan plan = new NodePlan(node);
         PreviewDrainResponse page = plan.add(request);
         String token = "";

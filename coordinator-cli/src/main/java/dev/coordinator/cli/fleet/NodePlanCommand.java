@@ -48,8 +48,8 @@ abstract class NodePlanCommand extends FleetCommand {
     /** Pools that wait for a job come last, so that they don't hold up the others. */
     @Override
     final List<PoolStep> plan(PoolWorkers workers, List<PoolMembers> pools, Set<String> failed) {
-        NodePlan plan = workers.call(client ->
-                NodePlan.read(page -> preview(client, page, () -> pools), request().build(), pools));
+        NodePlan plan = workers.call(client -> NodePlan.read(
+                page -> preview(client, page, () -> pools), request().build(), pools));
         drainedLabels = plan.drainedLabels();
         warnOf(plan, pools);
         return pools.stream()

@@ -136,7 +136,9 @@ public final class RebalanceCommand extends FleetCommand {
     /** The candidates, or only those of the preferred site if the primary is there. */
     private List<Instance> allowedCandidates(PoolMembers pool) {
         return pool.primary().filter(pool.move()::isInPreferredSite).isPresent()
-                ? candidates(pool).stream().filter(pool.move()::isInPreferredSite).toList()
+                ? candidates(pool).stream()
+                        .filter(pool.move()::isInPreferredSite)
+                        .toList()
                 : candidates(pool);
     }
 

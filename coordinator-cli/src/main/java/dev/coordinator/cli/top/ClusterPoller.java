@@ -99,7 +99,8 @@ final class ClusterPoller {
             if (id.isEmpty()) {
                 named.add(node);
             } else if (seen.add(id)) {
-                named.add(NodeView.unreachable(id, node.apiAddress(), node.listed(), node.failure().orElseThrow()));
+                named.add(NodeView.unreachable(
+                        id, node.apiAddress(), node.listed(), node.failure().orElseThrow()));
             }
         }
         return named;

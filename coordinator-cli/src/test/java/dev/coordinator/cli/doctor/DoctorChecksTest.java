@@ -87,7 +87,8 @@ class DoctorChecksTest {
                 .addLinks(NodeLink.newBuilder().setFrom("n3").setTo("n1").setUp(true));
         StatusResponse.Builder cutOff =
                 status("n2").setRole(NodeRole.NODE_ROLE_CANDIDATE).setLeaderId("");
-        NodeView leader = NodeView.unreachable("n1", "n1:7400", Optional.of(bridge.getNodes(0)), new FailureReason(FailureKind.OTHER, "timed out"));
+        NodeView leader = NodeView.unreachable(
+                "n1", "n1:7400", Optional.of(bridge.getNodes(0)), new FailureReason(FailureKind.OTHER, "timed out"));
         later = nodes(leader, cutOff, bridge);
         assertThat(QuorumStatus.of(later).hasQuorum()).isFalse();
 
@@ -115,8 +116,11 @@ class DoctorChecksTest {
 
     @Test
     void linkToANodeThatHasJustStartedOrIsSilentIsNotBroken() {
-        NodeView silent =
-                NodeView.unreachable("n2", "n2:7400", Optional.of(status("n1").getNodes(1)), new FailureReason(FailureKind.OTHER, "timed out"));
+        NodeView silent = NodeView.unreachable(
+                "n2",
+                "n2:7400",
+                Optional.of(status("n1").getNodes(1)),
+                new FailureReason(FailureKind.OTHER, "timed out"));
         later = nodes(
                 status("n1").addLinks(down("n1", "n2")).addLinks(down("n1", "n3")),
                 silent,
@@ -150,7 +154,10 @@ class DoctorChecksTest {
 
     @Test
     void withoutAMajorityTheNodesToStartAreListed() {
-        later = nodes(status("n1"), silent("n2", new FailureReason(FailureKind.OTHER, "no answer in time")), silent("n3", REFUSED));
+        later = nodes(
+                status("n1"),
+                silent("n2", new FailureReason(FailureKind.OTHER, "no answer in time")),
+                silent("n3", REFUSED));
         earlier = later;
 
         assertFindings("problem quorum cluster", "problem reachability n2", "problem reachability n3");

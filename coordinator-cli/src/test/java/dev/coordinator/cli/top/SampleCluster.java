@@ -42,7 +42,8 @@ final class SampleCluster {
 
     static List<NodeView> nodes() {
         return List.of(
-                NodeView.unreachable("n3", "10.1.0.3:7400", new FailureReason(FailureKind.REFUSED, "connection refused")),
+                NodeView.unreachable(
+                        "n3", "10.1.0.3:7400", new FailureReason(FailureKind.REFUSED, "connection refused")),
                 NodeView.responding(status("n1", NodeRole.NODE_ROLE_LEADER, 1200), "10.1.0.1:7400"),
                 NodeView.responding(status("n2", NodeRole.NODE_ROLE_FOLLOWER, 1190), "10.1.0.2:7400"));
     }

@@ -73,7 +73,8 @@ class ScreenRendererTest {
     void withoutAQuorumStaleStateIsMarkedAndCountdownsStop() {
         List<NodeView> nodes = List.of(
                 NodeView.unreachable("n2", "10.1.0.2:7400", new FailureReason(FailureKind.OTHER, "no answer in time")),
-                NodeView.unreachable("n3", "10.1.0.3:7400", new FailureReason(FailureKind.REFUSED, "connection refused")),
+                NodeView.unreachable(
+                        "n3", "10.1.0.3:7400", new FailureReason(FailureKind.REFUSED, "connection refused")),
                 NodeView.responding(SampleCluster.status("n1", NodeRole.NODE_ROLE_CANDIDATE, 1200), "10.1.0.1:7400"));
         DataSource dataSource = DataSource.stale(
                 "n1", SampleCluster.READ, "no quorum could be asked (n1: answers, but knows no leader)");
@@ -91,7 +92,8 @@ class ScreenRendererTest {
 
     @Test
     void whenNoNodeRespondsTheEarlierStateIsMarked() {
-        List<NodeView> nodes = List.of(NodeView.unreachable("", "10.1.0.1:7400", new FailureReason(FailureKind.REFUSED, "connection refused")));
+        List<NodeView> nodes = List.of(NodeView.unreachable(
+                "", "10.1.0.1:7400", new FailureReason(FailureKind.REFUSED, "connection refused")));
         DataSource dataSource = DataSource.current("n1", SampleCluster.READ).markStale("no node answers");
 
         golden.check(

@@ -35,7 +35,10 @@ final class RivalCandidates {
     synchronized void recordRequest(String node, long term) {
         SilentRival known = rivals.get(node);
         if (known == null || known.term() != term) {
-            rivals.put(node, new SilentRival(term, time.nanoTime() + electionTimeout.toNanos() * CandidacyRule.TIMEOUTS_PER_RIVAL));
+            rivals.put(
+                    node,
+                    new SilentRival(
+                            term, time.nanoTime() + electionTimeout.toNanos() * CandidacyRule.TIMEOUTS_PER_RIVAL));
         }
     }
 

@@ -74,7 +74,7 @@ final class CandidacyRuleTest {
                 // The nodes of the majority reach each other, so none counts as unreachable.
                 random.nextBoolean() ? Handicap.NONE : Handicap.DRAINED_OR_STALLED,
                 drawTurn(timeout, random),
-                LeaderLoss.values()[random.nextInt(LeaderLoss.values().length)],
+                List.of(LeaderLoss.values()).get(random.nextInt(LeaderLoss.values().length)),
                 hasStood ? Optional.of(below(BASE, random).negated()) : Optional.empty(),
                 hasStood && random.nextBoolean(),
                 hasStood && random.nextBoolean(),

@@ -49,7 +49,8 @@ final class WrittenRunsTest {
     }
 
     private void commit(long millis, List<Command> commands) {
-        byte[] bytes = LogEntryCodec.encode(new LogEntry(new EntryTimestamp(new ClusterTime(millis), millis), commands));
+        byte[] bytes =
+                LogEntryCodec.encode(new LogEntry(new EntryTimestamp(new ClusterTime(millis), millis), commands));
         long nanos = millis * SimulatedTime.MILLI;
         log.committed(log.size() + 1, new SimulatedLogEntry(1, bytes, nanos, nanos));
     }

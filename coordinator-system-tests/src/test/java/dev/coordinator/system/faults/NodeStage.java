@@ -66,7 +66,8 @@ abstract class NodeStage {
 
     /** The words before a command that runs on this host, with these variables, each as {@code NAME=VALUE}. */
     final List<String> on(int host, List<String> variables) {
-        List<String> wrapper = new ArrayList<>(network.map(hosts -> hosts.on(host)).orElse(List.of()));
+        List<String> wrapper =
+                new ArrayList<>(network.map(hosts -> hosts.on(host)).orElse(List.of()));
         if (!variables.isEmpty()) {
             wrapper.add("env");
             wrapper.addAll(variables);
@@ -140,7 +141,9 @@ abstract class NodeStage {
 
     final CliRunner coordctl() {
         CliRunner coordctl = new CliRunner().withTime(Time.system()).with("COORDCTL_ENDPOINTS", nodes().endpointList());
-        return authority().map(ca -> coordctl.with("COORDCTL_CA", ca.toString())).orElse(coordctl);
+        return authority()
+                .map(ca -> coordctl.with("COORDCTL_CA", ca.toString()))
+                .orElse(coordctl);
     }
 
     /** See {@link Procedures#operate}. */

@@ -209,7 +209,13 @@ final class Stage extends NodeStage {
         for (RecordingClient client : behindAgents()) {
             agents.put(
                     client,
-                    new HostAgent("agent-" + client.host, on(client.host, List.of()), testedRelease, folder, nodes, authority()));
+                    new HostAgent(
+                            "agent-" + client.host,
+                            on(client.host, List.of()),
+                            testedRelease,
+                            folder,
+                            nodes,
+                            authority()));
         }
         agents.values().forEach(HostAgent::awaitStart);
         List<String> steadyPools =

@@ -89,7 +89,8 @@ public final class DrainPlan {
 
     /** Whether {@link #add} needs this pool. A drain plans those of earlier pages too, because their successors count. */
     public boolean needs(String pool) {
-        return pool.startsWith(request.getPrefix()) && (isDrain() || (!isOfEarlierPage(pool) && !response.getTruncated()));
+        return pool.startsWith(request.getPrefix())
+                && (isDrain() || (!isOfEarlierPage(pool) && !response.getTruncated()));
     }
 
     private boolean isOfEarlierPage(String pool) {
@@ -130,8 +131,9 @@ public final class DrainPlan {
     }
 
     private void addStep(DrainStep.Builder step) {
-        boolean fits =
-                isDrain() && step.getKind() == DrainStepKind.DRAIN_STEP_KIND_SKIP ? skipped++ < MAX_SKIPPED : steps++ < MAX_STEPS;
+        boolean fits = isDrain() && step.getKind() == DrainStepKind.DRAIN_STEP_KIND_SKIP
+                ? skipped++ < MAX_SKIPPED
+                : steps++ < MAX_STEPS;
         if (fits) {
             response.addSteps(step);
         } else if (!response.getTruncated()) {

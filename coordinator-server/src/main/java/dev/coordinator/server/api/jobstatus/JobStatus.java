@@ -254,7 +254,9 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
 
         private boolean startsSoon() {
             long next = job.getNextRun().getSeconds();
-            boolean isDue = job.hasNextRun() && next * 1000 - wallMillis <= JobTiming.SOON_SECONDS * 1000 && !JobTiming.isFrequent(job);
+            boolean isDue = job.hasNextRun()
+                    && next * 1000 - wallMillis <= JobTiming.SOON_SECONDS * 1000
+                    && !JobTiming.isFrequent(job);
             return (isDue || job.getRunRequested())
                     && !JobTiming.isHeld(job)
                     && pool.primary().isPresent()

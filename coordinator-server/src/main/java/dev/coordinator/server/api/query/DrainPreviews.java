@@ -89,7 +89,8 @@ final class DrainPreviews {
     }
 
     /** Needs two passes, because the step of each pool depends on the cordons and primaries of all others. */
-    private void planAll(Predicate<InstanceView> isConcerned, DrainPlan plan, Responder<PreviewDrainResponse> responder) {
+    private void planAll(
+            Predicate<InstanceView> isConcerned, DrainPlan plan, Responder<PreviewDrainResponse> responder) {
         Caller caller = Caller.current();
         Runnable secondPass = () -> scan(
                 caller,
@@ -109,7 +110,11 @@ final class DrainPreviews {
         scanner.scan(caller, new InstanceVisitor(action), done, failure -> responder.fail(queries.toError(failure)));
     }
 
-    private void planOne(PoolName name, Predicate<InstanceView> isConcerned, DrainPlan plan, Responder<PreviewDrainResponse> responder) {
+    private void planOne(
+            PoolName name,
+            Predicate<InstanceView> isConcerned,
+            DrainPlan plan,
+            Responder<PreviewDrainResponse> responder) {
         queries.read(
                 ReadConsistency.LINEARIZABLE,
                 machine -> machine.view(name)

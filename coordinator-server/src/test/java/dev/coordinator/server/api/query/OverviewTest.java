@@ -334,7 +334,7 @@ final class OverviewTest {
     @Test
     void moveIntoASiteHasAStepForEachPrimaryElsewhere() {
         for (String member : List.of("alone a fra", "away a fra", "away b ams", "there b ams", "there a fra")) {
-            List<String> words = List.of(member.split(" "));
+            List<String> words = List.of(member.split(" ", -1));
             node.leases()
                     .checkIn(request(words.get(0), words.get(1), "h1")
                             .putLabels("site", words.get(2))
@@ -507,7 +507,8 @@ final class OverviewTest {
     }
 
     private List<String> drain(String label, boolean undo) {
-        return steps(PreviewDrainRequest.newBuilder().setLabel(label).setUndo(undo).build());
+        return steps(
+                PreviewDrainRequest.newBuilder().setLabel(label).setUndo(undo).build());
     }
 
     private List<String> steps(PreviewDrainRequest request) {
