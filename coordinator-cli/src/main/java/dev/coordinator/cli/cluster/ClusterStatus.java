@@ -6,7 +6,7 @@ import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.connection.FailedAttempt;
 import dev.coordinator.cli.connection.FailureReason;
-import dev.coordinator.cli.connection.FailureReason.FailureKind;
+import dev.coordinator.cli.connection.FailureReason.ReasonKind;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.cli.text.MessageJson;
 import dev.coordinator.client.Endpoint;
@@ -129,7 +129,7 @@ public final class ClusterStatus {
                         node.getApiAddress(),
                         Optional.of(node),
                         endpoint.map(this::failureAt)
-                                .orElse(new FailureReason(FailureKind.OTHER, "no usable API address"))));
+                                .orElse(new FailureReason(ReasonKind.OTHER, "no usable API address"))));
             }
         });
         List<FailedAttempt> unlisted = failures().stream()
@@ -284,7 +284,7 @@ public final class ClusterStatus {
         return Optional.ofNullable(results.get(endpoint))
                 .flatMap(CallResult::failure)
                 .map(FailedAttempt::reason)
-                .orElse(new FailureReason(FailureKind.WRONG_ADDRESS, "another node responds there"));
+                .orElse(new FailureReason(ReasonKind.WRONG_ADDRESS, "another node responds there"));
     }
 
     private static Optional<Endpoint> endpoint(Node node) {

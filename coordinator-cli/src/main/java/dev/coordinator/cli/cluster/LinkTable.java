@@ -1,6 +1,6 @@
 package dev.coordinator.cli.cluster;
 
-import dev.coordinator.cli.connection.FailureReason.FailureKind;
+import dev.coordinator.cli.connection.FailureReason.ReasonKind;
 import dev.coordinator.cli.text.Style;
 import dev.coordinator.cli.text.Table;
 import dev.coordinator.cli.text.Table.Cell;
@@ -87,7 +87,7 @@ public final class LinkTable {
     /** Of a node that doesn't respond to this machine: the other nodes to which it has just responded. */
     public List<String> reaching(NodeView silent) {
         // It may have ended a moment ago.
-        if (silent.failure().filter(why -> why.kind() != FailureKind.REFUSED).isEmpty()) {
+        if (silent.failure().filter(why -> why.kind() != ReasonKind.REFUSED).isEmpty()) {
             return List.of();
         }
         return all().stream()

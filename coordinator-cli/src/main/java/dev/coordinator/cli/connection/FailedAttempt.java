@@ -1,7 +1,7 @@
 package dev.coordinator.cli.connection;
 
 import com.google.common.base.Throwables;
-import dev.coordinator.cli.connection.FailureReason.FailureKind;
+import dev.coordinator.cli.connection.FailureReason.ReasonKind;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.UnixEndpoint;
 import dev.coordinator.client.internal.ErrorDetails;
@@ -111,24 +111,24 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
     public FailureReason reason() {
         Optional<String> ofCluster = clusterProblem();
         if (ofCluster.isPresent()) {
-            return new FailureReason(FailureKind.OTHER, ofCluster.get());
+            return new FailureReason(ReasonKind.OTHER, ofCluster.get());
         }
         Optional<String> ofTls = TlsErrorMessages.suspected(failure);
         if (ofTls.isPresent()) {
             boolean hasExpired = hasCause(CertificateExpiredException.class::isInstance);
-            return new FailureReason(hasExpired ? FailureKind.CERTIFICATE_EXPIRED : FailureKind.TLS, ofTls.get());
+            return new FailureReason(hasExpired ? ReasonKind.CERTIFICATE_EXPIRED : ReasonKind.TLS, ofTls.get());
         }
         if (hasCause(UnknownHostException.class::isInstance)) {
-            return new FailureReason(FailureKind.UNKNOWN_HOST, "unknown host");
+            return new FailureReason(ReasonKind.UNKNOWN_HOST, "unknown host");
         }
         Optional<FailureReason> ofSocket = SocketErrors.of(endpoint, failure);
         if (ofSocket.isPresent()) {
             return ofSocket.get();
         }
         if (isOtherProtocol()) {
-            return new FailureReason(FailureKind.WRONG_ADDRESS, "not a coordinator's gRPC port");
+            return new FailureReason(ReasonKind.WRONG_ADDRESS, "not a coordinator's gRPC port");
         }
-        return new FailureReason(isDenied() ? FailureKind.DENIED : FailureKind.OTHER, describeStatus());
+        return new FailureReason(isDenied() ? ReasonKind.DENIED : ReasonKind.OTHER, describeStatus());
     }
 
     private Optional<String> clusterProblem() {
@@ -169,20 +169,20 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
     /** Explanations of socket errors: the operating system reports them, gRPC only passes them on as the cause. */
     static final class SocketErrors {
 
-        private record SocketErrorText(String systemMessage, FailureKind kind, String forTcp, String forUnixSocket) {}
+        private record SocketErrorText(String systemMessage, ReasonKind kind, String forTcp, String forUnixSocket) {}
 
         private static final List<SocketErrorText> EXPLANATIONS = List.of(
                 new SocketErrorText(
                         "Connection refused",
-                        FailureKind.REFUSED,
+                        ReasonKind.REFUSED,
                         "connection refused",
                         "no process listens on this socket"),
                 new SocketErrorText(
-                        "No such file or directory", FailureKind.OTHER, "no such file", "there is no such file"),
-                new SocketErrorText("Permission denied", FailureKind.OTHER, "permission denied", "permission denied"),
-                new SocketErrorText("No route to host", FailureKind.OTHER, "no route to host", "no route to host"),
+                        "No such file or directory", ReasonKind.OTHER, "no such file", "there is no such file"),
+                new SocketErrorText("Permission denied", ReasonKind.OTHER, "permission denied", "permission denied"),
+                new SocketErrorText("No route to host", ReasonKind.OTHER, "no route to host", "no route to host"),
                 new SocketErrorText(
-                        "Network is unreachable", FailureKind.OTHER, "network unreachable", "network unreachable"));
+                        "Network is unreachable", ReasonKind.OTHER, "network unreachable", "network unreachable"));
 
         private SocketErrors() {}
 

@@ -6,10 +6,10 @@ package dev.coordinator.cli.connection;
  * @param kind for decisions, such as the choice of a remedy
  * @param text for people, such as "connection refused"
  */
-public record FailureReason(FailureKind kind, String text) {
+public record FailureReason(ReasonKind kind, String text) {
 
     /** The failures that need different remedies. */
-    public enum FailureKind {
+    public enum ReasonKind {
         /** No process listens at the address. */
         REFUSED,
         UNKNOWN_HOST,

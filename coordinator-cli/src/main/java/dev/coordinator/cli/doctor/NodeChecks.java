@@ -4,7 +4,7 @@ import dev.coordinator.cli.cluster.LinkTable;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
 import dev.coordinator.cli.command.ConnectionAdvice;
-import dev.coordinator.cli.connection.FailureReason.FailureKind;
+import dev.coordinator.cli.connection.FailureReason.ReasonKind;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Node;
@@ -59,7 +59,7 @@ final class NodeChecks {
         String what =
                 "does not respond" + (node.nodeId().isEmpty() ? "" : " at " + node.apiAddress()) + ": " + node.error();
         List<String> reaching = links.reaching(node);
-        FailureKind kind = node.failure().orElseThrow().kind();
+        ReasonKind kind = node.failure().orElseThrow().kind();
         if (reaching.isEmpty() || isAboutCredentials(kind)) {
             return Finding.problem(node.name(), what, remedy(kind));
         }
@@ -70,11 +70,11 @@ final class NodeChecks {
     }
 
     /** Such a failure shows that the network works. */
-    private static boolean isAboutCredentials(FailureKind kind) {
-        return kind == FailureKind.CERTIFICATE_EXPIRED || kind == FailureKind.TLS || kind == FailureKind.DENIED;
+    private static boolean isAboutCredentials(ReasonKind kind) {
+        return kind == ReasonKind.CERTIFICATE_EXPIRED || kind == ReasonKind.TLS || kind == ReasonKind.DENIED;
     }
 
-    private static String remedy(FailureKind kind) {
+    private static String remedy(ReasonKind kind) {
         return switch (kind) {
             case REFUSED -> "on its machine run: systemctl status coordinator-server";
             case UNKNOWN_HOST -> "correct the name in --endpoints, the profile or the node's cluster.nodes";

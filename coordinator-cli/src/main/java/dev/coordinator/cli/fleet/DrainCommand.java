@@ -10,7 +10,7 @@ import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.UncordonRequest;
-import dev.coordinator.v1.internal.PrimaryMove;
+import dev.coordinator.v1.internal.MovePlanner;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -204,7 +204,7 @@ public final class DrainCommand extends NodePlanCommand {
                             .build());
         }
         Predicate<PoolMembers> hasNoCandidate =
-                pool -> pool.instances().stream().noneMatch(PrimaryMove::isEligible);
+                pool -> pool.instances().stream().noneMatch(MovePlanner::isEligible);
         if (!hasNoCandidate.test(before)
                 && client.members(before.pool()).filter(hasNoCandidate).isPresent()) {
             uncordon(client, step);

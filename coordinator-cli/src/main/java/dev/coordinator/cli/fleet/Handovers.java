@@ -9,7 +9,7 @@ import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.SwitchOverRequest;
-import dev.coordinator.v1.internal.PrimaryMove;
+import dev.coordinator.v1.internal.MovePlanner;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -42,7 +42,7 @@ final class Handovers {
         Duration waited = Duration.ZERO;
         Duration pause = FIRST_POLL;
         Optional<Pool> current = client.find(pool);
-        while (current.filter(PrimaryMove::isMoving).isPresent()) {
+        while (current.filter(MovePlanner::isMoving).isPresent()) {
             // The primary stops or its lease ends; then two chosen instances may fail to check in.
             PoolSettings settings = current.get().getSettings();
             if (waited.toMillis() > settings.getDrainTimeoutMs() + 3 * settings.getLeaseTtlMs()) {

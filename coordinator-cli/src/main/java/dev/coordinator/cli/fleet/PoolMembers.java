@@ -3,7 +3,7 @@ package dev.coordinator.cli.fleet;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.internal.JobTiming;
-import dev.coordinator.v1.internal.PrimaryMove;
+import dev.coordinator.v1.internal.MovePlanner;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -18,8 +18,8 @@ record PoolMembers(Pool pool, List<Instance> instances) {
         return pool.getName();
     }
 
-    PrimaryMove move() {
-        return new PrimaryMove(pool, instances);
+    MovePlanner move() {
+        return new MovePlanner(pool, instances);
     }
 
     Optional<Instance> instance(String id) {

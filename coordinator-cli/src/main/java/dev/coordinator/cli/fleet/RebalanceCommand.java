@@ -6,7 +6,7 @@ import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.fleet.EvenAssignment.HostChoice;
 import dev.coordinator.cli.fleet.PoolStep.StepResult;
 import dev.coordinator.v1.Instance;
-import dev.coordinator.v1.internal.PrimaryMove;
+import dev.coordinator.v1.internal.MovePlanner;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -115,7 +115,7 @@ public final class RebalanceCommand extends FleetCommand {
     }
 
     private static Optional<String> obstacle(PoolMembers pool, boolean movesJobs) {
-        if (PrimaryMove.isMoving(pool.pool())) {
+        if (MovePlanner.isMoving(pool.pool())) {
             return Optional.of("a handover is running");
         }
         if (pool.pool().getPaused()) {
@@ -157,7 +157,7 @@ public final class RebalanceCommand extends FleetCommand {
     private static List<Instance> highestRanked(PoolMembers pool) {
         Comparator<Instance> rank = pool.move().byRank();
         List<Instance> eligible =
-                pool.instances().stream().filter(PrimaryMove::isEligible).toList();
+                pool.instances().stream().filter(MovePlanner::isEligible).toList();
         return eligible.stream()
                 .min(rank)
                 .map(best -> eligible.stream()

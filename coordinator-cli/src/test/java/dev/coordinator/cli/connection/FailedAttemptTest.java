@@ -2,7 +2,7 @@ package dev.coordinator.cli.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.cli.connection.FailureReason.FailureKind;
+import dev.coordinator.cli.connection.FailureReason.ReasonKind;
 import dev.coordinator.client.Endpoint;
 import io.grpc.Status;
 import java.net.ConnectException;
@@ -31,21 +31,21 @@ final class FailedAttemptTest {
 
     @Test
     void kindFollowsTheCauseAndNotTheWords() {
-        assertThat(kind(new ConnectException("Connection refused"))).isEqualTo(FailureKind.REFUSED);
-        assertThat(kind(new UnknownHostException("certificate.example"))).isEqualTo(FailureKind.UNKNOWN_HOST);
-        assertThat(kind(new SSLHandshakeException("bad"))).isEqualTo(FailureKind.TLS);
+        assertThat(kind(new ConnectException("Connection refused"))).isEqualTo(ReasonKind.REFUSED);
+        assertThat(kind(new UnknownHostException("certificate.example"))).isEqualTo(ReasonKind.UNKNOWN_HOST);
+        assertThat(kind(new SSLHandshakeException("bad"))).isEqualTo(ReasonKind.TLS);
         assertThat(kind(new SSLHandshakeException("bad").initCause(new CertificateExpiredException())))
-                .isEqualTo(FailureKind.CERTIFICATE_EXPIRED);
+                .isEqualTo(ReasonKind.CERTIFICATE_EXPIRED);
         assertThat(kind(Status.UNAUTHENTICATED.withDescription("its certificate has expired")))
-                .isEqualTo(FailureKind.DENIED);
-        assertThat(kind(Status.INTERNAL.withDescription("connection refused"))).isEqualTo(FailureKind.OTHER);
+                .isEqualTo(ReasonKind.DENIED);
+        assertThat(kind(Status.INTERNAL.withDescription("connection refused"))).isEqualTo(ReasonKind.OTHER);
     }
 
-    private static FailureKind kind(Throwable cause) {
+    private static ReasonKind kind(Throwable cause) {
         return kind(Status.UNAVAILABLE.withCause(cause));
     }
 
-    private static FailureKind kind(Status status) {
+    private static ReasonKind kind(Status status) {
         return attempt(status).reason().kind();
     }
 

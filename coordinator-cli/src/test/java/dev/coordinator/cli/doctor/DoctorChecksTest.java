@@ -11,7 +11,7 @@ import dev.coordinator.cli.Samples;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
 import dev.coordinator.cli.connection.FailureReason;
-import dev.coordinator.cli.connection.FailureReason.FailureKind;
+import dev.coordinator.cli.connection.FailureReason.ReasonKind;
 import dev.coordinator.cli.doctor.ClockRateProbe.ClockRateMeasurement;
 import dev.coordinator.cli.doctor.Finding.Severity;
 import dev.coordinator.cli.doctor.InspectionData.PoolReadResult;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Checks on samples of a cluster. */
 class DoctorChecksTest {
 
-    private static final FailureReason REFUSED = new FailureReason(FailureKind.REFUSED, "connection refused");
+    private static final FailureReason REFUSED = new FailureReason(ReasonKind.REFUSED, "connection refused");
 
     private static final Instant NOON = Instant.ofEpochSecond(Samples.NOON.getSeconds());
 
@@ -88,7 +88,7 @@ class DoctorChecksTest {
         StatusResponse.Builder cutOff =
                 status("n2").setRole(NodeRole.NODE_ROLE_CANDIDATE).setLeaderId("");
         NodeView leader = NodeView.unreachable(
-                "n1", "n1:7400", Optional.of(bridge.getNodes(0)), new FailureReason(FailureKind.OTHER, "timed out"));
+                "n1", "n1:7400", Optional.of(bridge.getNodes(0)), new FailureReason(ReasonKind.OTHER, "timed out"));
         later = nodes(leader, cutOff, bridge);
         assertThat(QuorumStatus.of(later).hasQuorum()).isFalse();
 
@@ -120,7 +120,7 @@ class DoctorChecksTest {
                 "n2",
                 "n2:7400",
                 Optional.of(status("n1").getNodes(1)),
-                new FailureReason(FailureKind.OTHER, "timed out"));
+                new FailureReason(ReasonKind.OTHER, "timed out"));
         later = nodes(
                 status("n1").addLinks(down("n1", "n2")).addLinks(down("n1", "n3")),
                 silent,
@@ -156,7 +156,7 @@ class DoctorChecksTest {
     void withoutAMajorityTheNodesToStartAreListed() {
         later = nodes(
                 status("n1"),
-                silent("n2", new FailureReason(FailureKind.OTHER, "no answer in time")),
+                silent("n2", new FailureReason(ReasonKind.OTHER, "no answer in time")),
                 silent("n3", REFUSED));
         earlier = later;
 

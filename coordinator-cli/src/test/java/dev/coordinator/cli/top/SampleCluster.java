@@ -4,7 +4,7 @@ import dev.coordinator.cli.Samples;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
 import dev.coordinator.cli.connection.FailureReason;
-import dev.coordinator.cli.connection.FailureReason.FailureKind;
+import dev.coordinator.cli.connection.FailureReason.ReasonKind;
 import dev.coordinator.cli.top.ClusterSnapshot.ApplyRates;
 import dev.coordinator.cli.top.ClusterSnapshot.DataSource;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolDetails;
@@ -43,7 +43,7 @@ final class SampleCluster {
     static List<NodeView> nodes() {
         return List.of(
                 NodeView.unreachable(
-                        "n3", "10.1.0.3:7400", new FailureReason(FailureKind.REFUSED, "connection refused")),
+                        "n3", "10.1.0.3:7400", new FailureReason(ReasonKind.REFUSED, "connection refused")),
                 NodeView.responding(status("n1", NodeRole.NODE_ROLE_LEADER, 1200), "10.1.0.1:7400"),
                 NodeView.responding(status("n2", NodeRole.NODE_ROLE_FOLLOWER, 1190), "10.1.0.2:7400"));
     }

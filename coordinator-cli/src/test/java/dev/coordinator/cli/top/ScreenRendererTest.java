@@ -6,7 +6,7 @@ import dev.coordinator.cli.GoldenFiles;
 import dev.coordinator.cli.Samples;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.connection.FailureReason;
-import dev.coordinator.cli.connection.FailureReason.FailureKind;
+import dev.coordinator.cli.connection.FailureReason.ReasonKind;
 import dev.coordinator.cli.top.ClusterSnapshot.ApplyRates;
 import dev.coordinator.cli.top.ClusterSnapshot.DataSource;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolDetails;
@@ -72,9 +72,9 @@ class ScreenRendererTest {
     @Test
     void withoutAQuorumStaleStateIsMarkedAndCountdownsStop() {
         List<NodeView> nodes = List.of(
-                NodeView.unreachable("n2", "10.1.0.2:7400", new FailureReason(FailureKind.OTHER, "no answer in time")),
+                NodeView.unreachable("n2", "10.1.0.2:7400", new FailureReason(ReasonKind.OTHER, "no answer in time")),
                 NodeView.unreachable(
-                        "n3", "10.1.0.3:7400", new FailureReason(FailureKind.REFUSED, "connection refused")),
+                        "n3", "10.1.0.3:7400", new FailureReason(ReasonKind.REFUSED, "connection refused")),
                 NodeView.responding(SampleCluster.status("n1", NodeRole.NODE_ROLE_CANDIDATE, 1200), "10.1.0.1:7400"));
         DataSource dataSource = DataSource.stale(
                 "n1", SampleCluster.READ, "no quorum could be asked (n1: answers, but knows no leader)");
@@ -92,8 +92,8 @@ class ScreenRendererTest {
 
     @Test
     void whenNoNodeRespondsTheEarlierStateIsMarked() {
-        List<NodeView> nodes = List.of(NodeView.unreachable(
-                "", "10.1.0.1:7400", new FailureReason(FailureKind.REFUSED, "connection refused")));
+        List<NodeView> nodes = List.of(
+                NodeView.unreachable("", "10.1.0.1:7400", new FailureReason(ReasonKind.REFUSED, "connection refused")));
         DataSource dataSource = DataSource.current("n1", SampleCluster.READ).markStale("no node answers");
 
         golden.check(

@@ -7,7 +7,7 @@ import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.PreviewDrainResponse;
-import dev.coordinator.v1.internal.PrimaryMove;
+import dev.coordinator.v1.internal.MovePlanner;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.TreeSet;
 
 /**
  * Next steps of the drain of a host, or of the move into a site, one for each pool. For a drain, it spreads the
- * successors over the hosts, and {@link PoolDrain} decides the rest. Both follow the rules of {@link PrimaryMove}.
+ * successors over the hosts, and {@link PoolDrain} decides the rest. Both follow the rules of {@link MovePlanner}.
  *
  * <p>First count the cordons and primaries of all pools, then add the pools in the order of their names. Not
  * thread-safe.
@@ -109,14 +109,14 @@ public final class DrainPlan {
         if (isDrain()) {
             addDrain(pool, instances);
         } else {
-            new PrimaryMove(pool, instances)
+            new MovePlanner(pool, instances)
                     .intoSite(request, drainedLabels)
                     .ifPresent(step -> addStep(step.setPool(pool.getName())));
         }
     }
 
     private void addDrain(Pool pool, List<Instance> instances) {
-        Optional<Instance> successor = bestElsewhere(new PrimaryMove(pool, instances));
+        Optional<Instance> successor = bestElsewhere(new MovePlanner(pool, instances));
         PoolDrain drain = new PoolDrain(pool, instances, request, this::isOnHost);
         Optional<DrainStep.Builder> next = request.getUndo() ? drain.undo() : drain.next(successor);
         if (next.filter(step -> !step.getSuccessor().isEmpty()).isPresent()) {
@@ -155,7 +155,7 @@ public final class DrainPlan {
      * A candidate of the best rank elsewhere. Among equals, the one whose host has the fewest primaries, and then the
      * cluster's own choice. An instance without the label is the last choice, because it may be on the drained host.
      */
-    private Optional<Instance> bestElsewhere(PrimaryMove move) {
+    private Optional<Instance> bestElsewhere(MovePlanner move) {
         return move.candidates(drainedLabels).stream()
                 .filter(each -> !isOnHost(each))
                 .min(Comparator.comparing((Instance each) -> !each.containsLabels(key))

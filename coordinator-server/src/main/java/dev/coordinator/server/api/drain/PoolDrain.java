@@ -1,6 +1,6 @@
 package dev.coordinator.server.api.drain;
 
-import static dev.coordinator.v1.internal.PrimaryMove.step;
+import static dev.coordinator.v1.internal.MovePlanner.step;
 
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.DrainStep;
@@ -9,7 +9,7 @@ import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.Suspension;
-import dev.coordinator.v1.internal.PrimaryMove;
+import dev.coordinator.v1.internal.MovePlanner;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -24,7 +24,7 @@ final class PoolDrain {
 
     private final Pool pool;
     private final List<Instance> instances;
-    private final PrimaryMove move;
+    private final MovePlanner move;
     private final PreviewDrainRequest request;
     private final List<Instance> onHost;
     private final List<Instance> elsewhere;
@@ -35,7 +35,7 @@ final class PoolDrain {
     PoolDrain(Pool pool, List<Instance> instances, PreviewDrainRequest request, Predicate<Instance> isOnHost) {
         this.pool = pool;
         this.instances = instances;
-        this.move = new PrimaryMove(pool, instances);
+        this.move = new MovePlanner(pool, instances);
         this.request = request;
         this.onHost = instances.stream().filter(isOnHost).toList();
         this.elsewhere = instances.stream().filter(isOnHost.negate()).toList();
@@ -61,7 +61,7 @@ final class PoolDrain {
         if (open.isEmpty() && !hasPrimary) {
             return expiringCordon();
         }
-        if (PrimaryMove.isMoving(pool)) {
+        if (MovePlanner.isMoving(pool)) {
             return Optional.of(move.awaitHandover());
         }
         Optional<DrainStep.Builder> obstacle = obstacle(hasPrimary, successor.isPresent());
@@ -83,7 +83,7 @@ final class PoolDrain {
             return Optional.of(skip("it is paused", "Resume it first: coordctl resume " + pool.getName()));
         }
         // If the instances of the host can't be primary now, it is enough that another one may return.
-        boolean takesCandidate = hasPrimary || open.stream().anyMatch(PrimaryMove::isEligible);
+        boolean takesCandidate = hasPrimary || open.stream().anyMatch(MovePlanner::isEligible);
         boolean keepsCandidate =
                 takesCandidate ? hasSuccessor : elsewhere.stream().anyMatch(each -> !each.hasCordon());
         return keepsCandidate
@@ -92,8 +92,8 @@ final class PoolDrain {
     }
 
     private boolean losesLastStandby() {
-        return open.stream().anyMatch(PrimaryMove::isEligible)
-                && elsewhere.stream().filter(PrimaryMove::isEligible).count() == 1;
+        return open.stream().anyMatch(MovePlanner::isEligible)
+                && elsewhere.stream().filter(MovePlanner::isEligible).count() == 1;
     }
 
     /** A cordon with another reason is never replaced, so one that expires leaves the drain incomplete. */
@@ -136,7 +136,7 @@ final class PoolDrain {
     }
 
     private static DrainStep.Builder skip(String why, String remedy) {
-        return PrimaryMove.skip(why).setRemedy(remedy);
+        return MovePlanner.skip(why).setRemedy(remedy);
     }
 
     private static List<String> ids(List<Instance> instances) {

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Move of the primary of one pool, off a host or into a site: which instance may take over, and when. */
-public final class PrimaryMove {
+/** Planner that moves the primary of one pool, off a host or into a site: which instance may take over, and when. */
+public final class MovePlanner {
 
     /** The label by which an instance names its site. */
     private static final String SITE = "site";
@@ -21,7 +21,7 @@ public final class PrimaryMove {
     private final Pool pool;
     private final List<Instance> instances;
 
-    public PrimaryMove(Pool pool, List<Instance> instances) {
+    public MovePlanner(Pool pool, List<Instance> instances) {
         this.pool = pool;
         this.instances = instances;
     }
