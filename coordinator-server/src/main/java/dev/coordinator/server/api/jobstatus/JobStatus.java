@@ -1,7 +1,8 @@
-package dev.coordinator.server.api.text;
+package dev.coordinator.server.api.jobstatus;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.Timestamp;
+import dev.coordinator.common.text.WallTimeText;
 import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.job.internal.JobRecord;
 import dev.coordinator.job.internal.JobRecord.RunResult;
@@ -15,12 +16,11 @@ import dev.coordinator.lease.JobsView.InstanceReport;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.ReportedJobs.JobOrigin;
 import dev.coordinator.lease.ReportedJobs.ReportedJob;
-import dev.coordinator.server.api.jobreport.JobMessages;
 import dev.coordinator.v1.Job;
-import dev.coordinator.v1.JobOrBuilder;
 import dev.coordinator.v1.JobResult;
 import dev.coordinator.v1.JobRun;
 import dev.coordinator.v1.Suspension;
+import dev.coordinator.v1.internal.JobTiming;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -45,11 +45,6 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
     private static final long GRACE_MILLIS = 10_000;
 
     private static final long RECENT_MILLIS = Duration.ofDays(1).toMillis();
-
-    private static final long SOON_SECONDS = 3;
-
-    /** A shorter hold may end before a handover has reached the primary. */
-    private static final long MIN_HOLD_MILLIS = 5_000;
 
     /** Limits what the labels of a pool can add to a response. */
     private static final int MAX_JOBS = 64;
@@ -99,17 +94,6 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
 
     public String name() {
         return job.getName();
-    }
-
-    /** Whether the primary starts no run of the job for long enough to hand over. */
-    public static boolean isHeld(JobOrBuilder job) {
-        return job.getHeldForMs() >= MIN_HOLD_MILLIS;
-    }
-
-    /** Whether the job is due so often that a run may start at any moment. */
-    public static boolean isFrequent(JobOrBuilder job) {
-        return job.hasNextRun()
-                && job.getNextRun().getSeconds() - job.getLastRun().getSeconds() <= 2 * SOON_SECONDS;
     }
 
     public boolean hasFailed() {
@@ -264,15 +248,17 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
             if (job.getRunRequested() && job.getResult() != JobResult.JOB_RESULT_RUNNING && isLate(requestedAt)) {
                 troubles.putIfAbsent(
                         JobTrouble.OVERDUE,
-                        label + ": the run that was requested at " + ChangeText.time(requestedAt) + " has not started");
+                        label + ": the run that was requested at " + WallTimeText.of(requestedAt) + " has not started");
             }
         }
 
         private boolean startsSoon() {
             long next = job.getNextRun().getSeconds();
-            boolean isDue = job.hasNextRun() && next * 1000 - wallMillis <= SOON_SECONDS * 1000 && !isFrequent(job);
+            boolean isDue = job.hasNextRun()
+                    && next * 1000 - wallMillis <= JobTiming.SOON_SECONDS * 1000
+                    && !JobTiming.isFrequent(job);
             return (isDue || job.getRunRequested())
-                    && !isHeld(job)
+                    && !JobTiming.isHeld(job)
                     && pool.primary().isPresent()
                     && !troubles.containsKey(JobTrouble.OVERDUE)
                     && !troubles.containsKey(JobTrouble.NOT_RUN);
@@ -301,7 +287,7 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
                 job.setLastRun(Timestamp.newBuilder().setSeconds(due));
                 addRuns(history);
             }
-            String lastRun = "the run for " + ChangeText.time(due * 1000);
+            String lastRun = "the run for " + WallTimeText.of(due * 1000);
             checkTimes(record, lastRun);
             checkFailures(record, history, lastRun);
         }
@@ -343,7 +329,7 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
                 troubles.put(
                         JobTrouble.OVERDUE,
                         label + " is overdue since "
-                                + ChangeText.time(job.getNextRun().getSeconds() * 1000)
+                                + WallTimeText.of(job.getNextRun().getSeconds() * 1000)
                                 + (job.getResult() == JobResult.JOB_RESULT_RUNNING
                                         ? ", because " + lastRun + " has not ended"
                                         : ""));
@@ -377,7 +363,7 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
             } else if (isRecent(failedAt * 1000)) {
                 troubles.put(
                         JobTrouble.FAILED_RECENTLY,
-                        label + ": a run failed at " + ChangeText.time(failedAt * 1000)
+                        label + ": a run failed at " + WallTimeText.of(failedAt * 1000)
                                 + job.getRunsList().stream()
                                         .filter(run -> run.getResult() == JobResult.JOB_RESULT_FAILED)
                                         .findFirst()
@@ -409,7 +395,7 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
 
         private String tally(String kind, long count, long atMillis) {
             return label + " has " + count + " " + kind + (count == 1 ? " run" : " runs, the latest") + " noticed at "
-                    + ChangeText.time(atMillis);
+                    + WallTimeText.of(atMillis);
         }
     }
 }
