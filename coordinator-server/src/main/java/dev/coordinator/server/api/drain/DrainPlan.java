@@ -131,9 +131,8 @@ public final class DrainPlan {
     }
 
     private void addStep(DrainStep.Builder step) {
-        boolean fits = isDrain() && step.getKind() == DrainStepKind.DRAIN_STEP_KIND_SKIP
-                ? skipped++ < MAX_SKIPPED
-                : steps++ < MAX_STEPS;
+        boolean isSkip = isDrain() && step.getKind() == DrainStepKind.DRAIN_STEP_KIND_SKIP;
+        boolean fits = isSkip ? skipped++ < MAX_SKIPPED : steps++ < MAX_STEPS;
         if (fits) {
             response.addSteps(step);
         } else if (!response.getTruncated()) {
