@@ -94,24 +94,23 @@ public final class BudgetRules {
                 beyondKeptRoom(pool, bytes));
     }
 
-    private static long beyondKeptRoom(Pool pool, long bytes) {
-        return bytes - pool.countedSize().vacantBytes();
+    /** Cordons keep departed instances beside their replacements, so even kept room must end at the ceiling. */
+    private long beyondKeptRoom(Pool pool, long bytes) {
+        return ledger.takenBytes() <= budget().ceilingBytes()
+                ? bytes - pool.countedSize().vacantBytes()
+                : bytes;
     }
 
     /**
-     * Returns why the cluster has no room for an operation; empty if it has. Only the first cordon or eviction of an
-     * instance can be refused, because it keeps that instance beside its replacement.
+     * Returns why the cluster has no room for an operation; empty if it has. Only an eviction can be refused, because each
+     * adds an incarnation that the cluster must remember.
      */
     Optional<Refusal> refusalOfOperation(Pool pool, Operation operation) {
-        Optional<InstanceId> subject = Optional.empty();
-        if (operation instanceof Operation.Cordon cordon) {
-            subject = Optional.of(cordon.instance());
-        } else if (operation instanceof Operation.Evict evict) {
-            subject = Optional.of(evict.instance());
-        }
-        return subject.flatMap(pool::instance)
-                .filter(instance -> !instance.isSubjectOfDecision())
-                .flatMap(instance -> refusalOfDecision(StateSize.ofNewDecisionAbout(instance)));
+        return operation instanceof Operation.Evict evict
+                ? pool.instance(evict.instance())
+                        .filter(instance -> !instance.isEvicted())
+                        .flatMap(instance -> refusalOfDecision(StateSize.ofNewEviction(instance)))
+                : Optional.empty();
     }
 
     boolean hasRoomFor(Requester requester) {

@@ -4,7 +4,7 @@ package dev.coordinator.lease;
  * Size of a pool, as {@link StateSize} counts it. The first four parts add up to all of it.
  *
  * @param neededBytes what the cluster must not forget, apart from the decisions of operators
- * @param decisionBytes the decisions of operators, such as cordons and evictions, with the instances that they refer to
+ * @param decisionBytes the decisions of operators, such as cordons and evictions, with the departed instances that they keep
  * @param departedBytes its instances that {@linkplain Pool#mayForget may be forgotten}, and the pool itself if it has
  *     nothing else
  * @param pastBytes its history and dual claims, and what its other instances remember of earlier incarnations
@@ -37,8 +37,11 @@ record PoolSize(
                 oldestDeparture =
                         Math.min(oldestDeparture, instance.lastCheckIn().millis());
             } else {
-                // A decision counts its instance, which it keeps after a replacement has taken its room.
-                needed += instance.isLive() || !instance.isSubjectOfDecision() ? bytes : 0;
+                if (!instance.isLive() && instance.isSubjectOfDecision()) {
+                    decisions += bytes;
+                } else {
+                    needed += bytes;
+                }
                 decisions += StateSize.ofDecisionsAbout(instance);
                 past += instance.pastBytes();
             }

@@ -85,12 +85,9 @@ public final class StateSize {
         return INSTANCE + instance.id().value().length() + instance.reportedBytes();
     }
 
-    /** Its cordon and its eviction, with the instance itself, which these keep after it has departed. */
+    /** Its cordon and its eviction. */
     static long ofDecisionsAbout(Instance instance) {
-        if (!instance.isSubjectOfDecision()) {
-            return 0;
-        }
-        long bytes = of(instance);
+        long bytes = 0;
         if (instance.cordon().isPresent()) {
             bytes += RECORD + of(instance.cordon().get().requester());
         }
@@ -102,9 +99,11 @@ public final class StateSize {
         return bytes;
     }
 
-    /** What a first cordon or eviction adds, without its requester. */
-    static long ofNewDecisionAbout(Instance instance) {
-        return RECORD + of(instance);
+    /** What the cluster can no longer forget once this instance is evicted, without the requester. */
+    static long ofNewEviction(Instance instance) {
+        int incarnations =
+                1 + instance.incarnationHistory().superseded().size() - instance.possiblyEvictedIncarnations();
+        return (long) incarnations * REMEMBERED_ENTRY + (instance.lastEviction().isEmpty() ? RECORD + of(instance) : 0);
     }
 
     static long of(InstanceAttributes attributes) {

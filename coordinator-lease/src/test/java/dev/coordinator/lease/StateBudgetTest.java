@@ -122,7 +122,7 @@ final class StateBudgetTest {
     }
 
     @Test
-    void cordonsAndEvictionsHaveALimitOfTheirOwnAndLeaveTheReserveToReplacements() {
+    void evictionsHaveALimitOfTheirOwnAndLeaveTheReserveToReplacements() {
         setBudget(BUDGET);
         int pools = fill("shard", GREEDY);
         Operation evict = new Operation.Evict(new InstanceId("a"), Optional.empty());
@@ -132,15 +132,65 @@ final class StateBudgetTest {
         }
 
         assertThat(evicted).isBetween(pools / 4, pools / 2);
-        Rejected refusal =
-                (Rejected) request("shard-" + evicted, new Operation.Cordon(new InstanceId("a"), OptionalLong.empty()));
+        Rejected refusal = (Rejected) request("shard-" + evicted, evict);
         assertThat(refusal.violations().get(0).limit()).contains("for cordons and evictions", "budget of 400000");
-        operate("shard-" + evicted, new Operation.Pause(OptionalLong.empty()));
+        operate("shard-" + evicted, new Operation.Cordon(new InstanceId("a"), OptionalLong.empty()));
         for (int pool = 0; pool < evicted; pool++) {
             assertThat(role(apply(checkIn("shard-" + pool, "b", labelled(2_200), GREEDY))))
                     .isEqualTo(Role.PRIMARY);
         }
         assertThat(machine.usage().totalBytes()).isLessThanOrEqualTo(BUDGET * 5 / 4);
+    }
+
+    @Test
+    void repeatedEvictionsOfTheSameInstancesEndInARefusal() {
+        setBudget(BUDGET);
+        fill("shard", GREEDY);
+        int refusals = 0;
+
+        for (long process = 2; process < 200; process++) {
+            for (int pool = 0; pool < 20; pool++) {
+                Operation evict = new Operation.Evict(new InstanceId("a"), Optional.empty());
+                refusals += request("shard-" + pool, evict) instanceof Rejected ? 1 : 0;
+                assertThat(role(apply(restart("shard-" + pool, process)))).isEqualTo(Role.PRIMARY);
+            }
+        }
+
+        assertThat(refusals).isPositive();
+        assertThat(machine.usage().neededBytes()).isLessThanOrEqualTo(BUDGET * 11 / 10);
+    }
+
+    @Test
+    void allInstancesOfAFullClusterCanBeCordonedAndTheirReplacementsEndAtTheCeiling() {
+        setBudget(BUDGET);
+        int pools = fill("shard", GREEDY);
+        for (int pool = 0; pool < pools; pool++) {
+            operate("shard-" + pool, new Operation.Cordon(new InstanceId("a"), OptionalLong.empty()));
+        }
+        assertThat(machine.usage().neededBytes()).isLessThan(BUDGET);
+
+        int replaced = 0;
+        for (int pool = 0; pool < pools; pool++) {
+            leave("shard-" + pool, "a");
+            replaced += apply(checkIn("shard-" + pool, "b", LARGE, GREEDY)) instanceof Rejected ? 0 : 1;
+        }
+
+        assertThat(replaced).isBetween(pools / 3, pools / 2);
+        assertThat(machine.usage().totalBytes()).isLessThanOrEqualTo(BUDGET * 5 / 4);
+    }
+
+    private Command restart(String pool, long incarnation) {
+        return new Command.CheckIn(
+                new PoolName(pool),
+                new InstanceId("a"),
+                new IncarnationId(incarnation),
+                List.of(new IncarnationId(incarnation - 1)),
+                0,
+                1,
+                LARGE,
+                ReportedEpoch.NONE,
+                false,
+                true);
     }
 
     @Test
@@ -322,18 +372,7 @@ final class StateBudgetTest {
 
         for (long incarnation = 2; incarnation < 60; incarnation++) {
             for (int pool = 0; pool < pools; pool++) {
-                Command restart = new Command.CheckIn(
-                        new PoolName("shard-" + pool),
-                        new InstanceId("a"),
-                        new IncarnationId(incarnation),
-                        List.of(new IncarnationId(incarnation - 1)),
-                        0,
-                        1,
-                        LARGE,
-                        ReportedEpoch.NONE,
-                        false,
-                        true);
-                assertThat(role(apply(restart))).isEqualTo(Role.PRIMARY);
+                assertThat(role(apply(restart("shard-" + pool, incarnation)))).isEqualTo(Role.PRIMARY);
             }
         }
 
