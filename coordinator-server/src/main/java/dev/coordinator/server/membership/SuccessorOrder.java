@@ -32,7 +32,7 @@ final class SuccessorOrder {
 
     /** By rank, and then by name. */
     static Comparator<NodeInfo> of(Optional<SiteName> preferred) {
-        return of(preferred, (one, other) -> 0);
+        return of(preferred, Comparator.comparing(NodeInfo::node));
     }
 
     /** By rank, then by what the caller knows about the nodes, and then by name. */
