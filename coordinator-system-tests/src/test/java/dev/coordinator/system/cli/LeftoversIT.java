@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs every row of the {@linkplain Leftover#TABLE table} as a job of one {@code coordctl cron}, lets a fault happen, and
  * checks which processes are left.
  *
- * <p>By default it tries a few situations, and {@code -Dleftovers.all=true} tries all. {@code -Dupgrade.from=CHECKOUT} runs an
+ * <p>By default it tries a few situations, and {@code -Dleftovers.all=true} tries all. {@code -Dleftovers.release=CHECKOUT} runs an
  * earlier release instead, and fails for the rows in which that differs.
  */
 @Timeout(300)
@@ -40,7 +40,7 @@ final class LeftoversIT {
 
     private static final boolean TRIES_ALL = Boolean.getBoolean("leftovers.all");
     private static final Optional<Path> EARLIER_RELEASE =
-            Optional.ofNullable(System.getProperty("upgrade.from")).map(Path::of);
+            Optional.ofNullable(System.getProperty("leftovers.release")).map(Path::of);
     private static final Duration LEASE_TTL = Duration.ofSeconds(20);
     private static final String AS_NOBODY = "setpriv --reuid=65534 --regid=65534 --clear-groups";
     private static final Path PM2 =
