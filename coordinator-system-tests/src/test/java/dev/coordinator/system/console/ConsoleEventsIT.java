@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.TestNode;
+import java.net.ConnectException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -33,7 +34,8 @@ final class ConsoleEventsIT {
         node = ClusterSpec.nodes(1)
                 .withEnvironment(Map.of("COORDINATOR_NODE_SITE", "fra"))
                 .startOne(folder);
-        await().atMost(Browser.PATIENCE).until(node.rest()::isReady);
+        // The node opens its HTTP port after that of gRPC.
+        await().atMost(Browser.PATIENCE).ignoreException(ConnectException.class).until(node.rest()::isReady);
         hostDies();
         jobFailsOnce();
         jobEndsWithoutErrorOutput("export", "FAILED");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.cli.CliRunner;
 import dev.coordinator.system.faults.check.Event.CheckIn;
 import dev.coordinator.v1.ListenerCertificate;
+import dev.coordinator.v1.StatusResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,18 +98,24 @@ final class Procedures {
 
     private static AutoCloseable roll(Stage stage, Path release) throws InterruptedException {
         for (int node : stage.leaderFirst()) {
-            String version = stage.status(node).getVersion();
+            String version = versionOf(stage, node);
             stage.impair(List.of(node));
             assertThat(stage.nodes.process(node).stop())
                     .as("status of n%d", node)
                     .isEqualTo(Stage.STOPPED);
             Path before = stage.releases.set(node, release);
             stage.recover();
-            assertThat(stage.status(node).getVersion().equals(version))
+            assertThat(versionOf(stage, node).equals(version))
                     .as("whether n%d still has version %s", node, version)
                     .isEqualTo(before.equals(release));
         }
         return Fault.NOTHING;
+    }
+
+    /** Until the next release, a build has the version of the last one. So only its rules tell the two apart. */
+    private static String versionOf(Stage stage, int node) {
+        StatusResponse status = stage.status(node);
+        return status.getVersion() + " with rules up to " + status.getNewestRulesVersion();
     }
 
     static AutoCloseable finalizeUpgrade(Stage stage) {
