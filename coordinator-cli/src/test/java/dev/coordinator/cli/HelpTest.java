@@ -76,10 +76,11 @@ class HelpTest {
     void optionsOfACommandComeBeforeThoseOfAllCommands() {
         List<String> common = listedOptions("").toList();
 
-        commands().forEach(name -> assertThat(listedOptions(name).dropWhile(option -> !common.contains(option)))
-                .as("coordctl %s", name)
-                .isNotEmpty()
-                .isSubsetOf(common));
+        commands()
+                .forEach(name -> assertThat(listedOptions(name).dropWhile(option -> !common.contains(option)))
+                        .as("coordctl %s", name)
+                        .isNotEmpty()
+                        .isSubsetOf(common));
     }
 
     private Stream<String> listedOptions(String name) {
