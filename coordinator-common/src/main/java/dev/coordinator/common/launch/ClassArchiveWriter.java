@@ -1,6 +1,7 @@
 package dev.coordinator.common.launch;
 
 import com.sun.management.OperatingSystemMXBean;
+import dev.coordinator.common.io.ProcessUser;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,7 +61,7 @@ public final class ClassArchiveWriter {
     private static void writeAutomatically(String resource, Path archive) throws IOException, InterruptedException {
         dieFirstWithoutMemory();
         Path folder = archive.toAbsolutePath().resolveSibling("");
-        if (!FolderAccess.of(folder).isExclusive(FolderAccess.currentUser())) {
+        if (!FolderAccess.of(folder).isExclusive(ProcessUser.effectiveId())) {
             throw new IOException("other users can write " + folder);
         }
         try {

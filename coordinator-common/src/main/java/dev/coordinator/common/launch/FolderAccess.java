@@ -1,7 +1,6 @@
 package dev.coordinator.common.launch;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -15,16 +14,6 @@ record FolderAccess(int owner, int mode) {
     static FolderAccess of(Path folder) throws IOException {
         return new FolderAccess(
                 (Integer) Files.getAttribute(folder, "unix:uid"), (Integer) Files.getAttribute(folder, "unix:mode"));
-    }
-
-    /** The owner of {@code /proc/self} would be root if the program has capabilities. */
-    static int currentUser() throws IOException {
-        for (String line : Files.readAllLines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1)) {
-            if (line.startsWith("Uid:")) {
-                return Integer.parseUnsignedInt(line.split("\t", -1)[2]);
-            }
-        }
-        throw new IOException("/proc/self/status names no user");
     }
 
     /** Whether no other user can create a file in the folder. */

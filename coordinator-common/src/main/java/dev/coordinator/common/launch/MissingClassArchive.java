@@ -1,5 +1,6 @@
 package dev.coordinator.common.launch;
 
+import dev.coordinator.common.io.ProcessUser;
 import dev.coordinator.common.launch.ClassArchivePolicy.Surroundings;
 import dev.coordinator.time.Time;
 import java.io.File;
@@ -117,7 +118,7 @@ public final class MissingClassArchive {
 
     /** The folders above a named one don't count: the script checks the file that it has opened, not its path. */
     private boolean isSafe(Path folder) throws IOException {
-        int user = FolderAccess.currentUser();
+        int user = ProcessUser.effectiveId();
         if (policy != ClassArchivePolicy.NAMED_FOLDER) {
             for (Path above = folder.getParent(); above != null; above = above.getParent()) {
                 if (!FolderAccess.of(above).protectsFiles(user)) {

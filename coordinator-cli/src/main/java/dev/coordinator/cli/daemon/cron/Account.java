@@ -1,8 +1,8 @@
 package dev.coordinator.cli.daemon.cron;
 
 import com.google.common.base.Splitter;
-import dev.coordinator.cli.daemon.run.HostInfo;
 import dev.coordinator.cli.daemon.run.SystemTool;
+import dev.coordinator.common.io.ProcessUser;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +26,7 @@ record Account(String name, String uid, String gid, String home, boolean isOther
      */
     static Account find(String name, Time time) {
         try {
-            return parse(name, passwdLine(name, time), Integer.toUnsignedString(HostInfo.ownUserId()));
+            return parse(name, passwdLine(name, time), Integer.toUnsignedString(ProcessUser.effectiveId()));
         } catch (IOException e) {
             throw new IllegalArgumentException("the user '" + name + "' can't be looked up: " + e.getMessage(), e);
         }

@@ -4,9 +4,9 @@ import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.install.HostPlan.HostStep;
-import dev.coordinator.cli.daemon.run.HostInfo;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import dev.coordinator.cli.text.JsonObjectBuilder;
+import dev.coordinator.common.io.ProcessUser;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -44,7 +44,7 @@ final class PlanExecution {
 
     /** A dry run needs root too: it reads the secret files, and asks root's container engine. */
     void requireRootAndSystemd() throws IOException {
-        if (HostInfo.ownUserId() != (int) Files.getAttribute(context.root(), "unix:uid")) {
+        if (ProcessUser.effectiveId() != (int) Files.getAttribute(context.root(), "unix:uid")) {
             throw new UsageException("This command needs root. Run it with sudo.");
         }
         if (!Files.isDirectory(context.root().resolve("run/systemd/system"))) {

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.daemon.run;
 
 import com.google.common.hash.Hashing;
+import dev.coordinator.common.io.ProcessUser;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -124,7 +125,7 @@ final class GuardFile implements ProgramGuard.NativeGuard {
 
     /** Whoever can replace the guard runs code as the user of coordctl. In a sticky folder, such as /tmp, only the owner can. */
     private static void requirePrivate(Path path) throws IOException {
-        int self = HostInfo.ownUserId();
+        int self = ProcessUser.effectiveId();
         for (Path part = path; part != null; part = part.getParent()) {
             int owner = (int) Files.getAttribute(part, "unix:uid", LinkOption.NOFOLLOW_LINKS);
             int mode = (int) Files.getAttribute(part, "unix:mode", LinkOption.NOFOLLOW_LINKS);

@@ -1,10 +1,7 @@
 package dev.coordinator.cli.daemon.run;
 
-import com.google.common.base.Splitter;
 import dev.coordinator.cli.command.ExitStatus;
 import java.io.File;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -38,16 +35,6 @@ public final class HostInfo {
                     ExitStatus.FAILED,
                     "'coordctl run' needs " + String.join(", ", missing) + " on the PATH (packages bash, util-linux).");
         }
-    }
-
-    /** The effective user id, which is the second number of its line. */
-    public static int ownUserId() throws IOException {
-        return Files.readAllLines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1).stream()
-                .filter(line -> line.startsWith("Uid:"))
-                .map(line -> Integer.parseUnsignedInt(
-                        Splitter.on('\t').splitToList(line).get(2)))
-                .findFirst()
-                .orElseThrow(() -> new IOException("/proc/self/status shows no user id"));
     }
 
     /** Requires the program now, rather than when this instance becomes primary. */
