@@ -175,7 +175,11 @@ final class LeftoversIT {
                         || System.nanoTime() - start > LEASE_TTL.toNanos());
         Map<String, Outcome> inTime = outcomes(rows);
         if (EARLIER_RELEASE.isEmpty()) {
-            await("the end of the guards").until(() -> cluster.guards().isEmpty());
+            await("the end of the guards")
+                    .untilAsserted(() -> assertThat(cluster.guards())
+                            .map(LeftoversIT::describeWithDescendants)
+                            .as("guards that stay, after%n%s", Files.readString(folder.resolve("log")))
+                            .isEmpty());
         }
 
         assertThat(rows)
@@ -183,6 +187,12 @@ final class LeftoversIT {
                 .as("rows with the other outcome in %s", situation)
                 .isEmpty();
         assertThat(outcomes(rows)).isEqualTo(inTime);
+    }
+
+    private static List<String> describeWithDescendants(ProcessHandle guard) {
+        return Stream.concat(Stream.of(guard), guard.descendants())
+                .map(process -> process.pid() + " " + process.info())
+                .toList();
     }
 
     private Map<String, Outcome> outcomes(List<Leftover> rows) {

@@ -195,19 +195,33 @@ class RunIT {
 
     @Test
     void aDaemonThatStaysIsNamedUntilItEnds() throws Exception {
-        Process coordctl = cluster.startRun(pool, "a", List.of("--on-primary", "setsid -f sleep 600"));
+        // The hook ends when the daemon is a shell, and that becomes another program when the test says so.
+        Path idFile = cluster.file("daemon.pid");
+        String hook = """
+                setsid -f sh -c 'echo $$ >"$0"; for i in $(seq 1800); do [ -e "$0" ] || exec sleep 600; sleep 0.1; done' '%1$s'
+                for i in $(seq 1800); do [ -s '%1$s' ] && break; sleep 0.1; done""".formatted(idFile);
+        Process coordctl = cluster.startRun(pool, "a", List.of("--on-primary", hook));
         cluster.awaitProgram(pool, 0);
-        await("the finding")
-                .until(() -> cluster.run("pool", pool) == 0 && cluster.output().contains("(sleep)"));
-        String daemon = cluster.output().replaceFirst("(?s).*process (\\d+) \\(sleep\\).*", "$1");
+        String daemon = Files.readString(idFile).strip();
+        awaitFinding("process " + daemon + " (sh)");
         assertThat(cluster.output()).contains("--daemons=stop");
-        assertThat(cluster.file("run-a.log")).content().contains("process " + daemon + " (sleep)");
+        assertThat(cluster.file("run-a.log")).content().contains("process " + daemon + " (sh)");
+
+        Files.delete(idFile);
+        awaitFinding("process " + daemon + " (sleep)");
 
         ClusterFixture.signal("KILL", Long.parseLong(daemon));
 
         await("the end of the finding")
                 .until(() -> cluster.run("pool", pool) == 0 && !cluster.output().contains("(sleep)"));
         stop(coordctl, 3);
+    }
+
+    private void awaitFinding(String text) {
+        await("the finding").untilAsserted(() -> {
+            assertThat(cluster.run("pool", pool)).isZero();
+            assertThat(cluster.output()).contains(text);
+        });
     }
 
     @Test

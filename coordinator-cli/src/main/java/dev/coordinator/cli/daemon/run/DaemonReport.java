@@ -6,10 +6,11 @@ import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.v1.HostProblemKind;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Report of the daemons that a program has left outside its lease, for the log and as a finding. Safe for use by any thread. */
 final class DaemonReport {
@@ -28,12 +29,16 @@ final class DaemonReport {
             return new LeftDaemon(Long.parseLong(words.get(0)), Long.parseLong(words.get(1)), words.get(2));
         }
 
-        /** The end of a hidden process can't be seen. */
-        boolean mayLive() {
+        /**
+         * Returns the daemon with its present name; empty if it has ended. The guard often sees it before {@code exec}, when it
+         * still has the name of its starter. The end of a hidden process can't be seen.
+         */
+        Optional<LeftDaemon> current() {
             return id == 0
-                    || ProcessStat.of(id)
+                    ? Optional.of(this)
+                    : ProcessStat.of(id)
                             .filter(process -> process.started() == started && process.isAlive())
-                            .isPresent();
+                            .map(process -> new LeftDaemon(id, started, process.name()));
         }
 
         String describe() {
@@ -44,7 +49,7 @@ final class DaemonReport {
     private final Membership membership;
     private final Consumer<String> reporter;
     private final Consumer<String> alerts;
-    private final List<LeftDaemon> daemons = new ArrayList<>();
+    private List<LeftDaemon> daemons = List.of();
 
     DaemonReport(Membership membership, Consumer<String> reporter, Consumer<String> alerts) {
         this.membership = membership;
@@ -65,16 +70,21 @@ final class DaemonReport {
     }
 
     private synchronized void remember(LeftDaemon daemon) {
-        daemons.removeIf(earlier -> !earlier.mayLive() || earlier.equals(daemon));
-        if (daemons.size() < MAX_REMEMBERED) {
-            daemons.add(daemon);
-        }
-        publish();
+        update(Stream.concat(daemons.stream(), Stream.of(daemon)));
     }
 
-    /** Withdraws the finding about daemons that have ended. To be called periodically. */
+    /** Lets the finding follow daemons that have ended or changed their names. To be called periodically. */
     synchronized void refresh() {
-        if (daemons.removeIf(daemon -> !daemon.mayLive())) {
+        update(daemons.stream());
+    }
+
+    private void update(Stream<LeftDaemon> known) {
+        List<LeftDaemon> live = known.flatMap(daemon -> daemon.current().stream())
+                .distinct()
+                .limit(MAX_REMEMBERED)
+                .toList();
+        if (!live.equals(daemons)) {
+            daemons = live;
             publish();
         }
     }
