@@ -12,9 +12,10 @@ import java.util.function.Predicate;
 /**
  * Queue of connections that wait for their TLS handshake. Used by one thread.
  *
- * <p>The newest comes first. Clients give up after some seconds, so under overload a queue in order of arrival would
- * serve only clients that are about to leave, and never recover. Addresses with several connections take turns behind
- * the others, so that one address can't keep the others waiting.
+ * <p>The oldest comes first, which keeps the longest wait short. But clients give up after some seconds, so under overload
+ * that order would serve only clients that are about to leave, and never recover. So once a client has given up, new
+ * connections go to the front, until the queue is empty. Addresses with several connections take turns behind the
+ * others, so that one address can't keep the others waiting.
  */
 final class HandshakeQueue<T> {
 
@@ -23,6 +24,8 @@ final class HandshakeQueue<T> {
     private final Deque<Turn<T>> turns = new ArrayDeque<>();
     private final Map<String, Deque<T>> byAddress = new HashMap<>();
     private final Predicate<T> isGone;
+    private boolean isOverloaded;
+    private int size;
 
     /** @param isGone whether a connection was closed while it waited */
     HandshakeQueue(Predicate<T> isGone) {
@@ -30,15 +33,25 @@ final class HandshakeQueue<T> {
     }
 
     void add(String address, T connection) {
+        isOverloaded &= !isEmpty();
         Deque<T> waiting = byAddress.getOrDefault(address, new ArrayDeque<>(0));
         dropGone(waiting);
         // A client that has given up and tries again is new. Its earlier turn stays empty.
         if (waiting.isEmpty()) {
             waiting = new ArrayDeque<>(1);
             byAddress.put(address, waiting);
-            turns.addFirst(new Turn<>(address, waiting));
+            join(turns, new Turn<>(address, waiting));
         }
-        waiting.addFirst(connection);
+        join(waiting, connection);
+        size++;
+    }
+
+    private <E> void join(Deque<E> queue, E newcomer) {
+        if (isOverloaded) {
+            queue.addFirst(newcomer);
+        } else {
+            queue.addLast(newcomer);
+        }
     }
 
     /**
@@ -67,20 +80,29 @@ final class HandshakeQueue<T> {
         for (int i = refused.size() - 1; i >= 0; i--) {
             turns.addFirst(refused.get(i));
         }
+        size -= next == null ? 0 : 1;
         return Optional.ofNullable(next);
     }
 
     private void dropGone(Deque<T> waiting) {
         while (!waiting.isEmpty() && isGone.test(waiting.getFirst())) {
             waiting.removeFirst();
+            size--;
+            isOverloaded = true;
         }
     }
 
     /** Forgets closed connections. While newer ones keep arriving, {@link #poll} never reaches them. */
     void removeGone() {
-        byAddress.values().forEach(waiting -> waiting.removeIf(isGone));
+        byAddress.values().forEach(waiting -> isOverloaded |= waiting.removeIf(isGone));
         byAddress.values().removeIf(Deque::isEmpty);
         turns.removeIf(turn -> turn.waiting().isEmpty());
+        size = byAddress.values().stream().mapToInt(Deque::size).sum();
+    }
+
+    /** Includes closed connections that were not noticed yet. */
+    int size() {
+        return size;
     }
 
     boolean isEmpty() {

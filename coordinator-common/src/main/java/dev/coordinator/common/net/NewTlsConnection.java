@@ -47,6 +47,7 @@ final class NewTlsConnection extends ChannelDuplexHandler {
     private ByteBuf early = Unpooled.buffer(0);
 
     private Phase phase = Phase.SILENT;
+    private Runnable onHandshake = () -> {};
     private Runnable onEnd = () -> {};
 
     NewTlsConnection(
@@ -101,15 +102,19 @@ final class NewTlsConnection extends ChannelDuplexHandler {
                         || early.readableBytes() >= RECORD_HEADER_BYTES + early.getUnsignedShort(3));
     }
 
-    /** @param onEnd runs, on any thread, when the server has the connection or it is closed */
-    void begin(Runnable onEnd) {
+    /**
+     * @param onHandshake runs on this thread when the handshake is complete, and the connection starts to move
+     * @param onEnd runs, on any thread, when the server has the connection or it is closed
+     */
+    void begin(Runnable onHandshake, Runnable onEnd) {
+        this.onHandshake = onHandshake;
         this.onEnd = onEnd;
         // Not in channelInactive: a connection that closes while it moves has lost its handlers by then.
         var unused = channel.closeFuture().addListener(closed -> onEnd.run());
         phase = Phase.HANDSHAKING;
         SslHandler tls = context.newHandler(channel.alloc());
         tls.setHandshakeTimeoutMillis(0);
-        channel.pipeline().addLast(tls, new BehindTls(tls));
+        channel.pipeline().addLast(tls, new EmptyFlushFilter(), new BehindTls(tls));
         channel.pipeline().fireChannelRead(takeEarly()).fireChannelReadComplete();
     }
 
@@ -129,6 +134,7 @@ final class NewTlsConnection extends ChannelDuplexHandler {
 
     private void move() {
         phase = Phase.MOVING;
+        onHandshake.run();
         deadline.cancel(false);
         channel.config().setAutoRead(false);
         // The extra turn lets the tasks end that the old thread has queued for this connection.

@@ -10,6 +10,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Order in which waiting connections get their handshake. */
 final class HandshakeQueueTest {
@@ -18,49 +20,82 @@ final class HandshakeQueueTest {
     private final HandshakeQueue<String> queue = new HandshakeQueue<>(gone::contains);
 
     @Test
-    void newestComesFirstAndClosedOnesAreSkipped() {
+    void oldestComesFirstAndClosedOnesAreSkipped() {
         Stream.of("a", "b", "c").forEach(name -> queue.add(name, name));
         gone.add("b");
 
-        assertThat(drain()).containsExactly("c", "a");
+        assertThat(drain()).containsExactly("a", "c");
+    }
+
+    @Test
+    void newestComesFirstOnceAClientHasGivenUpUntilTheQueueIsEmpty() {
+        Stream.of("a", "b", "c").forEach(name -> queue.add(name, name));
+        gone.add("a");
+        assertThat(queue.poll(address -> true)).contains("b");
+
+        Stream.of("d", "e").forEach(name -> queue.add(name, name));
+        assertThat(drain()).containsExactly("e", "d", "c");
+
+        Stream.of("f", "g").forEach(name -> queue.add(name, name));
+        assertThat(drain()).containsExactly("f", "g");
     }
 
     @Test
     void addressWithManyConnectionsTakesTurns() {
-        queue.add("single", "s");
         Stream.of("f1", "f2", "f3").forEach(name -> queue.add("flood", name));
+        queue.add("single", "s");
 
-        assertThat(drain()).containsExactly("f3", "s", "f2", "f1");
+        assertThat(drain()).containsExactly("f1", "s", "f2", "f3");
     }
 
     @Test
     void addressAtItsLimitKeepsItsPlaceAndLetsOthersPass() {
         Stream.of("a", "b", "c").forEach(name -> queue.add(name, name));
 
-        assertThat(queue.poll("a"::equals)).contains("a");
-        assertThat(queue.poll("a"::equals)).isEmpty();
-        assertThat(drain()).containsExactly("c", "b");
+        assertThat(queue.poll("c"::equals)).contains("c");
+        assertThat(queue.poll("c"::equals)).isEmpty();
+        assertThat(drain()).containsExactly("a", "b");
     }
 
     @Test
     void clientThatTriesAgainIsNew() {
-        queue.add("a", "a1");
         queue.add("b", "b1");
+        queue.add("a", "a1");
         gone.add("a1");
         queue.add("a", "a2");
 
         assertThat(drain()).containsExactly("a2", "b1");
     }
 
-    /** Three times as many arrive as are served, and each gives up after 50 turns. */
-    @Test
-    void underOverloadThoseServedHaveHardlyWaited() {
+    /** One arrives in each turn, and gives up after 50. A cold node serves none for 40 turns, and then two in each. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBacklogThatCanBeServedInTimeLosesNoClient(boolean shareAnAddress) {
+        List<String> served = new ArrayList<>();
+        for (int turn = 0; turn < 200; turn++) {
+            queue.add(shareAnAddress ? "proxy" : "host" + turn, "client" + turn);
+            gone.add("client" + (turn - 50));
+            for (int i = 0; turn >= 40 && i < 2; i++) {
+                queue.poll(address -> true).ifPresent(served::add);
+            }
+        }
+
+        assertThat(served).hasSize(200);
+    }
+
+    /** Three times as many arrive as are served, and each gives up after 50 turns. The first does so in turn 74. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void underOverloadThoseServedHaveHardlyWaited(boolean shareAnAddress) {
         for (int turn = 0; turn < 1_000; turn++) {
             for (int i = 0; i < 3; i++) {
-                queue.add(turn + "/" + i, turn + "/" + i);
+                queue.add(shareAnAddress ? "proxy" : turn + "/" + i, turn + "/" + i);
                 gone.add((turn - 50) + "/" + i);
             }
-            assertThat(queue.poll(address -> true).orElseThrow()).startsWith(turn + "/");
+            String served = queue.poll(address -> true).orElseThrow();
+            if (turn > 74) {
+                assertThat(served).startsWith(turn + "/");
+            }
         }
     }
 
@@ -83,8 +118,10 @@ final class HandshakeQueueTest {
                             queue.poll(address -> true).map(open::remove).orElse(open.isEmpty());
                     assertThat(isRight).as("seed %d", seed).isTrue();
                 }
+                assertThat(queue.size()).as("seed %d", seed).isGreaterThanOrEqualTo(open.size());
             }
             assertThat(drain()).as("seed %d", seed).containsExactlyInAnyOrderElementsOf(open);
+            assertThat(queue.size()).as("seed %d", seed).isZero();
         }
     }
 

@@ -2,6 +2,7 @@ package dev.coordinator.server.tls;
 
 import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.common.net.EventLoops;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -61,6 +63,7 @@ final class TlsHandshakesTest {
     private final TestAuthority authority = new TestAuthority("An authority");
     private ListenerTls tls;
     private SSLContext client;
+    private Channel listener;
     private int port;
 
     @BeforeEach
@@ -69,7 +72,7 @@ final class TlsHandshakesTest {
         authority.node("n1").writeTo(folder, "n1");
         tls = ListenerTls.open(ListenerTlsTest.sources(folder), time);
         client = newClient();
-        Channel listener = new ServerBootstrap()
+        listener = new ServerBootstrap()
                 .group(handshakes.group(), loops.group())
                 .channelFactory(loops.tcpServerChannels())
                 .handler(handshakes.acceptor(tls.serverContext(List.of("http/1.1")), (connection, handler) -> {
@@ -152,6 +155,59 @@ final class TlsHandshakesTest {
         assertThat(welcomed).hasSize(200);
     }
 
+    /** What stays in the kernel's queue is served oldest first, even under overload. */
+    @Test
+    void allWaitingConnectionsAreAcceptedInOneTurn() throws Exception {
+        CompletableFuture<Integer> inFirstTurn = new CompletableFuture<>();
+        listener.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
+            private int accepted;
+
+            @Override
+            public void channelRead(ChannelHandlerContext ctx, Object connection) {
+                accepted++;
+                ctx.fireChannelRead(connection);
+            }
+
+            @Override
+            public void channelReadComplete(ChannelHandlerContext ctx) {
+                inFirstTurn.complete(accepted);
+                ctx.fireChannelReadComplete();
+            }
+        });
+
+        var unused = handshakes.group().submit(() -> {
+            for (int i = 0; i < 30; i++) {
+                sockets.add(new Socket(InetAddress.getLoopbackAddress(), port));
+            }
+            return sockets;
+        });
+
+        assertThat(inFirstTurn.get()).isEqualTo(30);
+    }
+
+    @Test
+    @FullTier("waits for a timer of Netty's event loop")
+    void noHandshakeBeginsWhileEightConnectionsWaitForTheServer() throws Exception {
+        CompletableFuture<Boolean> mayContinue = new CompletableFuture<>();
+        loops.group().forEach(loop -> loop.execute(mayContinue::join));
+        long began = System.nanoTime();
+        try {
+            for (int i = 0; i < 9; i++) {
+                SSLSocket socket =
+                        (SSLSocket) client.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port);
+                sockets.add(socket);
+                socket.startHandshake();
+                await("the end of the handshake").until(() -> welcomed.size() == sockets.size());
+            }
+        } finally {
+            mayContinue.complete(true);
+        }
+
+        assertThat(Duration.ofNanos(System.nanoTime() - began))
+                .as("the ninth begins when the first no longer counts")
+                .isGreaterThanOrEqualTo(Duration.ofSeconds(3));
+    }
+
     @Test
     @FullTier("waits for a timer of Netty's event loop")
     void clientsThatNeverFinishDoNotBlockOthers() throws Exception {
@@ -189,10 +245,14 @@ final class TlsHandshakesTest {
             loop.submit(() -> {}).sync();
         }
         // Counts turns of the thread instead of time, because handshakes also stop counting after some seconds.
-        for (int turn = 0; turn < 1_000 && handshakes.isCrowded(); turn++) {
-            handshakes.group().schedule(() -> {}, 1, TimeUnit.MILLISECONDS).sync();
+        boolean isCrowded = true;
+        for (int turn = 0; turn < 1_000 && isCrowded; turn++) {
+            isCrowded = handshakes
+                    .group()
+                    .schedule(handshakes::isCrowded, 1, TimeUnit.MILLISECONDS)
+                    .get();
         }
-        assertThat(handshakes.isCrowded()).isFalse();
+        assertThat(isCrowded).isFalse();
     }
 
     /** A resumed session presents no certificate, so it must not outlive that of the client by much. */
