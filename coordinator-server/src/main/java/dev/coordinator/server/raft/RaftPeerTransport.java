@@ -280,7 +280,8 @@ final class RaftPeerTransport implements PeerTransport {
         executor.shutdown();
     }
 
-    private record ReplyCallback(PeerCallback reply, Consumer<PeerRpcResponse> onRejection, Executor executor)
+    /** @param pool runs what may block; {@code onRejection} may */
+    private record ReplyCallback(PeerCallback reply, Consumer<PeerRpcResponse> onRejection, Executor pool)
             implements InvokeCallback {
 
         @Override
@@ -291,17 +292,18 @@ final class RaftPeerTransport implements PeerTransport {
             }
             switch (received.kind()) {
                 case HANDLED -> reply.responded(received.body());
-                case REJECTED -> {
-                    onRejection.accept(received);
-                    reply.notSent();
-                }
+                case REJECTED ->
+                    pool.execute(() -> {
+                        onRejection.accept(received);
+                        reply.notSent();
+                    });
                 case FAILED -> reply.outcomeUnknown();
             }
         }
 
         @Override
         public Executor executor() {
-            return executor;
+            return reply.onlyHandsOver() ? Runnable::run : pool;
         }
     }
 

@@ -63,14 +63,15 @@ final class ForwardedBatch implements PeerTransport.PeerCallback {
 
     @Override
     public void responded(byte[] response) {
-        ForwardResponse forwardResponse;
+        callbackExecutor.execute(() -> complete(decode(response)));
+    }
+
+    private static ForwardResponse decode(byte[] response) {
         try {
-            forwardResponse = ForwardResponseCodec.decode(response);
+            return ForwardResponseCodec.decode(response);
         } catch (DecodingException e) {
-            forwardResponse = new ForwardResponse.Unknown();
+            return new ForwardResponse.Unknown();
         }
-        ForwardResponse decoded = forwardResponse;
-        callbackExecutor.execute(() -> complete(decoded));
     }
 
     @Override
@@ -81,6 +82,11 @@ final class ForwardedBatch implements PeerTransport.PeerCallback {
     @Override
     public void outcomeUnknown() {
         callbackExecutor.execute(() -> fail(CommandFailure.OUTCOME_UNKNOWN));
+    }
+
+    @Override
+    public boolean onlyHandsOver() {
+        return true;
     }
 
     private void complete(ForwardResponse forwardResponse) {

@@ -51,6 +51,11 @@ public interface PeerTransport {
 
         /** The request may or may not have arrived. */
         void outcomeUnknown();
+
+        /** Whether the other methods only pass their work to another thread. Then any thread may call them. */
+        default boolean onlyHandsOver() {
+            return false;
+        }
     }
 
     /** Handler of requests from other nodes. */

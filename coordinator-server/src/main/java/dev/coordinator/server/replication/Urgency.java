@@ -39,15 +39,16 @@ public record Urgency(Duration period, Optional<PoolName> pool) {
      * @param timeout zero: the client hasn't stated it, and is only known to accept {@link #SOON}
      */
     public Urgency withinTimeout(Duration timeout) {
-        Duration accepted = timeout.isZero() ? SOON.longestWait() : timeout.dividedBy(2);
-        if (longestWait().compareTo(accepted) <= 0) {
+        long acceptedNanos = timeout.isZero() ? SOON.longestWaitNanos() : timeout.toNanos() / 2;
+        if (longestWaitNanos() <= acceptedNanos) {
             return this;
         }
-        return SOON.longestWait().compareTo(accepted) <= 0 ? SOON : NOW;
+        return SOON.longestWaitNanos() <= acceptedNanos ? SOON : NOW;
     }
 
-    private Duration longestWait() {
-        return isNow() ? Duration.ZERO : period.plus(SOON.period());
+    /** In nanoseconds, because {@link Duration} divides with {@code BigDecimal}, which is slow for each check-in. */
+    private long longestWaitNanos() {
+        return isNow() ? 0 : period.toNanos() + SOON.period().toNanos();
     }
 
     /** Whether the command must not wait. */
