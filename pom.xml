@@ -118,16 +118,17 @@
          on the same processors as the nodes, where the optimizing compiler would occupy one of them. -->
     <run>none</run>
     <long.skip>true</long.skip>
-    <long.names>applications|benchmarks|console|crash|faults|figures|footprint|full-cluster|fuzz|hostile|jobs|leader-loss|liveness|membership|model|mutants|peers|revocation|scale|screenshots|site|site-layouts|soak|storm|upgrade</long.names>
+    <long.names>applications|benchmarks|console|crash|faults|figures|footprint|full-cluster|fuzz|grant|hostile|jobs|leader-loss|liveness|membership|model|mutants|peers|revocation|scale|screenshots|site|site-layouts|soak|storm|upgrade</long.names>
     <long.applications>${test.jit}</long.applications>
     <long.benchmarks>-XX:+UseParallelGC</long.benchmarks>
     <long.console>${test.jit}</long.console>
     <long.crash>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</long.crash>
     <long.faults>${test.jit}</long.faults>
     <long.figures>-XX:TieredStopAtLevel=1</long.figures>
-    <long.footprint>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms2g -Xmx2g</long.footprint>
+    <long.footprint>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms4g -Xmx4g</long.footprint>
     <long.full-cluster>-XX:TieredStopAtLevel=1 -Xmx2g</long.full-cluster>
     <long.fuzz>-XX:+UseParallelGC</long.fuzz>
+    <long.grant>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</long.grant>
     <long.hostile>-XX:TieredStopAtLevel=1</long.hostile>
     <long.jobs>${test.jit} -Djobs.faults=200 -Dcron.faults=100</long.jobs>
     <long.leader-loss>${test.jit}</long.leader-loss>
@@ -1105,6 +1106,7 @@
     <profile><id>figures</id><properties><run>figures</run><long.skip>false</long.skip></properties></profile>
     <profile><id>full-cluster</id><properties><run>full-cluster</run><long.skip>false</long.skip></properties></profile>
     <profile><id>fuzz</id><properties><run>fuzz</run><long.skip>false</long.skip></properties></profile>
+    <profile><id>grant</id><properties><run>grant</run><long.skip>false</long.skip></properties></profile>
     <profile><id>hostile</id><properties><run>hostile</run><long.skip>false</long.skip></properties></profile>
     <profile><id>jobs</id><properties><run>jobs</run><long.skip>false</long.skip></properties></profile>
     <profile><id>membership</id><properties><run>membership</run><long.skip>false</long.skip></properties></profile>

@@ -89,14 +89,13 @@ final class AwaitedWrites implements AutoCloseable {
 
     /** Measures one grant, one write and one handover, in a pool that only this round uses. */
     void usePool(int round, Latencies latencies) throws InterruptedException {
-        String pool = "awaited-" + round;
+        String pool = poolOf(round);
         Session first = sessions.get(round % 3);
         Session second = sessions.get((round + 1 + round / 3 % 2) % 3);
 
         long began = afterPause();
-        CheckInResponse granted = first.checkIn(checkIn(pool, "a", 1));
+        CheckInResponse granted = obtainGrant(round);
         latencies.grants().recordResponse(System.nanoTime() - began);
-        assertThat(granted.getRole()).isEqualTo(Role.ROLE_PRIMARY);
 
         began = afterPause();
         CheckInResponse written = first.checkIn(checkIn(pool, "a", 2)
@@ -119,8 +118,19 @@ final class AwaitedWrites implements AutoCloseable {
         second.await(SessionResponse.MessageCase.LEAVE);
     }
 
+    /** Lets the first instance of the round's pool check in, at node {@code round % 3}. */
+    CheckInResponse obtainGrant(int round) throws InterruptedException {
+        CheckInResponse granted = sessions.get(round % 3).checkIn(checkIn(poolOf(round), "a", 1));
+        assertThat(granted.getRole()).isEqualTo(Role.ROLE_PRIMARY);
+        return granted;
+    }
+
+    private static String poolOf(int round) {
+        return "awaited-" + round;
+    }
+
     /** Paces the requests, so that none waits for what the previous one has caused. Returns the time. */
-    private static long afterPause() throws InterruptedException {
+    static long afterPause() throws InterruptedException {
         Time.system().sleep(PAUSE);
         return System.nanoTime();
     }

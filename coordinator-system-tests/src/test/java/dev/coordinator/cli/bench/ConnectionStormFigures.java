@@ -34,6 +34,7 @@ final class ConnectionStormFigures {
     private static final int STORM = Integer.getInteger("storm.connecting", 1_024);
 
     private static final int CONNECTED = 300;
+    private static final int WARM_UP_INSTANCES = 1_500;
 
     @TempDir
     Path folder;
@@ -41,8 +42,27 @@ final class ConnectionStormFigures {
     /** No instance waits for another one, so the nodes alone decide whether a check-in times out. */
     @Test
     void allStartWithinHalfAMinuteAfterTheNodes() throws Exception {
+        warmUpThisProcess(folder);
         for (int run = 0; run < STARTS; run++) {
             connectWithinHalfAMinute("STORM", ComparedClusters.startOwn(folder));
+        }
+    }
+
+    /** Lets Java compile the load generator with nodes of its own. Otherwise the first measured nodes would pay for that. */
+    static void warmUpThisProcess(Path folder) throws Exception {
+        NodeCluster nodes = ComparedClusters.startOwn(folder);
+        try (Site site = new Site(
+                Time.system(),
+                "warm-up-",
+                WARM_UP_INSTANCES,
+                3,
+                sessions(nodes),
+                Duration.ZERO,
+                AS_ASKED,
+                ConnectTurns.USUAL)) {
+            site.run(PATIENCE, totals -> totals.served() == WARM_UP_INSTANCES, part -> {});
+        } finally {
+            nodes.stop();
         }
     }
 

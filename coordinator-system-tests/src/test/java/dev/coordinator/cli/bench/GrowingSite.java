@@ -3,12 +3,15 @@ package dev.coordinator.cli.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.bench.SiteTally.SiteTotals;
+import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
+import javax.net.ssl.SSLException;
 import org.awaitility.Awaitility;
 
 /** The nodes of one cluster, and instances that are added in steps. */
@@ -16,6 +19,11 @@ final class GrowingSite implements AutoCloseable {
 
     /** Time over which the instances of one step start. */
     static final Duration RAMP = Duration.ofSeconds(30);
+
+    /** After the ramp. Some work begins only when the first leases are older than their TTL, which is 120 s. */
+    static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("site.warm-up", 95));
+
+    static final Duration MEASURED = Duration.ofSeconds(Integer.getInteger("site.measured", 30));
 
     static final Duration PATIENCE = Duration.ofSeconds(100);
 
@@ -30,6 +38,33 @@ final class GrowingSite implements AutoCloseable {
     GrowingSite(List<ProcessHandle> nodes, SiteInstance.Connector connector) {
         this.nodes = nodes;
         this.connector = connector;
+    }
+
+    static GrowingSite of(NodeCluster nodes) throws SSLException {
+        SiteConnections connections =
+                ComparedClusters.siteConnections(List.of(nodes.endpoints()), ComparedClusters.credentials(nodes.tls()));
+        return new GrowingSite(
+                IntStream.range(0, 3)
+                        .mapToObj(node -> nodes.process(node).handle())
+                        .toList(),
+                connections::session);
+    }
+
+    /** Measures the CPU time of both sites during the same {@link #MEASURED} time, and then their memory. */
+    static void compareFootprints(ComparisonTable table, int instances, GrowingSite other, GrowingSite own)
+            throws IOException, InterruptedException {
+        Duration otherBefore = other.cpuTime();
+        Duration ownBefore = own.cpuTime();
+        Time.system().sleep(MEASURED);
+        table.add(
+                instances + " instances, CPU in % of a core",
+                percent(other.cpuTime().minus(otherBefore)),
+                percent(own.cpuTime().minus(ownBefore)));
+        table.add(instances + " instances, MiB per node", other.residentMibPerNode(), own.residentMibPerNode());
+    }
+
+    private static double percent(Duration cpuTime) {
+        return 100.0 * cpuTime.toMillis() / MEASURED.toMillis();
     }
 
     /** Starts further instances, in pools of their own. */

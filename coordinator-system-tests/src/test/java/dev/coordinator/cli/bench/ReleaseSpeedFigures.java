@@ -4,6 +4,7 @@ import dev.coordinator.cli.bench.AwaitedWrites.Latencies;
 import dev.coordinator.cli.bench.CheckInClient.SessionCheckInClient;
 import dev.coordinator.system.harness.InstalledRelease;
 import dev.coordinator.system.harness.NodeCluster;
+import dev.coordinator.time.Time;
 import io.grpc.ChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -19,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Benchmark of what a smaller footprint could cost: peak throughput, the time of a handover, and many connections at
- * once. This release and an earlier one take turns, both installed, with mutual TLS and default settings. Asserts no time.
+ * Benchmark of what a smaller footprint could cost: CPU time under the load of a site, peak throughput, the time of a
+ * handover, and many connections at once. This release and an earlier one take turns, both installed, with mutual TLS and default settings. Asserts no time.
  *
  * <p>{@code docs/operate/sizing.md} says how it is run: {@code -Plong -Drun=footprint}
  */
@@ -28,6 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReleaseSpeedFigures {
 
     private static final int RUNS = Integer.getInteger("footprint.runs", 3);
+
+    private static final int STORMS = Integer.getInteger("footprint.storms", 7);
+    private static final List<Integer> SITE_SIZES = List.of(300, 7_500);
 
     private static final int HANDOVERS = 300;
     private static final int WARM_UP_HANDOVERS = 100;
@@ -59,6 +63,24 @@ final class ReleaseSpeedFigures {
         NodeCluster nodes = ComparedClusters.startOwn(release.root(), folder);
         started.add(nodes);
         return nodes;
+    }
+
+    /** Both clusters run at the same time, so that a change in the machine's speed affects both. */
+    @Test
+    void steadyLoad() throws Exception {
+        try (GrowingSite earlier = GrowingSite.of(start(releases.earlier()));
+                GrowingSite present = GrowingSite.of(start(releases.present()))) {
+            for (int instances : SITE_SIZES) {
+                earlier.growTo(instances);
+                present.growTo(instances);
+                Time.system().sleep(GrowingSite.RAMP.plus(GrowingSite.WARM_UP));
+                for (int run = 0; run < RUNS; run++) {
+                    GrowingSite.compareFootprints(TABLE, instances, earlier, present);
+                }
+                earlier.assertServed();
+                present.assertServed();
+            }
+        }
     }
 
     @Test
@@ -119,7 +141,8 @@ final class ReleaseSpeedFigures {
     /** Each line of output has the number of failed attempts. */
     @Test
     void thousandsConnectWithinHalfAMinute() throws Exception {
-        for (int run = 0; run < RUNS; run++) {
+        ConnectionStormFigures.warmUpThisProcess(folder);
+        for (int run = 0; run < STORMS; run++) {
             LatencyRecorder earlier =
                     ConnectionStormFigures.connectWithinHalfAMinute("SPEED earlier", start(releases.earlier()));
             LatencyRecorder present =

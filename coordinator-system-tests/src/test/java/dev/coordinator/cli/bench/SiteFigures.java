@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,11 +32,7 @@ final class SiteFigures {
             .sorted()
             .toList();
 
-    /** After the ramp. Some work begins only when the first leases are older than their TTL, which is 120 s. */
-    private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("site.warm-up", 95));
-
     private static final Duration IDLE_WARM_UP = Duration.ofSeconds(60);
-    private static final Duration MEASURED = Duration.ofSeconds(Integer.getInteger("site.measured", 30));
     private static final int SIZE_FOR_AWAITED_WRITES = 3_000;
 
     @TempDir
@@ -49,12 +44,12 @@ final class SiteFigures {
     void steadyLoadAndTheDeathOfAFollower() throws Exception {
         for (int run = 0; run < RUNS; run++) {
             try (ComparedClusters clusters = new ComparedClusters(folder);
-                    GrowingSite own = ownSite(clusters);
+                    GrowingSite own = GrowingSite.of(clusters.own());
                     GrowingSite etcd = etcdSite(clusters)) {
                 for (int instances : SIZES) {
                     own.growTo(instances);
                     etcd.growTo(instances);
-                    Time.system().sleep(instances == 0 ? IDLE_WARM_UP : GrowingSite.RAMP.plus(WARM_UP));
+                    Time.system().sleep(instances == 0 ? IDLE_WARM_UP : GrowingSite.RAMP.plus(GrowingSite.WARM_UP));
                     measureSteadyLoad(instances, etcd, own);
                     if (instances == SIZE_FOR_AWAITED_WRITES) {
                         measureAwaitedWrites(clusters);
@@ -64,14 +59,6 @@ final class SiteFigures {
             }
         }
         table.printMedians();
-    }
-
-    private static GrowingSite ownSite(ComparedClusters clusters) {
-        return new GrowingSite(
-                IntStream.range(0, 3)
-                        .mapToObj(node -> clusters.own().process(node).handle())
-                        .toList(),
-                ComparedClusters.siteConnections(List.of(clusters.own().endpoints()), clusters.credentials())::session);
     }
 
     private static GrowingSite etcdSite(ComparedClusters clusters) {
@@ -87,14 +74,7 @@ final class SiteFigures {
         System.out.printf(
                 "SITE %d instances, failed check-ins while they started: etcd %s, Coordinator %s%n",
                 instances, etcd.endPhase().failures(), own.endPhase().failures());
-        Duration etcdBefore = etcd.cpuTime();
-        Duration ownBefore = own.cpuTime();
-        Time.system().sleep(MEASURED);
-        table.add(
-                instances + " instances, CPU in % of a core",
-                percent(etcd.cpuTime().minus(etcdBefore)),
-                percent(own.cpuTime().minus(ownBefore)));
-        table.add(instances + " instances, MiB per node", etcd.residentMibPerNode(), own.residentMibPerNode());
+        GrowingSite.compareFootprints(table, instances, etcd, own);
         if (instances > 0) {
             table.add(
                     instances + " instances, p99 of a renewal on time in ms",
@@ -108,7 +88,7 @@ final class SiteFigures {
         LatencyRecorder steady = site.endPhase();
         site.assertServed();
         assertThat(steady.failures()).isEmpty();
-        assertThat(steady.responses() * 30.0 / MEASURED.toSeconds() / instances)
+        assertThat(steady.responses() * 30.0 / GrowingSite.MEASURED.toSeconds() / instances)
                 .as("renewals per interval")
                 .isBetween(0.8, 1.2);
         return steady;
@@ -144,10 +124,6 @@ final class SiteFigures {
                 ownRecovery.toMillis() / 1e3);
         own.assertServed();
         etcd.assertServed();
-    }
-
-    private static double percent(Duration cpuTime) {
-        return 100.0 * cpuTime.toMillis() / MEASURED.toMillis();
     }
 
     private static double millis(LatencyRecorder latencies, int percentile) {
