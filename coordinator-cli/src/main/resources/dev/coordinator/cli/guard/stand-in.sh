@@ -151,9 +151,22 @@ report_exit() {
   ((!is_stopping || stop_signal == 15)) || signal_work TERM
 }
 
+# A zombie counts too: after a timeout of `read`, bash 5.2 may keep SIGCHLD blocked, and then reaps no child until `wait`.
+has_exited() { # PROCESS
+  local id=$1 stat=''
+  IFS= read -r -d '' stat <"/proc/$id/stat"
+  # shellcheck disable=SC2086 # State, parent, group, session and further numbers.
+  set -- ${stat##*) }
+  if (($# < 20)); then
+    ! kill -0 "$id" && [[ ! -e /proc/$id ]]
+  else
+    [[ $1 == [ZX] ]] && ((${18} <= 1))
+  fi
+}
+
 # Sets `status` if the first process has exited.
 check_first_process() {
-  [[ -z $status ]] && ! kill -0 "$first" && [[ ! -e /proc/$first ]] || return 0
+  [[ -z $status ]] && has_exited "$first" || return 0
   wait "$first"
   status=$? next_look=0
   [[ $declaration != keep ]] || ((is_stopping)) || sessions=()
