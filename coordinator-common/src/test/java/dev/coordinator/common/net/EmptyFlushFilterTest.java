@@ -34,7 +34,7 @@ final class EmptyFlushFilterTest {
     @Test
     void whatIsWrittenDuringAFlushIsFlushedToo() {
         var unused = channel.write("first").addListener(sent -> {
-            var alsoUnused = channel.writeAndFlush("second");
+            var unusedToo = channel.writeAndFlush("second");
         });
         channel.flush();
 

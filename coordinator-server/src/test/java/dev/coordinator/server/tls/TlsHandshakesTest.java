@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -175,13 +176,14 @@ final class TlsHandshakesTest {
             }
         });
 
-        var unused = handshakes.group().submit(() -> {
+        Future<?> connecting = handshakes.group().submit(() -> {
             for (int i = 0; i < 30; i++) {
                 sockets.add(new Socket(InetAddress.getLoopbackAddress(), port));
             }
             return sockets;
         });
 
+        connecting.get();
         assertThat(inFirstTurn.get()).isEqualTo(30);
     }
 

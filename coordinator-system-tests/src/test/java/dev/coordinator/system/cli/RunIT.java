@@ -205,7 +205,10 @@ class RunIT {
         String daemon = Files.readString(idFile).strip();
         awaitFinding("process " + daemon + " (sh)");
         assertThat(cluster.output()).contains("--daemons=stop");
-        assertThat(cluster.file("run-a.log")).content().contains("process " + daemon + " (sh)");
+        assertThat(cluster.file("run-a.log"))
+                .as("the log, with the name under which the guard has first seen it")
+                .content()
+                .containsPattern("process " + daemon + " \\((setsid|sh)\\)");
 
         Files.delete(idFile);
         awaitFinding("process " + daemon + " (sleep)");

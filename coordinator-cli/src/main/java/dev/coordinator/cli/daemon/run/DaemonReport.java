@@ -6,6 +6,7 @@ import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.v1.HostProblemKind;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -38,7 +39,12 @@ final class DaemonReport {
                     ? Optional.of(this)
                     : ProcessStat.of(id)
                             .filter(process -> process.started() == started && process.isAlive())
-                            .map(process -> new LeftDaemon(id, started, process.name()));
+                            .map(process -> new LeftDaemon(id, started, asUtf8(process.name())));
+        }
+
+        /** {@link ProcessStat} has one character for each byte. */
+        private static String asUtf8(String name) {
+            return new String(name.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
         }
 
         String describe() {
