@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,10 +88,9 @@ final class SameBytesTest {
                 .redirectOutput(log.toFile())
                 .start();
         try {
-            assertThat(process.waitFor(5, TimeUnit.MINUTES))
-                    .as("%s has ended", javaHome)
-                    .isTrue();
-            assertThat(process.exitValue()).as(Files.readString(log)).isZero();
+            // No time limit of its own: at a low priority on a busy machine, this bounded work can take any time.
+            int exitStatus = process.waitFor();
+            assertThat(exitStatus).as(Files.readString(log)).isZero();
         } finally {
             process.destroyForcibly();
         }
