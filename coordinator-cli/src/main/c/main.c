@@ -58,8 +58,8 @@ static int finish(struct outcome outcome, int lock) {
     return STATUS_DONE;
 }
 
-static int run_inner_process(int lock) {
-    return supervision_prepare() ? finish(supervise(&request), lock) : fail("supervise a program");
+static int run_inner_process(pid_t coordctl, int lock) {
+    return supervision_prepare() ? finish(supervise(&request, coordctl), lock) : fail("supervise a program");
 }
 
 static int run_outer_process(pid_t inner, int lock) {
@@ -89,6 +89,7 @@ int main(int count, char **arguments) {
     if (count > 1) {
         return count == 3 && strcmp(arguments[1], "--backstop") == 0 ? run_backstop(arguments[2]) : STATUS_DONE;
     }
+    pid_t coordctl = getppid(); /* The request that follows proves that this is still the parent that started the guard. */
     if (!channel_open() || !request_read(&request)) {
         return STATUS_INVALID_REQUEST;
     }
@@ -103,5 +104,5 @@ int main(int count, char **arguments) {
     if (inner < 0) {
         return fail("start a process");
     }
-    return inner == 0 ? run_inner_process(lock) : run_outer_process(inner, lock);
+    return inner == 0 ? run_inner_process(coordctl, lock) : run_outer_process(inner, lock);
 }

@@ -10,6 +10,10 @@ enum {
     MAX_COMMANDS_AT_ONCE = 10000,
 };
 
+static const int SIGNALS_OF_COORDCTL[] = {SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGUSR1, SIGUSR2};
+
+enum { SIGNALS_OF_COORDCTL_COUNT = sizeof SIGNALS_OF_COORDCTL / sizeof *SIGNALS_OF_COORDCTL };
+
 static int signal_events;
 
 bool orders_prepare(void) {
@@ -17,6 +21,9 @@ bool orders_prepare(void) {
     sigemptyset(&waking);
     sigaddset(&waking, SIGCHLD);
     sigaddset(&waking, SIGCONT);
+    for (size_t i = 0; i < SIGNALS_OF_COORDCTL_COUNT; i++) {
+        sigaddset(&waking, SIGNALS_OF_COORDCTL[i]);
+    }
     signal_events = signalfd(-1, &waking, SFD_CLOEXEC | SFD_NONBLOCK);
     return signal_events >= 0 && alarm_create();
 }
@@ -68,6 +75,18 @@ void orders_update(struct orders *orders) {
     }
 }
 
+static void read_signals(const struct orders *orders) {
+    struct signalfd_siginfo received[SIGNALS_OF_COORDCTL_COUNT + 2];
+    ssize_t bytes = read(signal_events, received, sizeof received);
+    for (ssize_t i = 0; i < bytes / (ssize_t)sizeof *received; i++) {
+        int number = (int)received[i].ssi_signo;
+        bool only_wakes = number == SIGCHLD || number == SIGCONT;
+        if (!only_wakes && orders->on_signal_for_guard != NULL) {
+            orders->on_signal_for_guard(number, (pid_t)received[i].ssi_pid);
+        }
+    }
+}
+
 void orders_await(const struct orders *orders, ticks latest) {
     alarm_ring_at(earlier(latest, clock_now() + LONGEST_SLEEP));
     struct pollfd events[] = {
@@ -75,7 +94,5 @@ void orders_await(const struct orders *orders, ticks latest) {
         {.fd = orders->is_connected ? COMMAND_PIPE : -1, .events = POLLIN},
     };
     poll(events, 2, 1000 * LONGEST_SLEEP / TICKS_PER_SECOND);
-    struct signalfd_siginfo received[4];
-    ssize_t only_the_waking_counts = read(signal_events, received, sizeof received);
-    (void)only_the_waking_counts;
+    read_signals(orders);
 }

@@ -3,6 +3,7 @@
 #define GUARD_ORDERS_H
 
 #include <stdbool.h>
+#include <sys/types.h>
 
 #include "request.h"
 
@@ -17,6 +18,8 @@ struct orders {
     bool is_stopping;
     /* Receives the signals that coordctl passes on; may be NULL. */
     void (*on_signal)(int number);
+    /* Receives the signals that any process sends to the guard itself, if coordctl handles them; may be NULL. */
+    void (*on_signal_for_guard)(int number, pid_t sender);
 };
 
 /* Creates the alarm, and the descriptor on which the guard waits for it and for its children. */
@@ -27,7 +30,7 @@ struct orders orders_of(const struct request *request);
 /* Reads all commands that have arrived. It never blocks. */
 void orders_update(struct orders *orders);
 
-/* Waits until a command arrives or a child exits, and at most until that time. */
+/* Waits until a command or a signal arrives or a child exits, and at most until that time. */
 void orders_await(const struct orders *orders, ticks latest);
 
 #endif

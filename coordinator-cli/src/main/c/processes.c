@@ -21,6 +21,8 @@ enum {
 
 enum { STAT_BYTES = 1024, SHORTEST_START = TICKS_PER_SECOND / 10, LONGEST_START = TICKS_PER_SECOND };
 
+enum { MAX_GENERATIONS = 100 };
+
 bool read_small_file(const char *path, char *text, size_t room) {
     int file = open(path, O_RDONLY | O_CLOEXEC);
     if (file < 0) {
@@ -69,6 +71,23 @@ bool process_parse(const char *stat, struct process *process) {
 bool process_is_starting(const struct process *process, ticks now) {
     bool is_busy = process->state == 'R' || process->state == 'D';
     return now - process->started < (is_busy ? LONGEST_START : SHORTEST_START);
+}
+
+bool process_descends_from(pid_t id, pid_t ancestor) {
+    for (int generation = 0; generation < MAX_GENERATIONS; generation++) {
+        char path[32];
+        char stat[STAT_BYTES];
+        struct process process;
+        (void)snprintf(path, sizeof path, "/proc/%d/stat", (int)id);
+        if (!read_small_file(path, stat, sizeof stat) || !process_parse(stat, &process)) {
+            return false;
+        }
+        if (process.parent == ancestor) {
+            return true;
+        }
+        id = process.parent;
+    }
+    return false;
 }
 
 static bool make_room(struct process_table *table) {

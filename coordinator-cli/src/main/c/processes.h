@@ -46,6 +46,9 @@ bool process_parse(const char *stat, struct process *process);
 /* Whether the process is so new that it may still be on its way to another session, directory or program. */
 bool process_is_starting(const struct process *process, ticks now);
 
+/* Also true of a zombie, but not of a process that its parent has reaped. */
+bool process_descends_from(pid_t id, pid_t ancestor);
+
 /* Fails if the table may lack a process that /proc shows. No process has a role afterwards. */
 bool table_read(struct process_table *table);
 

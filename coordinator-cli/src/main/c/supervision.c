@@ -44,6 +44,7 @@ static enum phase phase;
 static ticks phase_began;
 static ticks next_look;
 static struct orders orders;
+static pid_t coordctl_process;
 /* The program's own process group; 0 once it is known to be empty, because its id may then be used again. */
 static pid_t first_group;
 static bool has_reported_exit;
@@ -208,6 +209,14 @@ static void signal_first_process(int number) {
     }
 }
 
+/* With `kill $PPID`, a program means coordctl. Another sender, such as systemd, signals coordctl itself, and a second TERM
+ * would make coordctl kill the program. */
+static void pass_signal_to_coordctl(int number, pid_t sender) {
+    if (coordctl_process > 0 && orders.is_connected && process_descends_from(sender, family.guard)) {
+        kill(coordctl_process, number);
+    }
+}
+
 static void begin_stop(ticks now) {
     outcome.stopped = family.first_process != 0 ? "program" : "leftovers";
     family.has_failed = true;
@@ -292,9 +301,11 @@ bool supervision_prepare(void) {
     return orders_prepare() && prctl(PR_SET_CHILD_SUBREAPER, 1L, 0L, 0L, 0L) == 0;
 }
 
-struct outcome supervise(const struct request *request) {
+struct outcome supervise(const struct request *request, pid_t coordctl) {
+    coordctl_process = coordctl;
     orders = orders_of(request);
     orders.on_signal = signal_first_process;
+    orders.on_signal_for_guard = pass_signal_to_coordctl;
     report("guard %d", (int)family.guard);
     orders_update(&orders); /* If the guard has started slowly, later deadlines are waiting. */
     pid_t first = clock_now() < orders.deadlines.stop_at ? fork() : -1;

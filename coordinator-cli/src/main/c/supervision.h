@@ -3,6 +3,7 @@
 #define GUARD_SUPERVISION_H
 
 #include <stdbool.h>
+#include <sys/types.h>
 
 #include "request.h"
 
@@ -17,7 +18,7 @@ struct outcome {
 bool supervision_prepare(void);
 
 /* Starts the program, and follows the commands of coordctl until no work is left. */
-struct outcome supervise(const struct request *request);
+struct outcome supervise(const struct request *request, pid_t coordctl);
 
 /* For the outer process. Returns whether the inner one has finished its work. */
 bool await_inner_process(pid_t inner);

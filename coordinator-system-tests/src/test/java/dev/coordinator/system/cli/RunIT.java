@@ -9,6 +9,7 @@ import com.google.gson.JsonElement;
 import dev.coordinator.system.harness.ClusterCli;
 import dev.coordinator.system.harness.ClusterFixture;
 import dev.coordinator.system.harness.SupervisedProgram;
+import dev.coordinator.testing.InstalledTools;
 import dev.coordinator.testing.ShellSetting;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,6 +91,32 @@ class RunIT {
         assertThat(after.epoch()).isGreaterThan(before.epoch());
         assertThat(causeOfEnd(before)).isEqualTo("CHANGE_CAUSE_SUPERSEDED");
         stop(second, 3);
+    }
+
+    /** The parent of a program is its guard. With release 1.2.0, it was coordctl itself. */
+    @Test
+    void aProgramEndsCoordctlByASignalToItsParent() throws Exception {
+        InstalledTools.require("cc");
+        Path trigger = cluster.file("signal-now");
+        Process coordctl = cluster.start(
+                "run-a.log",
+                "run",
+                "--pool=" + pool,
+                "--id=a",
+                "--state-dir=" + cluster.state(),
+                "--restart=always",
+                "--",
+                "sh",
+                "-c",
+                "\"$0\" & until [ -e \"$1\" ]; do sleep 0.1; done; kill -s TERM $PPID; wait",
+                cluster.program().toString(),
+                trigger.toString());
+        cluster.awaitProgram(pool, 0);
+
+        Files.createFile(trigger);
+
+        await("the end of coordctl").until(() -> !coordctl.isAlive());
+        assertThat(coordctl.exitValue()).isEqualTo(143);
     }
 
     /** Cause of the end of the lease under which a program ran. */

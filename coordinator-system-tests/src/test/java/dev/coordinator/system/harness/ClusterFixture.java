@@ -74,7 +74,7 @@ public final class ClusterFixture implements AutoCloseable {
         return nodes;
     }
 
-    Path program() {
+    public Path program() {
         return folder.resolve("program");
     }
 
