@@ -182,7 +182,10 @@ public final class RunCommand extends CliCommand {
                 .orElse(member);
         Supplier<StopTimeBudget> budget = Suppliers.memoize(this::budget);
         Path wanted = stateOptions.root(context);
-        unit = UnitNotifier.open(context::environmentVariable, wanted, log.get()::alert, context.time());
+        if (!SurroundingUnit.ofThisProcess(context::environmentVariable, commands)
+                .isNotifiedByAnotherProcess()) {
+            unit = UnitNotifier.open(context::environmentVariable, wanted, log.get()::alert, context.time());
+        }
         Setup setup = setup(wanted, job, budget); // It rejects wrong options before any file is created.
         DelegatedWork.warningFor(String.join(" ", command))
                 .ifPresent(warning -> log.get().alert("Warning: " + warning + "."));

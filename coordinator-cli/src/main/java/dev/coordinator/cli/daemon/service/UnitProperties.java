@@ -42,6 +42,14 @@ public final class UnitProperties {
                 commands.run("systemctl", "show", "--property=" + String.join(",", names), "--", unit));
     }
 
+    /** Like {@link #of}, for a unit of the user's own systemd, which {@code systemctl} finds in that folder. */
+    public static UnitProperties ofUserUnit(HostCommands commands, String runtimeFolder, String unit, String... names)
+            throws IOException {
+        String properties = "--property=" + String.join(",", names);
+        return new UnitProperties(commands.run(
+                "env", "XDG_RUNTIME_DIR=" + runtimeFolder, "systemctl", "--user", "show", properties, "--", unit));
+    }
+
     /** Properties of systemd itself. */
     static UnitProperties ofManager(HostCommands commands, String... names) throws IOException {
         return new UnitProperties(commands.run("systemctl", "show", "--property=" + String.join(",", names)));

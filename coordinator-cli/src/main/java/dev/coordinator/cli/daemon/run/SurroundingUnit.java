@@ -1,0 +1,92 @@
+package dev.coordinator.cli.daemon.run;
+
+import com.google.common.base.Splitter;
+import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.UnitProperties;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** The systemd unit in which {@code coordctl run} runs. It decides whether coordctl or its program notifies systemd. */
+final class SurroundingUnit {
+
+    private static final String[] PROPERTIES = {"NotifyAccess", "MainPID", "TimeoutStartUSec"};
+
+    private final UnaryOperator<String> variables;
+    private final HostCommands commands;
+    private final Path cgroupFile;
+    private final String ownProcess;
+
+    /** @param variables returns a variable of this process, or an empty text */
+    SurroundingUnit(UnaryOperator<String> variables, HostCommands commands, Path cgroupFile, long ownProcess) {
+        this.variables = variables;
+        this.commands = commands;
+        this.cgroupFile = cgroupFile;
+        this.ownProcess = Long.toString(ownProcess);
+    }
+
+    static SurroundingUnit ofThisProcess(UnaryOperator<String> variables, HostCommands commands) {
+        return new SurroundingUnit(
+                variables,
+                commands,
+                Path.of("/proc/self/cgroup"),
+                ProcessHandle.current().pid());
+    }
+
+    /**
+     * Returns whether the unit expects its notifications from another process, so that coordctl must send none and pass
+     * the socket on unchanged. That other process is the unit's main process, or the program if the unit waits for it.
+     *
+     * <p>A standby never starts its program. So only a unit without a time limit for its start can wait for the program.
+     */
+    boolean isNotifiedByAnotherProcess() {
+        if (variables.apply("NOTIFY_SOCKET").isEmpty()) {
+            return false;
+        }
+        Optional<UnitProperties> unit = properties();
+        return !isMainProcess(unit)
+                || unit.filter(SurroundingUnit::waitsForProgram).isPresent();
+    }
+
+    /** In doubt it is, as in a container. systemd sets the variable since its version 248. */
+    private boolean isMainProcess(Optional<UnitProperties> unit) {
+        String startedProcess = variables.apply("SYSTEMD_EXEC_PID");
+        return startedProcess.equals(ownProcess)
+                || unit.map(shown -> shown.is("MainPID", ownProcess)).orElse(startedProcess.isEmpty());
+    }
+
+    private static boolean waitsForProgram(UnitProperties unit) {
+        return unit.is("NotifyAccess", "all") && unit.is("TimeoutStartUSec", "infinity");
+    }
+
+    /** Empty if systemd can't be asked, as in a container or without D-Bus, or if the unit accepts no notification. */
+    private Optional<UnitProperties> properties() {
+        try {
+            List<String> units = unitsInCgroupPath();
+            if (units.isEmpty()) {
+                return Optional.empty();
+            }
+            String unit = units.get(units.size() - 1);
+            boolean belongsToUser = units.size() > 1 && units.get(0).startsWith("user@");
+            UnitProperties shown = belongsToUser
+                    ? UnitProperties.ofUserUnit(commands, variables.apply("XDG_RUNTIME_DIR"), unit, PROPERTIES)
+                    : UnitProperties.of(commands, unit, PROPERTIES);
+            return Optional.of(shown).filter(each -> each.is("NotifyAccess", "main", "exec", "all"));
+        } catch (IOException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    /** A user's unit lies inside the unit of that user's own systemd, such as {@code user@1000.service}. */
+    private List<String> unitsInCgroupPath() throws IOException {
+        return Files.readAllLines(cgroupFile).stream()
+                .filter(line -> line.startsWith("0::") || line.contains(":name=systemd:"))
+                .limit(1)
+                .flatMap(Splitter.on('/')::splitToStream)
+                .filter(name -> name.endsWith(".service"))
+                .toList();
+    }
+}
