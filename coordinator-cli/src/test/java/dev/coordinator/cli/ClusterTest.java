@@ -224,6 +224,27 @@ class ClusterTest extends ThreeNodeTestCase {
     }
 
     @Test
+    void finalizeUpgradeWarnsOfABudgetThatIsUsedUp() {
+        answer(
+                one,
+                status("n1", NodeRole.NODE_ROLE_FOLLOWER)
+                        .addFindings(Finding.newBuilder()
+                                .setCheck("state-budget")
+                                .setNodeId("n1")
+                                .setText("the state needs 120 %")
+                                .setRemedy("raise -Xmx")));
+        answer(two, status("n2", NodeRole.NODE_ROLE_LEADER));
+        two.answers(
+                ClusterUpgradeServiceGrpc.getFinalizeUpgradeMethod(),
+                question -> FinalizeUpgradeResponse.newBuilder()
+                        .setPreviousRulesVersion(5)
+                        .setRulesVersion(6)
+                        .build());
+
+        golden.check(0, cli.run("cluster", "finalize-upgrade"));
+    }
+
+    @Test
     void finalizeUpgradeFailsUnderALeaderThatIsOlderThanAnotherNode() {
         answer(one, status("n1", NodeRole.NODE_ROLE_FOLLOWER).setNewestRulesVersion(5));
         answer(two, status("n2", NodeRole.NODE_ROLE_LEADER).setNewestRulesVersion(4));

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.cluster;
 
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
 import dev.coordinator.v1.FinalizeUpgradeRequest;
 import dev.coordinator.v1.FinalizeUpgradeResponse;
@@ -50,6 +51,7 @@ public final class FinalizeUpgradeCommand extends ClusterOperation {
                     "Rules version " + version
                             + " is active. Nodes of older releases can no longer run in this cluster."
                             + (ahead.isEmpty() ? "" : " " + unfinished));
+            warnOfBudget(status);
             return ExitStatus.OK.code();
         }
         if (!ahead.isEmpty()) {
@@ -65,6 +67,16 @@ public final class FinalizeUpgradeCommand extends ClusterOperation {
                         : "Rules version " + version + " is active already. The release of " + silent
                                 + " is unknown, because there was no response.");
         return ExitStatus.OK.code();
+    }
+
+    /** The new rules can give the state a budget that it has already used up. */
+    private void warnOfBudget(ClusterStatus status) {
+        status.nodes().stream()
+                .flatMap(node -> node.status().stream())
+                .flatMap(own -> own.getFindingsList().stream())
+                .filter(finding -> finding.getCheck().equals("state-budget"))
+                .forEach(finding -> context.printNotice(SanitizedText.of("Warning about " + finding.getNodeId() + ": "
+                        + finding.getText() + ". Remedy: " + finding.getRemedy() + ".")));
     }
 
     private static String names(ClusterStatus status, Predicate<NodeView> condition) {

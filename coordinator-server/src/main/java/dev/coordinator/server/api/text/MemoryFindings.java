@@ -24,6 +24,7 @@ public final class MemoryFindings {
     /** Heaps that are meant to be equal differ a little, for example by their collector. */
     private static final int SMALLER_HEAP_PERCENT = 80;
 
+    private static final String REFUSAL = "; from 90 % on, the cluster may refuse new pools and additional instances";
     private static final String RAISE_HEAP = "raise -Xmx in COORDINATOR_JAVA_OPTS";
     private static final String GUIDE = "; see docs/operate/sizing.md";
 
@@ -40,6 +41,7 @@ public final class MemoryFindings {
         }
         return Stream.of(
                         budget,
+                        fullComingBudget(node, memory),
                         heapTooSmallForState(node, memory).or(() -> smallerHeap(node, memory, largestHeapBytes)),
                         fullHeap(node, memory))
                 .flatMap(Optional::stream)
@@ -55,9 +57,26 @@ public final class MemoryFindings {
                 NodeFindings.severity(percent >= BUDGET_PROBLEM_PERCENT),
                 "state-budget",
                 "",
-                "the state needs " + percent + " % of its budget of " + mebibytes(memory.getBudgetBytes())
-                        + "; from 90 % on, the cluster may refuse new pools and additional instances",
+                "the state needs " + percent + " % of its budget of " + mebibytes(memory.getBudgetBytes()) + REFUSAL,
                 BudgetRules.REMEDY + GUIDE));
+    }
+
+    /** An upgraded cluster has no budget yet. The operator must learn before {@code finalize-upgrade} that it will be full. */
+    private static Optional<Finding> fullComingBudget(String node, MemoryUse memory) {
+        long needed = memory.getNeededStateBytes();
+        long budget = StateBudget.bytesForHeap(memory.getHeapMaxBytes());
+        long percent = 100 * needed / budget;
+        if (memory.getBudgetBytes() > 0 || percent < BUDGET_WARNING_PERCENT) {
+            return Optional.empty();
+        }
+        long heapWithoutWarning = StateBudget.heapBytesFor(100 * needed / (BUDGET_WARNING_PERCENT - 1));
+        return Optional.of(NodeFindings.finding(
+                Severity.SEVERITY_WARNING,
+                "state-budget",
+                node,
+                "with its heap, finalize-upgrade gives the state a budget of " + mebibytes(budget)
+                        + ", of which the state needs " + percent + " %" + REFUSAL,
+                RAISE_HEAP + " to at least " + mebibytes(heapWithoutWarning) + GUIDE));
     }
 
     /** A state exists twice while a snapshot is written or received. */
