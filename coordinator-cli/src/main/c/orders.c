@@ -75,7 +75,7 @@ void orders_update(struct orders *orders) {
     }
 }
 
-static void read_signals(const struct orders *orders) {
+void orders_read_signals(const struct orders *orders) {
     struct signalfd_siginfo received[SIGNALS_OF_COORDCTL_COUNT + 2];
     ssize_t bytes = read(signal_events, received, sizeof received);
     for (ssize_t i = 0; i < bytes / (ssize_t)sizeof *received; i++) {
@@ -94,5 +94,5 @@ void orders_await(const struct orders *orders, ticks latest) {
         {.fd = orders->is_connected ? COMMAND_PIPE : -1, .events = POLLIN},
     };
     poll(events, 2, 1000 * LONGEST_SLEEP / TICKS_PER_SECOND);
-    read_signals(orders);
+    orders_read_signals(orders);
 }

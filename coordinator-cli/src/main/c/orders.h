@@ -30,6 +30,9 @@ struct orders orders_of(const struct request *request);
 /* Reads all commands that have arrived. It never blocks. */
 void orders_update(struct orders *orders);
 
+/* Reads the signals that have arrived. It never blocks. */
+void orders_read_signals(const struct orders *orders);
+
 /* Waits until a command or a signal arrives or a child exits, and at most until that time. */
 void orders_await(const struct orders *orders, ticks latest);
 

@@ -122,6 +122,7 @@ static enum children reap_children(void) {
             return errno == ECHILD ? NO_CHILDREN : SOME_HAVE_EXITED;
         }
         if (child == family.first_process) {
+            orders_read_signals(&orders); /* Its last signal still counts as that of the program. */
             note_exit_of_first_process(wait_status);
         }
         result = SOME_HAVE_EXITED;
@@ -209,10 +210,12 @@ static void signal_first_process(int number) {
     }
 }
 
-/* With `kill $PPID`, a program means coordctl. Another sender, such as systemd, signals coordctl itself, and a second TERM
- * would make coordctl kill the program. */
+/* With `kill $PPID`, a program means coordctl. An orphan means the parent that it has lost. Any other sender, such as
+ * systemd, signals coordctl itself, and a second TERM would make coordctl kill the program. */
 static void pass_signal_to_coordctl(int number, pid_t sender) {
-    if (coordctl_process > 0 && orders.is_connected && process_descends_from(sender, family.guard)) {
+    pid_t program = family.first_process;
+    if (coordctl_process > 0 && orders.is_connected && program != 0 &&
+        (sender == program || process_descends_from(sender, program))) {
         kill(coordctl_process, number);
     }
 }
