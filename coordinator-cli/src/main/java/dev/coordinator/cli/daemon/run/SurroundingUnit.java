@@ -13,7 +13,7 @@ import java.util.function.UnaryOperator;
 /** The systemd unit in which {@code coordctl run} runs. It decides whether coordctl or its program notifies systemd. */
 final class SurroundingUnit {
 
-    private static final String[] PROPERTIES = {"NotifyAccess", "MainPID", "TimeoutStartUSec"};
+    private static final String[] PROPERTIES = {"Type", "NotifyAccess", "MainPID", "TimeoutStartUSec"};
 
     private final UnaryOperator<String> variables;
     private final HostCommands commands;
@@ -38,9 +38,7 @@ final class SurroundingUnit {
 
     /**
      * Returns whether the unit expects its notifications from another process, so that coordctl must send none and pass
-     * the socket on unchanged. That other process is the unit's main process, or the program if the unit waits for it.
-     *
-     * <p>A standby never starts its program. So only a unit without a time limit for its start can wait for the program.
+     * the socket on unchanged. That other process is the unit's main process, or the program.
      */
     boolean isNotifiedByAnotherProcess() {
         if (variables.apply("NOTIFY_SOCKET").isEmpty()) {
@@ -48,18 +46,24 @@ final class SurroundingUnit {
         }
         Optional<UnitProperties> unit = properties();
         return !isMainProcess(unit)
-                || unit.filter(SurroundingUnit::waitsForProgram).isPresent();
+                || unit.filter(SurroundingUnit::listensToProgram).isPresent();
     }
 
     /** In doubt it is, as in a container. systemd sets the variable since its version 248. */
     private boolean isMainProcess(Optional<UnitProperties> unit) {
+        if (unit.isPresent()) {
+            boolean hasOwnNamespace = ownProcess.equals("1"); // With PrivatePIDs=, systemd knows it by another id.
+            return hasOwnNamespace || unit.get().is("MainPID", ownProcess);
+        }
         String startedProcess = variables.apply("SYSTEMD_EXEC_PID");
-        return startedProcess.equals(ownProcess)
-                || unit.map(shown -> shown.is("MainPID", ownProcess)).orElse(startedProcess.isEmpty());
+        return startedProcess.isEmpty() || startedProcess.equals(ownProcess);
     }
 
-    private static boolean waitsForProgram(UnitProperties unit) {
-        return unit.is("NotifyAccess", "all") && unit.is("TimeoutStartUSec", "infinity");
+    /** A standby never starts its program. So if the unit must be ready within a time limit, coordctl has to report that. */
+    private static boolean listensToProgram(UnitProperties unit) {
+        boolean mustBeReadyInTime =
+                unit.is("Type", "notify", "notify-reload") && !unit.is("TimeoutStartUSec", "infinity");
+        return unit.is("NotifyAccess", "all") && !mustBeReadyInTime;
     }
 
     /** Empty if systemd can't be asked, as in a container or without D-Bus, or if the unit accepts no notification. */

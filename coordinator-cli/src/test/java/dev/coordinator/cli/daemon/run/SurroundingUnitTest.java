@@ -34,19 +34,22 @@ class SurroundingUnitTest {
 
     @ParameterizedTest
     @CsvSource({
-        // NotifyAccess, main process, TimeoutStartSec, another process notifies
-        "main, 42, 1min 30s, false",
-        "main, 42, infinity, false",
-        "all,  42, 1min 30s, false",
-        "all,  42, infinity, true",
-        "all,   7, 1min 30s, true",
-        "main,  7, 1min 30s, true",
-        "none,  7, infinity, false",
+        // Type, NotifyAccess, main process, TimeoutStartSec, another process notifies
+        "notify,        main, 42, 1min 30s, false",
+        "notify,        main, 42, infinity, false",
+        "notify,        all,  42, 1min 30s, false",
+        "notify-reload, all,  42, 1min 30s, false",
+        "notify,        all,  42, infinity, true",
+        "exec,          main, 42, 1min 30s, false",
+        "exec,          all,  42, 1min 30s, true",
+        "notify,        all,   7, 1min 30s, true",
+        "notify,        main,  7, 1min 30s, true",
+        "exec,          none,  7, infinity, false",
     })
-    void coordctlNotifiesAsTheMainProcessUnlessTheUnitWaitsForTheProgram(
-            String access, long mainProcess, String startLimit, boolean expected) throws IOException {
-        shown = Optional.of(
-                "NotifyAccess=" + access + "\nMainPID=" + mainProcess + "\nTimeoutStartUSec=" + startLimit + "\n");
+    void coordctlNotifiesAsTheMainProcessUnlessTheUnitListensToTheProgram(
+            String type, String access, long mainProcess, String startLimit, boolean expected) throws IOException {
+        shown = Optional.of("Type=%s\nNotifyAccess=%s\nMainPID=%d\nTimeoutStartUSec=%s\n"
+                .formatted(type, access, mainProcess, startLimit));
 
         assertThat(isNotifiedByAnotherProcess(SYSTEM_UNIT)).isEqualTo(expected);
     }
@@ -68,7 +71,7 @@ class SurroundingUnitTest {
         isNotifiedByAnotherProcess("3:cpu:/\n1:name=systemd:/system.slice/old.service\n0::/system.slice/old.service\n");
         isNotifiedByAnotherProcess("0::/user.slice/user-1000.slice/user@1000.service/app.slice/own.service\n");
 
-        String properties = "--property=NotifyAccess,MainPID,TimeoutStartUSec -- ";
+        String properties = "--property=Type,NotifyAccess,MainPID,TimeoutStartUSec -- ";
         assertThat(asked)
                 .containsExactly(
                         "systemctl show " + properties + "web@a.service",
