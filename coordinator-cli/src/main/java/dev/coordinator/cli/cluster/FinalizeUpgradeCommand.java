@@ -75,6 +75,7 @@ public final class FinalizeUpgradeCommand extends ClusterOperation {
                 .flatMap(node -> node.status().stream())
                 .flatMap(own -> own.getFindingsList().stream())
                 .filter(finding -> finding.getCheck().equals("state-budget"))
+                .filter(finding -> !finding.getNodeId().isEmpty())
                 .forEach(finding -> context.printNotice(SanitizedText.of("Warning about " + finding.getNodeId() + ": "
                         + finding.getText() + ". Remedy: " + finding.getRemedy() + ".")));
     }

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 public final class MemoryFindings {
     private static final int BUDGET_WARNING_PERCENT = 70;
 
+    /** Well below the warning, also because Java reports a smaller heap than {@code -Xmx}. */
+    private static final int BUDGET_ADVISED_PERCENT = 60;
+
     /** A single caller is refused at 90 %. */
     private static final int BUDGET_PROBLEM_PERCENT = 85;
 
@@ -69,14 +72,14 @@ public final class MemoryFindings {
         if (memory.getBudgetBytes() > 0 || percent < BUDGET_WARNING_PERCENT) {
             return Optional.empty();
         }
-        long heapWithoutWarning = StateBudget.heapBytesFor(100 * needed / (BUDGET_WARNING_PERCENT - 1));
+        long advisedHeap = StateBudget.heapBytesFor(100 * needed / BUDGET_ADVISED_PERCENT);
         return Optional.of(NodeFindings.finding(
                 Severity.SEVERITY_WARNING,
                 "state-budget",
                 node,
                 "with its heap, finalize-upgrade gives the state a budget of " + mebibytes(budget)
                         + ", of which the state needs " + percent + " %" + REFUSAL,
-                RAISE_HEAP + " to at least " + mebibytes(heapWithoutWarning) + GUIDE));
+                RAISE_HEAP + " to at least " + mebibytes(advisedHeap) + GUIDE));
     }
 
     /** A state exists twice while a snapshot is written or received. */
