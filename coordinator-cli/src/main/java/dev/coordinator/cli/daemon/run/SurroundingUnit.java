@@ -84,13 +84,18 @@ final class SurroundingUnit {
         }
     }
 
-    /** A user's unit lies inside the unit of that user's own systemd, such as {@code user@1000.service}. */
+    /**
+     * A user's unit lies inside the unit of that user's own systemd, such as {@code user@1000.service}. The file has a line
+     * for each hierarchy of cgroups, and ends with the unified one, which systemd prefers.
+     */
     private List<String> unitsInCgroupPath() throws IOException {
         return Files.readAllLines(cgroupFile).stream()
                 .filter(line -> line.startsWith("0::") || line.contains(":name=systemd:"))
-                .limit(1)
-                .flatMap(Splitter.on('/')::splitToStream)
-                .filter(name -> name.endsWith(".service"))
-                .toList();
+                .map(line -> Splitter.on('/')
+                        .splitToStream(line)
+                        .filter(name -> name.endsWith(".service"))
+                        .toList())
+                .filter(units -> !units.isEmpty())
+                .reduce(List.of(), (earlier, later) -> later);
     }
 }

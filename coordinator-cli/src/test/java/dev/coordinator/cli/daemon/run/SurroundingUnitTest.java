@@ -68,7 +68,8 @@ class SurroundingUnitTest {
         variables.put("XDG_RUNTIME_DIR", "/run/user/1000");
 
         isNotifiedByAnotherProcess("0::/system.slice/system-web.slice/web@a.service/payload\n");
-        isNotifiedByAnotherProcess("3:cpu:/\n1:name=systemd:/system.slice/old.service\n0::/system.slice/old.service\n");
+        isNotifiedByAnotherProcess("3:cpu:/\n1:name=systemd:/system.slice/old.service\n0::/\n");
+        isNotifiedByAnotherProcess("9:name=systemd:/\n0::/system.slice/nested.service\n");
         isNotifiedByAnotherProcess("0::/user.slice/user-1000.slice/user@1000.service/app.slice/own.service\n");
 
         String properties = "--property=Type,NotifyAccess,MainPID,TimeoutStartUSec -- ";
@@ -76,6 +77,7 @@ class SurroundingUnitTest {
                 .containsExactly(
                         "systemctl show " + properties + "web@a.service",
                         "systemctl show " + properties + "old.service",
+                        "systemctl show " + properties + "nested.service",
                         "env XDG_RUNTIME_DIR=/run/user/1000 systemctl --user show " + properties + "own.service");
     }
 
