@@ -1,5 +1,7 @@
 package dev.coordinator.common.net;
 
+import dev.coordinator.time.Time;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -13,28 +15,38 @@ import java.util.function.Predicate;
  * Queue of connections that wait for their TLS handshake. Used by one thread.
  *
  * <p>The oldest comes first, which keeps the longest wait short. But clients give up after some seconds, so under overload
- * that order would serve only clients that are about to leave, and never recover. So once a client has given up, new
- * connections go to the front, until the queue is empty. Addresses with several connections take turns behind the
- * others, so that one address can't keep the others waiting.
+ * that order would serve only clients that are about to leave, and never recover. So once a connection has waited for a
+ * second, or its client has given up sooner, new connections go to the front, until the queue is empty. Addresses with
+ * several connections take turns behind the others, so that one address can't keep the others waiting.
  */
 final class HandshakeQueue<T> {
 
-    private record Turn<T>(String address, Deque<T> waiting) {}
+    /**
+     * Clients wait 5 s by default, and under overload the handshake and the first call need most of that. If the order
+     * changed only when clients give up here, the handshakes of the seconds before would all be wasted.
+     */
+    private static final Duration LONG_WAIT = Duration.ofSeconds(1);
+
+    private record Entry<T>(T connection, long addedNanos) {}
+
+    private record Turn<T>(String address, Deque<Entry<T>> waiting) {}
 
     private final Deque<Turn<T>> turns = new ArrayDeque<>();
-    private final Map<String, Deque<T>> byAddress = new HashMap<>();
-    private final Predicate<T> isGone;
+    private final Map<String, Deque<Entry<T>>> byAddress = new HashMap<>();
+    private final Predicate<Entry<T>> isGone;
+    private final Time time;
     private boolean isOverloaded;
     private int size;
 
     /** @param isGone whether a connection was closed while it waited */
-    HandshakeQueue(Predicate<T> isGone) {
-        this.isGone = isGone;
+    HandshakeQueue(Predicate<T> isGone, Time time) {
+        this.isGone = entry -> isGone.test(entry.connection());
+        this.time = time;
     }
 
     void add(String address, T connection) {
         isOverloaded &= !isEmpty();
-        Deque<T> waiting = byAddress.getOrDefault(address, new ArrayDeque<>(0));
+        Deque<Entry<T>> waiting = byAddress.getOrDefault(address, new ArrayDeque<>(0));
         dropGone(waiting);
         // A client that has given up and tries again is new. Its earlier turn stays empty.
         if (waiting.isEmpty()) {
@@ -42,7 +54,7 @@ final class HandshakeQueue<T> {
             byAddress.put(address, waiting);
             join(turns, new Turn<>(address, waiting));
         }
-        join(waiting, connection);
+        join(waiting, new Entry<>(connection, time.nanoTime()));
         size++;
     }
 
@@ -61,10 +73,10 @@ final class HandshakeQueue<T> {
      */
     Optional<T> poll(Predicate<String> admit) {
         List<Turn<T>> refused = new ArrayList<>();
-        T next = null;
+        Entry<T> next = null;
         while (next == null && !turns.isEmpty()) {
             Turn<T> turn = turns.removeFirst();
-            Deque<T> waiting = turn.waiting();
+            Deque<Entry<T>> waiting = turn.waiting();
             dropGone(waiting);
             if (!waiting.isEmpty() && !admit.test(turn.address())) {
                 refused.add(turn);
@@ -80,11 +92,15 @@ final class HandshakeQueue<T> {
         for (int i = refused.size() - 1; i >= 0; i--) {
             turns.addFirst(refused.get(i));
         }
-        size -= next == null ? 0 : 1;
-        return Optional.ofNullable(next);
+        if (next == null) {
+            return Optional.empty();
+        }
+        size--;
+        isOverloaded |= time.nanoTime() - next.addedNanos() >= LONG_WAIT.toNanos();
+        return Optional.of(next.connection());
     }
 
-    private void dropGone(Deque<T> waiting) {
+    private void dropGone(Deque<Entry<T>> waiting) {
         while (!waiting.isEmpty() && isGone.test(waiting.getFirst())) {
             waiting.removeFirst();
             size--;

@@ -1,5 +1,6 @@
 package dev.coordinator.common.net;
 
+import dev.coordinator.time.Time;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -51,12 +52,13 @@ public final class TlsHandshakes {
 
     private final EventLoops thread = EventLoops.start("handshake", 1);
     private final EventLoop loop = thread.group().next();
-    private final HandshakeQueue<NewTlsConnection> waiting = new HandshakeQueue<>(NewTlsConnection::isGone);
+    private final HandshakeQueue<NewTlsConnection> waiting;
     private final FairQuota inProgress = new FairQuota(MAX_IN_PROGRESS);
     private final Set<NewTlsConnection> awaitingServer = new HashSet<>();
     private boolean isScheduled;
 
-    public TlsHandshakes() {
+    public TlsHandshakes(Time time) {
+        waiting = new HandshakeQueue<>(NewTlsConnection::isGone, time);
         var unused = loop.scheduleWithFixedDelay(waiting::removeGone, SWEEP_SECONDS, SWEEP_SECONDS, TimeUnit.SECONDS);
     }
 

@@ -2,6 +2,8 @@ package dev.coordinator.common.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.testing.ManualTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -11,13 +13,15 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Order in which waiting connections get their handshake. */
 final class HandshakeQueueTest {
 
     private final Set<String> gone = new HashSet<>();
-    private final HandshakeQueue<String> queue = new HandshakeQueue<>(gone::contains);
+    private final ManualTime time = new ManualTime();
+    private final HandshakeQueue<String> queue = new HandshakeQueue<>(gone::contains, time);
 
     @Test
     void oldestComesFirstAndClosedOnesAreSkipped() {
@@ -38,6 +42,41 @@ final class HandshakeQueueTest {
 
         Stream.of("f", "g").forEach(name -> queue.add(name, name));
         assertThat(drain()).containsExactly("f", "g");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"999, b c d", "1000, d c b"})
+    void newestComesFirstOnceAConnectionHasWaitedForASecond(long waitMillis, String order) {
+        Stream.of("a", "b").forEach(name -> queue.add(name, name));
+        time.advance(Duration.ofMillis(waitMillis));
+        assertThat(queue.poll(address -> true)).contains("a");
+
+        Stream.of("c", "d").forEach(name -> queue.add(name, name));
+
+        assertThat(drain()).containsExactly(order.split(" "));
+    }
+
+    /**
+     * In each turn of 10 ms, three arrive and two are served. A client gives up after 5 s, and needs 3 s of that after its
+     * wait. So the queue doesn't see the first clients that give up.
+     */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void underOverloadNoHandshakeBeginsTooLateForItsClient(boolean shareAnAddress) {
+        for (int turn = 0; turn < 3_000; turn++) {
+            for (int i = 0; i < 3; i++) {
+                queue.add(shareAnAddress ? "proxy" : turn + "/" + i, turn + "/" + i);
+                gone.add((turn - 500) + "/" + i);
+            }
+            for (int i = 0; i < 2; i++) {
+                String served = queue.poll(address -> true).orElseThrow();
+                int arrival = Integer.parseInt(served.substring(0, served.indexOf('/')));
+                assertThat(turn - arrival)
+                        .as("turns that %s has waited", served)
+                        .isLessThan(200);
+            }
+            time.advance(Duration.ofMillis(10));
+        }
     }
 
     @Test
@@ -67,10 +106,12 @@ final class HandshakeQueueTest {
         assertThat(drain()).containsExactly("a2", "b1");
     }
 
-    /** One arrives in each turn, and gives up after 50. A cold node serves none for 40 turns, and then two in each. */
+    /**
+     * One arrives in each turn of 10 ms, and gives up after 50. A cold node serves none for 40 turns, and then two in each.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aBacklogThatCanBeServedInTimeLosesNoClient(boolean shareAnAddress) {
+    void aShortBacklogLosesNoClient(boolean shareAnAddress) {
         List<String> served = new ArrayList<>();
         for (int turn = 0; turn < 200; turn++) {
             queue.add(shareAnAddress ? "proxy" : "host" + turn, "client" + turn);
@@ -78,6 +119,7 @@ final class HandshakeQueueTest {
             for (int i = 0; turn >= 40 && i < 2; i++) {
                 queue.poll(address -> true).ifPresent(served::add);
             }
+            time.advance(Duration.ofMillis(10));
         }
 
         assertThat(served).hasSize(200);
@@ -106,6 +148,7 @@ final class HandshakeQueueTest {
             List<String> open = new ArrayList<>();
             for (int step = 0; step < 200; step++) {
                 int action = random.nextInt(10);
+                time.advance(Duration.ofMillis(random.nextInt(100)));
                 if (action < 5) {
                     open.add(seed + "/" + step);
                     queue.add("address" + random.nextInt(6), seed + "/" + step);

@@ -109,7 +109,7 @@ public final class ApiServer {
         EventLoops loops = EventLoops.start("api");
         EventLoops httpLoops =
                 EventLoops.start("http", Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
-        TlsHandshakes handshakes = new TlsHandshakes();
+        TlsHandshakes handshakes = new TlsHandshakes(time);
         try {
             return new ApiServer(
                     settings, security, state, nodes, changes, pages, loops, httpLoops, handshakes, pace, time);

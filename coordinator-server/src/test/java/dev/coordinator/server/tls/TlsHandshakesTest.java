@@ -55,7 +55,7 @@ final class TlsHandshakesTest {
     @TempDir
     Path folder;
 
-    private final TlsHandshakes handshakes = new TlsHandshakes();
+    private final TlsHandshakes handshakes = new TlsHandshakes(new ManualTime());
     private final EventLoops loops = EventLoops.start("echo", 2);
     private final List<SSLEngine> welcomed = new CopyOnWriteArrayList<>();
     private final List<String> threads = new CopyOnWriteArrayList<>();
