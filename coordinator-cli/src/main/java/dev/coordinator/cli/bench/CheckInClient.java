@@ -133,8 +133,11 @@ interface CheckInClient {
 
             @Override
             public void onMessage(SessionResponse response) {
-                call.request(1);
-                handle(response);
+                // After close(), the instance may use another session, in which this response's handle isn't valid.
+                if (call == stream) {
+                    call.request(1);
+                    handle(response);
+                }
             }
 
             /** May be called on any thread, and while the stream is being opened. */
