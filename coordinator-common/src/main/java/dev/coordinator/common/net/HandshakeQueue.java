@@ -27,26 +27,26 @@ final class HandshakeQueue<T> {
      */
     private static final Duration LONG_WAIT = Duration.ofSeconds(1);
 
-    private record Entry<T>(T connection, long addedNanos) {}
+    private record Arrival<T>(T connection, long addedNanos) {}
 
-    private record Turn<T>(String address, Deque<Entry<T>> waiting) {}
+    private record Turn<T>(String address, Deque<Arrival<T>> waiting) {}
 
     private final Deque<Turn<T>> turns = new ArrayDeque<>();
-    private final Map<String, Deque<Entry<T>>> byAddress = new HashMap<>();
-    private final Predicate<Entry<T>> isGone;
+    private final Map<String, Deque<Arrival<T>>> byAddress = new HashMap<>();
+    private final Predicate<Arrival<T>> isGone;
     private final Time time;
     private boolean isOverloaded;
     private int size;
 
     /** @param isGone whether a connection was closed while it waited */
     HandshakeQueue(Predicate<T> isGone, Time time) {
-        this.isGone = entry -> isGone.test(entry.connection());
+        this.isGone = arrival -> isGone.test(arrival.connection());
         this.time = time;
     }
 
     void add(String address, T connection) {
         isOverloaded &= !isEmpty();
-        Deque<Entry<T>> waiting = byAddress.getOrDefault(address, new ArrayDeque<>(0));
+        Deque<Arrival<T>> waiting = byAddress.getOrDefault(address, new ArrayDeque<>(0));
         dropGone(waiting);
         // A client that has given up and tries again is new. Its earlier turn stays empty.
         if (waiting.isEmpty()) {
@@ -54,7 +54,7 @@ final class HandshakeQueue<T> {
             byAddress.put(address, waiting);
             join(turns, new Turn<>(address, waiting));
         }
-        join(waiting, new Entry<>(connection, time.nanoTime()));
+        join(waiting, new Arrival<>(connection, time.nanoTime()));
         size++;
     }
 
@@ -73,10 +73,10 @@ final class HandshakeQueue<T> {
      */
     Optional<T> poll(Predicate<String> admit) {
         List<Turn<T>> refused = new ArrayList<>();
-        Entry<T> next = null;
+        Arrival<T> next = null;
         while (next == null && !turns.isEmpty()) {
             Turn<T> turn = turns.removeFirst();
-            Deque<Entry<T>> waiting = turn.waiting();
+            Deque<Arrival<T>> waiting = turn.waiting();
             dropGone(waiting);
             if (!waiting.isEmpty() && !admit.test(turn.address())) {
                 refused.add(turn);
@@ -100,7 +100,7 @@ final class HandshakeQueue<T> {
         return Optional.of(next.connection());
     }
 
-    private void dropGone(Deque<Entry<T>> waiting) {
+    private void dropGone(Deque<Arrival<T>> waiting) {
         while (!waiting.isEmpty() && isGone.test(waiting.getFirst())) {
             waiting.removeFirst();
             size--;
