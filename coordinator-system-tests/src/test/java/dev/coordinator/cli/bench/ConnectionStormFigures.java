@@ -72,6 +72,7 @@ final class ConnectionStormFigures {
      * @param label beginning of the printed line
      */
     static LatencyRecorder connectWithinHalfAMinute(String label, NodeCluster nodes) throws SSLException {
+        System.gc(); // Otherwise this run would pause for the garbage of the previous one.
         try (Site site = new Site(Time.system(), "ramp-", INSTANCES, 3, sessions(nodes), RAMP, AS_ASKED, INSTANCES)) {
             LatencyRecorder first = site.run(PATIENCE, totals -> totals.served() == INSTANCES, part -> {});
             System.out.printf(

@@ -20,12 +20,15 @@ final class GrowingSite implements AutoCloseable {
     /** Time over which the instances of one step start. */
     static final Duration RAMP = Duration.ofSeconds(30);
 
-    /** After the ramp. Some work begins only when the first leases are older than their TTL, which is 120 s. */
-    static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("site.warm-up", 95));
+    /** After all instances are served. Some work begins only when the first leases are older than their TTL, which is 120 s. */
+    private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("site.warm-up", 95));
 
     static final Duration MEASURED = Duration.ofSeconds(Integer.getInteger("site.measured", 30));
 
     static final Duration PATIENCE = Duration.ofSeconds(100);
+
+    /** On a slow machine, two sites that grow at the same time need much longer than their ramp. */
+    private static final Duration LONGEST_GROWTH = Duration.ofMinutes(6);
 
     /** As the longest interval: instances check in when the cluster asks for it. */
     static final Duration AS_ASKED = Duration.ofHours(1);
@@ -67,8 +70,18 @@ final class GrowingSite implements AutoCloseable {
         return 100.0 * cpuTime.toMillis() / MEASURED.toMillis();
     }
 
+    /** Lets both sites grow at the same time, and waits until their load is steady. */
+    static void growAndWarmUp(int size, GrowingSite other, GrowingSite own) throws InterruptedException {
+        other.growTo(size);
+        own.growTo(size);
+        Awaitility.await("all " + size + " instances of both sites")
+                .atMost(LONGEST_GROWTH)
+                .until(() -> other.sum(SiteTotals::served) == size && own.sum(SiteTotals::served) == size);
+        Time.system().sleep(WARM_UP);
+    }
+
     /** Starts further instances, in pools of their own. */
-    void growTo(int size) {
+    private void growTo(int size) {
         int earlier = instances;
         if (size > earlier) {
             steps.add(new Site(

@@ -4,7 +4,6 @@ import dev.coordinator.cli.bench.AwaitedWrites.Latencies;
 import dev.coordinator.cli.bench.CheckInClient.SessionCheckInClient;
 import dev.coordinator.system.harness.InstalledRelease;
 import dev.coordinator.system.harness.NodeCluster;
-import dev.coordinator.time.Time;
 import io.grpc.ChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -71,9 +70,7 @@ final class ReleaseSpeedFigures {
         try (GrowingSite earlier = GrowingSite.of(start(releases.earlier()));
                 GrowingSite present = GrowingSite.of(start(releases.present()))) {
             for (int instances : SITE_SIZES) {
-                earlier.growTo(instances);
-                present.growTo(instances);
-                Time.system().sleep(GrowingSite.RAMP.plus(GrowingSite.WARM_UP));
+                GrowingSite.growAndWarmUp(instances, earlier, present);
                 for (int run = 0; run < RUNS; run++) {
                     GrowingSite.compareFootprints(TABLE, instances, earlier, present);
                 }
@@ -138,16 +135,26 @@ final class ReleaseSpeedFigures {
         return new AwaitedWrites(nodes, ComparedClusters.credentials(nodes.tls()));
     }
 
-    /** Each line of output has the number of failed attempts. */
+    /** Each line of output has the number of failed attempts. The releases take turns in going first. */
     @Test
     void thousandsConnectWithinHalfAMinute() throws Exception {
         ConnectionStormFigures.warmUpThisProcess(folder);
         for (int run = 0; run < STORMS; run++) {
-            LatencyRecorder earlier =
-                    ConnectionStormFigures.connectWithinHalfAMinute("SPEED earlier", start(releases.earlier()));
-            LatencyRecorder present =
-                    ConnectionStormFigures.connectWithinHalfAMinute("SPEED present", start(releases.present()));
-            TABLE.add("p99 of the first check-ins in ms", earlier.percentile(99) / 1e6, present.percentile(99) / 1e6);
+            double earlier;
+            double present;
+            if (run % 2 == 0) {
+                present = p99MillisOfStorm("SPEED present", releases.present());
+                earlier = p99MillisOfStorm("SPEED earlier", releases.earlier());
+            } else {
+                earlier = p99MillisOfStorm("SPEED earlier", releases.earlier());
+                present = p99MillisOfStorm("SPEED present", releases.present());
+            }
+            TABLE.add("p99 of the first check-ins in ms", earlier, present);
         }
+    }
+
+    private double p99MillisOfStorm(String label, InstalledRelease release) throws Exception {
+        LatencyRecorder firstCheckIns = ConnectionStormFigures.connectWithinHalfAMinute(label, start(release));
+        return firstCheckIns.percentile(99) / 1e6;
     }
 }

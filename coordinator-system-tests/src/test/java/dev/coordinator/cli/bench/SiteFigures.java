@@ -47,9 +47,11 @@ final class SiteFigures {
                     GrowingSite own = GrowingSite.of(clusters.own());
                     GrowingSite etcd = etcdSite(clusters)) {
                 for (int instances : SIZES) {
-                    own.growTo(instances);
-                    etcd.growTo(instances);
-                    Time.system().sleep(instances == 0 ? IDLE_WARM_UP : GrowingSite.RAMP.plus(GrowingSite.WARM_UP));
+                    if (instances == 0) {
+                        Time.system().sleep(IDLE_WARM_UP);
+                    } else {
+                        GrowingSite.growAndWarmUp(instances, etcd, own);
+                    }
                     measureSteadyLoad(instances, etcd, own);
                     if (instances == SIZE_FOR_AWAITED_WRITES) {
                         measureAwaitedWrites(clusters);
