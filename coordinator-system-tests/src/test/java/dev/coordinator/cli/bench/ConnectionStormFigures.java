@@ -12,6 +12,7 @@ import dev.coordinator.time.Time;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,7 @@ final class ConnectionStormFigures {
     void allStartWithinHalfAMinuteAfterTheNodes() throws Exception {
         warmUpThisProcess(folder);
         for (int run = 0; run < STARTS; run++) {
-            connectWithinHalfAMinute("STORM", ComparedClusters.startOwn(folder));
+            connectWithinHalfAMinute("STORM", () -> ComparedClusters.startOwn(folder));
         }
     }
 
@@ -67,12 +68,13 @@ final class ConnectionStormFigures {
     }
 
     /**
-     * Connects the instances, stops the nodes, and returns the first check-ins.
+     * Starts the nodes, connects the instances, stops the nodes, and returns the first check-ins.
      *
      * @param label beginning of the printed line
      */
-    static LatencyRecorder connectWithinHalfAMinute(String label, NodeCluster nodes) throws SSLException {
+    static LatencyRecorder connectWithinHalfAMinute(String label, Callable<NodeCluster> start) throws Exception {
         System.gc(); // Otherwise this run would pause for the garbage of the previous one.
+        NodeCluster nodes = start.call();
         try (Site site = new Site(Time.system(), "ramp-", INSTANCES, 3, sessions(nodes), RAMP, AS_ASKED, INSTANCES)) {
             LatencyRecorder first = site.run(PATIENCE, totals -> totals.served() == INSTANCES, part -> {});
             System.out.printf(

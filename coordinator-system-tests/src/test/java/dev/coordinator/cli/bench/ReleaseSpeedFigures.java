@@ -106,7 +106,7 @@ final class ReleaseSpeedFigures {
     }
 
     @Test
-    void handovers() throws Exception {
+    void grantsAndHandovers() throws Exception {
         try (AwaitedWrites earlier = writes(start(releases.earlier()));
                 AwaitedWrites present = writes(start(releases.present()))) {
             int round = 0;
@@ -122,6 +122,10 @@ final class ReleaseSpeedFigures {
                     present.usePool(round, ofPresent);
                 }
                 for (int percentile : List.of(50, 99)) {
+                    TABLE.add(
+                            "p" + percentile + " of a grant in ms",
+                            ofEarlier.grants().percentile(percentile) / 1e6,
+                            ofPresent.grants().percentile(percentile) / 1e6);
                     TABLE.add(
                             "p" + percentile + " of a handover in ms",
                             ofEarlier.handovers().percentile(percentile) / 1e6,
@@ -154,7 +158,7 @@ final class ReleaseSpeedFigures {
     }
 
     private double p99MillisOfStorm(String label, InstalledRelease release) throws Exception {
-        LatencyRecorder firstCheckIns = ConnectionStormFigures.connectWithinHalfAMinute(label, start(release));
+        LatencyRecorder firstCheckIns = ConnectionStormFigures.connectWithinHalfAMinute(label, () -> start(release));
         return firstCheckIns.percentile(99) / 1e6;
     }
 }
