@@ -64,12 +64,15 @@ final class Figures {
         nodes.stop();
     }
 
-    /** TTL 3 s, interval 1 s: from the published deadline of a dead primary until its successor is notified. */
+    /**
+     * From the published deadline of a dead primary until its successor is notified. All leases end within one second.
+     * Their TTL must outlast the start of five JVMs, which uses all CPUs of a small machine.
+     */
     @Test
     void successorAfterTheDeadline() throws Exception {
         Map<String, Long> primaryAt = new ConcurrentHashMap<>();
         for (int pool = 0; pool < POOLS; pool++) {
-            nodes.settings("pool-" + pool, 1_000, 3_000);
+            nodes.settings("pool-" + pool, 1_000, 10_000);
         }
         try (Coordinator standbys = Coordinator.connect(nodes.endpoints())) {
             MemberProcess primaries = MemberProcess.start(folder.resolve("members.log"), POOLS, nodes.endpoints());
@@ -145,10 +148,10 @@ final class Figures {
 
     private Map<String, Long> deadlines() {
         Map<String, Long> deadlines = new ConcurrentHashMap<>();
+        long asked = System.nanoTime();
         for (Pool seen : pools()) {
             assertThat(seen.getPrimary().getInstanceId()).isEqualTo("a");
-            deadlines.put(
-                    seen.getName(), System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(seen.getLeaseRemainingMs()));
+            deadlines.put(seen.getName(), asked + TimeUnit.MILLISECONDS.toNanos(seen.getLeaseRemainingMs()));
         }
         return deadlines;
     }
