@@ -64,8 +64,7 @@ final class ScaleFigures {
     Path folder;
 
     static IntStream pools() {
-        return Stream.of(System.getProperty("scale.pools", "334,3334,33334,333334")
-                        .split(","))
+        return Stream.of(System.getProperty("scale.pools", "334,3334,33334").split(","))
                 .mapToInt(Integer::parseInt);
     }
 
@@ -87,7 +86,7 @@ final class ScaleFigures {
             new Site(nodes, simulatedInstances.size(), INTERVAL.dividedBy(simulatedInstances.size()))
                     .measure(simulatedInstances);
         } finally {
-            nodes.stage().killAll();
+            nodes.stage().stop();
         }
     }
 
