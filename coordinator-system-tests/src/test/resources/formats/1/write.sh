@@ -100,6 +100,19 @@ sites_and_job_reports() { # SUFFIX of the pool, CAP in ms
   operate "$pool:holdJobs"
 }
 
+# Since 1.3.0: a pool whose instances report the new problems of a host, and one of them has left.
+host_problems() { # SUFFIX of the pool
+  "$ctl" help install >/dev/null 2>&1 || return 0
+  local pool=troubled$1
+  settings "$pool"
+  check_in "$pool" a '"jobReport": {"problems": [
+    {"kind": "HOST_PROBLEM_KIND_DAEMON_STAYS", "text": "a daemon stays"},
+    {"kind": "HOST_PROBLEM_KIND_GUARD_STAND_IN", "text": "no native guard"}]}'
+  check_in "$pool" b '"jobReport": {"problems": [{"kind": "HOST_PROBLEM_KIND_START_DOUBTED", "text": "the user is unknown"}]}'
+  check_in "$pool" c '"jobReport": {"problems": [{"kind": "HOST_PROBLEM_KIND_START_FAILED", "text": "no such file"}]}'
+  request POST "pools/$pool/instances/c:leave" '{"incarnation": "7", "seq": "1000"}'
+}
+
 # Into a snapshot.
 start --set raft.snapshot_interval=10s
 settings held '"safetyMarginMs": "60000", "flapWindowMs": "7200000", "failback": false, "holdDownMs": "5000"'
@@ -133,6 +146,7 @@ request DELETE pools/deleted
 newer_features ''
 dead_process ''
 sites_and_job_reports '' 10700000
+host_problems ''
 until compgen -G "$work/data/snapshot/snapshot_*" >/dev/null; do sleep 0.2; done
 sleep 1
 stop
@@ -166,6 +180,7 @@ request PATCH pools/untouched/settings '{"minCandidates": 2}'
 newer_features -in-log
 dead_process -in-log
 sites_and_job_reports -in-log 10600000
+host_problems -in-log
 # A second node, added and removed.
 sed -e 's/id: n1, data_dir: "[^"]*/&2/; s/{id: n1/{id: n2/g; s/:740\([0-2]\)"/:741\1"/g' "$work/node.yaml" >"$work/n2.yaml"
 "$server" join --config "$work/n2.yaml"
