@@ -141,7 +141,10 @@ final class Figures {
 
     private long deadline(String pool) {
         long asked = System.nanoTime();
-        Pool seen = pool(0, pool);
+        return deadlineOf(pool(0, pool), asked);
+    }
+
+    private static long deadlineOf(Pool seen, long asked) {
         assertThat(seen.getPrimary().getInstanceId()).isEqualTo("a");
         return asked + TimeUnit.MILLISECONDS.toNanos(seen.getLeaseRemainingMs());
     }
@@ -150,8 +153,7 @@ final class Figures {
         Map<String, Long> deadlines = new ConcurrentHashMap<>();
         long asked = System.nanoTime();
         for (Pool seen : pools()) {
-            assertThat(seen.getPrimary().getInstanceId()).isEqualTo("a");
-            deadlines.put(seen.getName(), asked + TimeUnit.MILLISECONDS.toNanos(seen.getLeaseRemainingMs()));
+            deadlines.put(seen.getName(), deadlineOf(seen, asked));
         }
         return deadlines;
     }
