@@ -64,7 +64,8 @@ final class ScaleFigures {
     Path folder;
 
     static IntStream pools() {
-        return Stream.of(System.getProperty("scale.pools", "334,3334,33334").split(","))
+        return Stream.of(System.getProperty("scale.pools", "334,3334,33334,333334")
+                        .split(","))
                 .mapToInt(Integer::parseInt);
     }
 
