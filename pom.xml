@@ -646,6 +646,20 @@
                 </oldVersion>
               </configuration>
             </execution>
+            <execution>
+              <id>compatibility-1.3.0</id>
+              <phase>verify</phase>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${released.api}/1.3.0/${project.artifactId}.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
+            </execution>
           </executions>
         </plugin>
         <plugin>

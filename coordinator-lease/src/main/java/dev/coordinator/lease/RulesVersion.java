@@ -34,10 +34,9 @@ public enum RulesVersion {
      */
     V5(5),
     /**
-     * Not released yet: until it is, a changed rule or a new stored field extends this version. Instances report that
-     * they can't start their program, that a daemon stays, and that they have no native guard. The state has a
-     * {@link StateBudget}. In a full pool, a new instance displaces the oldest departed one. The history names an instance
-     * that reports a run of another one.
+     * Instances report that they can't start their program, that a daemon stays, and that they have no native guard.
+     * The state has a {@link StateBudget}. In a full pool, a new instance displaces the oldest departed one. The
+     * history names an instance that reports a run of another one.
      */
     V6(6);
 

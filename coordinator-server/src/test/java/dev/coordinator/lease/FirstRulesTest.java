@@ -42,7 +42,13 @@ final class FirstRulesTest {
 
     /** Each file has the results of the release that introduced its version. Never write it again. */
     @ParameterizedTest
-    @CsvSource({"V2, rules-2.sha256", "V3, rules-3.sha256", "V4, rules-4.sha256", "V5, rules-5.sha256"})
+    @CsvSource({
+        "V2, rules-2.sha256",
+        "V3, rules-3.sha256",
+        "V4, rules-4.sha256",
+        "V5, rules-5.sha256",
+        "V6, rules-6.sha256"
+    })
     void laterVersionGivesTheSameStatesAsItsRelease(RulesVersion version, String file) throws IOException {
         assertThat(digestsUnder(version)).hasSizeGreaterThan(100).isEqualTo(linesOf(file));
     }

@@ -25,7 +25,7 @@ final class ProtobufCompatibilityIT {
     private record Verdict(int status, String output) {}
 
     @ParameterizedTest
-    @ValueSource(strings = {"1.0.0", "1.1.0", "1.2.0"})
+    @ValueSource(strings = {"1.0.0", "1.1.0", "1.2.0", "1.3.0"})
     void nothingBreaks(String release) throws Exception {
         assertThat(compareWithRelease(MODULE, release)).isEqualTo(new Verdict(0, ""));
     }

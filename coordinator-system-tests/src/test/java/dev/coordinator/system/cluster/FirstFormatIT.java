@@ -74,7 +74,7 @@ final class FirstFormatIT {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5})
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
     void aNodeContinuesFromTheDataFolder(int release) throws Exception {
         unpack(release);
         try (Receiver pager = Receiver.answering(200)) {
@@ -90,7 +90,7 @@ final class FirstFormatIT {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5})
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
     void aBackupIsRestored(int release) throws Exception {
         unpack(release);
         String backup = folder.resolve("state.backup").toString();
@@ -165,6 +165,23 @@ final class FirstFormatIT {
         }
     }
 
+    /** They appear only as findings, which the comparison of the responses leaves out. */
+    @Test
+    void theProblemsOfHostsAreReadFromTheSnapshotAndFromTheLog() throws Exception {
+        unpack(6);
+        try (CoordinatorNode node = start(configuration("first-format", "data", URI.create("http://127.0.0.1:1/")))) {
+            assertThat(node.httpPort()).hasValue(ports.get(2));
+            for (String pool : List.of("troubled", "troubled-in-log")) {
+                assertThat(get("/v1/pools/" + pool).body())
+                        .contains(
+                                "on a: a daemon stays",
+                                "on a: no native guard",
+                                "on b: the user is unknown",
+                                "on c: no such file");
+            }
+        }
+    }
+
     /** Creates a pool whose primary reports a failed run. */
     private String historyAfterFailedRun(String pool) throws Exception {
         String incident = "{'job': 'j', 'kind': 'JOB_INCIDENT_KIND_FAILED', 'due': '2026-01-01T00:00:00Z'}";
@@ -228,7 +245,7 @@ final class FirstFormatIT {
 
     /** Of the log, the snapshots, the backups, the messages between nodes and the API. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5})
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
     void everyFieldKeepsItsNumberNameAndType(int release) throws IOException {
         unpack(release);
         try (InputStream present =
@@ -387,7 +404,7 @@ final class FirstFormatIT {
      * three grants before it registered the webhook.
      */
     private static Set<Integer> undeliveredGrants(int release) {
-        int last = Map.of(1, 13, 2, 13, 3, 19, 4, 21, 5, 23).get(release);
+        int last = Map.of(1, 13, 2, 13, 3, 19, 4, 21, 5, 23, 6, 25).get(release);
         return IntStream.rangeClosed(release == 2 ? 4 : 1, last).boxed().collect(Collectors.toSet());
     }
 

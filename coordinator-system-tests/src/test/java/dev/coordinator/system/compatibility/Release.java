@@ -11,7 +11,8 @@ public enum Release {
     V0_2_0("0.2.0"),
     V1_0_0("1.0.0"),
     V1_1_0("1.1.0"),
-    V1_2_0("1.2.0");
+    V1_2_0("1.2.0"),
+    V1_3_0("1.3.0");
 
     private final String version;
 
