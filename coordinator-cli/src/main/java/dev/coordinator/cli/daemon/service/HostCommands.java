@@ -11,7 +11,7 @@ public interface HostCommands {
     /** Time limit of a command that only asks, or only queues a job. */
     Duration QUICK = Duration.ofSeconds(15);
 
-    /** Returns the file of a program; empty if this host doesn't have it. */
+    /** Returns the file of a program, given by its name or its absolute path; empty if this host doesn't have it. */
     Optional<String> find(String program);
 
     /**

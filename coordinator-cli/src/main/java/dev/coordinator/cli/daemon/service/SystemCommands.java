@@ -40,8 +40,9 @@ public final class SystemCommands implements HostCommands {
     @Override
     public Optional<String> find(String program) {
         return FOLDERS.stream()
-                .map(folder -> folder + "/" + program)
-                .filter(file -> Files.isExecutable(Path.of(file)))
+                .map(folder -> Path.of(folder).resolve(program))
+                .filter(Files::isExecutable)
+                .map(Path::toString)
                 .findFirst();
     }
 

@@ -1,0 +1,26 @@
+package dev.coordinator.cli.daemon.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import dev.coordinator.testing.FullTier;
+import dev.coordinator.time.Time;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+@FullTier("starts programs")
+final class SystemCommandsTest {
+
+    private final SystemCommands commands = new SystemCommands(Time.system());
+
+    @Test
+    void aProgramRunsByItsNameAndByTheFileThatWasFoundForIt() throws IOException {
+        assertThat(commands.run("echo", "by name")).isEqualTo("by name\n");
+        assertThat(commands.run(commands.find("echo").orElseThrow(), "by file")).isEqualTo("by file\n");
+    }
+
+    @Test
+    void anAbsolutePathIsNotLookedUpInOtherFolders() {
+        assertThatIOException().isThrownBy(() -> commands.run("/echo")).withMessage("/echo is not installed");
+    }
+}
