@@ -60,6 +60,9 @@ ip link set lo up
 mount -t overlay overlay -o "lowerdir=$debian,upperdir=$work/changes,workdir=$work/work" "$work/root"
 cd "$work/root"
 mount -t proc proc proc
+# Settings of the kernel are read-only, except those of this network.
+for folder in proc/sys proc/sys/net; do mount --bind "$folder" "$folder"; done
+mount -o remount,bind,ro "$PWD/proc/sys"
 mount -t sysfs sysfs sys
 mount --rbind /sys/fs/cgroup sys/fs/cgroup
 # crun rejects a mixture of both versions.
