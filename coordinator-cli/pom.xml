@@ -78,18 +78,6 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- The fake node of the tests plans drains with the planner of the real one. -->
-    <dependency>
-      <groupId>dev.coordinator</groupId>
-      <artifactId>coordinator-server</artifactId>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>

@@ -1,7 +1,7 @@
 package dev.coordinator.cli;
 
 import com.google.rpc.Code;
-import dev.coordinator.server.api.drain.DrainPlan;
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
 import dev.coordinator.v1.CordonResponse;
@@ -31,6 +31,7 @@ import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.Suspension;
 import dev.coordinator.v1.SwitchOverResponse;
 import dev.coordinator.v1.UncordonResponse;
+import dev.coordinator.v1.internal.DrainPlan;
 import io.grpc.MethodDescriptor;
 import java.util.HashMap;
 import java.util.List;
@@ -150,7 +151,7 @@ final class FakePools {
     /** Plans with the code of a real node. */
     private PreviewDrainResponse planDrain(PreviewDrainRequest sent) {
         PreviewDrainRequest request = beforePlan.apply(sent);
-        DrainPlan plan = new DrainPlan(request);
+        DrainPlan plan = new DrainPlan(request, DurationText::rough);
         List<Pool.Builder> asked = pools.values().stream()
                 .filter(pool -> request.getPool().isEmpty() || request.getPool().equals(pool.getName()))
                 .toList();

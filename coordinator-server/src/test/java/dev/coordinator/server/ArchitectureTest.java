@@ -92,7 +92,6 @@ final class ArchitectureTest {
             "setup",
             "call",
             "message",
-            "drain",
             "text",
             "jobstatus");
 

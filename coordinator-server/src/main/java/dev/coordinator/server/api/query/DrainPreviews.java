@@ -1,5 +1,6 @@
 package dev.coordinator.server.api.query;
 
+import dev.coordinator.common.text.DurationText;
 import dev.coordinator.common.text.SiteName;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.PoolName;
@@ -10,13 +11,13 @@ import dev.coordinator.server.api.call.FieldViolations;
 import dev.coordinator.server.api.call.QueryExecutor;
 import dev.coordinator.server.api.call.QueryExecutor.ReadConsistency;
 import dev.coordinator.server.api.call.Responder;
-import dev.coordinator.server.api.drain.DrainPlan;
 import dev.coordinator.server.api.message.PoolProtoMapper;
 import dev.coordinator.server.api.query.PoolScanner.PoolVisitor;
 import dev.coordinator.server.config.RequiredPools;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.PreviewDrainResponse;
+import dev.coordinator.v1.internal.DrainPlan;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -70,7 +71,7 @@ final class DrainPreviews {
                 "drained_labels",
                 "at most " + DrainPlan.MAX_DRAINED_LABELS + " lines",
                 drainedLabels);
-        violations.validated(() -> new DrainPlan(request)).ifValid(responder, plan -> {
+        violations.validated(() -> new DrainPlan(request, DurationText::rough)).ifValid(responder, plan -> {
             Predicate<InstanceView> isConcerned = concernedBy(request);
             if (request.getPool().isEmpty()) {
                 planAll(isConcerned, plan, responder);

@@ -1,17 +1,16 @@
-package dev.coordinator.server.api.drain;
+package dev.coordinator.v1.internal;
 
 import static dev.coordinator.v1.internal.MovePlanner.step;
 
-import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.DrainStep;
 import dev.coordinator.v1.DrainStepKind;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.Suspension;
-import dev.coordinator.v1.internal.MovePlanner;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
 /**
@@ -26,17 +25,24 @@ final class PoolDrain {
     private final List<Instance> instances;
     private final MovePlanner move;
     private final PreviewDrainRequest request;
+    private final LongFunction<String> durationText;
     private final List<Instance> onHost;
     private final List<Instance> elsewhere;
 
     /** The instances of the host that have no cordon yet. */
     private final List<Instance> open;
 
-    PoolDrain(Pool pool, List<Instance> instances, PreviewDrainRequest request, Predicate<Instance> isOnHost) {
+    PoolDrain(
+            Pool pool,
+            List<Instance> instances,
+            PreviewDrainRequest request,
+            Predicate<Instance> isOnHost,
+            LongFunction<String> durationText) {
         this.pool = pool;
         this.instances = instances;
         this.move = new MovePlanner(pool, instances);
         this.request = request;
+        this.durationText = durationText;
         this.onHost = instances.stream().filter(isOnHost).toList();
         this.elsewhere = instances.stream().filter(isOnHost.negate()).toList();
         this.open = onHost.stream().filter(each -> !each.hasCordon()).toList();
@@ -103,7 +109,7 @@ final class PoolDrain {
                 .findFirst()
                 .map(each -> skip(
                         keepsCordon(each) + ", which ends in "
-                                + DurationText.rough(each.getCordon().getRemainingMs()),
+                                + durationText.apply(each.getCordon().getRemainingMs()),
                         "Uncordon it, and drain again"));
     }
 

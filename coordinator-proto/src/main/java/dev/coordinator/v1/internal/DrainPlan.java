@@ -1,4 +1,4 @@
-package dev.coordinator.server.api.drain;
+package dev.coordinator.v1.internal;
 
 import dev.coordinator.v1.DrainNote;
 import dev.coordinator.v1.DrainStep;
@@ -7,7 +7,6 @@ import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.PreviewDrainResponse;
-import dev.coordinator.v1.internal.MovePlanner;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongFunction;
 
 /**
  * Next steps of the drain of a host, or of the move into a site, one for each pool. For a drain, it spreads the
@@ -32,6 +32,7 @@ public final class DrainPlan {
     private static final int MAX_NOTES = 100;
 
     private final PreviewDrainRequest request;
+    private final LongFunction<String> durationText;
     private final String key;
     private final String value;
 
@@ -48,9 +49,15 @@ public final class DrainPlan {
     private int steps;
     private int skipped;
 
-    /** @param request with a label of the form {@code KEY=VALUE}, or else with a site */
-    public DrainPlan(PreviewDrainRequest request) {
+    /**
+     * Begins a plan.
+     *
+     * @param request with a label of the form {@code KEY=VALUE}, or else with a site
+     * @param durationText writes milliseconds for people
+     */
+    public DrainPlan(PreviewDrainRequest request, LongFunction<String> durationText) {
         this.request = request;
+        this.durationText = durationText;
         int equals = request.getLabel().indexOf('=');
         this.key = request.getLabel().substring(0, Math.max(0, equals));
         this.value = request.getLabel().substring(equals + 1);
@@ -117,7 +124,7 @@ public final class DrainPlan {
 
     private void addDrain(Pool pool, List<Instance> instances) {
         Optional<Instance> successor = bestElsewhere(new MovePlanner(pool, instances));
-        PoolDrain drain = new PoolDrain(pool, instances, request, this::isOnHost);
+        PoolDrain drain = new PoolDrain(pool, instances, request, this::isOnHost, durationText);
         Optional<DrainStep.Builder> next = request.getUndo() ? drain.undo() : drain.next(successor);
         if (next.filter(step -> !step.getSuccessor().isEmpty()).isPresent()) {
             countPrimary(successor.orElseThrow().getLabelsMap());
