@@ -93,18 +93,25 @@
 
     <!-- Prevents warnings about JRaft's generated code, which is old. Set here, because a library class may load before
          the node sets it. -->
-    <test.jvm>-Dcom.google.protobuf.use_unsafe_pre22_gencode</test.jvm>
+    <test.jvm>-Dcom.google.protobuf.use_unsafe_pre22_gencode -Dsearch.depth=${search.depth}</test.jvm>
+    <!-- Multiplies the seeds and rounds of all random searches: see SearchDepth. -->
+    <search.depth>1</search.depth>
     <!-- Saves page faults on Linux. -->
     <test.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.pages>
     <!-- Most unit tests end before the optimizing compiler pays off, and it would occupy a core. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC ${test.pages}</test.jit>
     <!-- Processes that run the unit tests of a module. More than there are cores if many tests wait. -->
     <test.forks>1</test.forks>
-    <!-- The same for the modules with the most tests. Only tests of the full tier wait. -->
-    <busy.forks>2</busy.forks>
+    <!-- The same for the modules with the most tests. Only tests of the full tier wait, and two modules build at a time. -->
+    <busy.forks>1</busy.forks>
     <!-- Variables of the caller that must not reach a test, or a program that it starts. -->
     <test.hidden>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS,CLASSPATH,http_proxy,https_proxy,all_proxy,no_proxy,HTTP_PROXY,HTTPS_PROXY,ALL_PROXY,NO_PROXY,GRPC_PROXY_EXP,LC_ALL,LC_COLLATE,LC_CTYPE,LC_MESSAGES,LC_NUMERIC,LC_TIME,LANGUAGE,TERM,COLUMNS,NO_COLOR,CDPATH,BASH_ENV,XDG_CACHE_HOME,XDG_CONFIG_HOME,XDG_RUNTIME_DIR,XDG_STATE_HOME,NOTIFY_SOCKET,COORDCTL_CA,COORDCTL_CERT,COORDCTL_ENDPOINTS,COORDCTL_JAR,COORDCTL_JAVA_OPTS,COORDCTL_KEY,COORDCTL_PROFILE,COORDCTL_TOKEN,COORDCTL_TOKEN_FILE,COORDINATOR_COMPILER,COORDINATOR_CONNECTION_FILE,COORDINATOR_ENDPOINTS,COORDINATOR_JAVA_OPTS,COORDINATOR_POOL,COORDINATOR_SITE,COORDINATOR_TOKEN_FILE,COORDINATOR_URLS</test.hidden>
     <test.home>${maven.multiModuleProjectDirectory}/target/home</test.home>
+    <!-- Whether the output of a test goes into its report, and onto the screen only if it fails. -->
+    <test.quiet>true</test.quiet>
+    <maven.test.redirectTestOutputToFile>${test.quiet}</maven.test.redirectTestOutputToFile>
+    <!-- Whether each class of unit tests gets two lines on the screen. -->
+    <surefire.printSummary>false</surefire.printSummary>
     <!-- Loads the extensions of coordinator-test-support. -->
     <test.junit>junit.jupiter.extensions.autodetection.enabled = true</test.junit>
     <!-- A test that hangs prints all threads and fails, instead of blocking the build. Not for the long runs. -->
@@ -147,10 +154,10 @@
     <long.upgrade>${test.jit}</long.upgrade>
 
     <!-- The checks of -Pfull: format, duplicate classes, and the comparison of the public Java types with the releases. -->
-    <checks.skip>true</checks.skip>
-    <spotless.check.skip>${checks.skip}</spotless.check.skip>
-    <japicmp.skip>${checks.skip}</japicmp.skip>
+    <checks.phase>none</checks.phase>
     <released.api>${maven.multiModuleProjectDirectory}/coordinator-system-tests/src/test/api</released.api>
+    <!-- A build keeps the version of the latest release until .ci/release sets the next one. -->
+    <latest.release>${project.version}</latest.release>
     <!-- What no test of the first tier needs: the archive and the .deb, bills of materials, manual pages, and the class
          data sharing archives. -Pfull builds them, and so does every build without tests. -->
     <packages.skip>true</packages.skip>
@@ -524,6 +531,7 @@
             </environmentVariables>
             <properties>
               <configurationParameters>${test.junit}
+                coordinator.quiet = ${test.quiet}
                 ${test.timeout}</configurationParameters>
             </properties>
           </configuration>
@@ -544,6 +552,7 @@
             </environmentVariables>
             <properties>
               <configurationParameters>${test.junit}
+                coordinator.quiet = ${test.quiet}
                 ${test.timeout}</configurationParameters>
             </properties>
           </configuration>
@@ -558,6 +567,7 @@
               </goals>
               <configuration>
                 <skipTests>${long.skip}</skipTests>
+                <redirectTestOutputToFile>false</redirectTestOutputToFile>
                 <groups>${run}</groups>
                 <includes>
                   <include>**/*.java</include>
@@ -588,16 +598,12 @@
               <excludes>
                 <exclude>dev.coordinator.*.internal</exclude>
                 <exclude>dev.coordinator.*.shaded</exclude>
-                <!-- Public in 1.0.0 only as members of interfaces that applications can't see. -->
-                <exclude>dev.coordinator.client.LeaseClock$ClockDeadline</exclude>
-                <exclude>dev.coordinator.client.LeaseClock$LeaseTime</exclude>
-                <exclude>dev.coordinator.client.MembershipRequest$CheckInMessage</exclude>
-                <exclude>dev.coordinator.client.RequestFailure$PermanentRejection</exclude>
               </excludes>
               <!-- The released jars refer to internal classes that may have other names now. -->
               <ignoreMissingClassesByRegularExpressions>
                 <ignoreMissingClassesByRegularExpression>dev\.coordinator\..*\.internal\..*</ignoreMissingClassesByRegularExpression>
               </ignoreMissingClassesByRegularExpressions>
+              <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
               <onlyModified>true</onlyModified>
               <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
               <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
@@ -605,57 +611,16 @@
           </configuration>
           <executions>
             <execution>
-              <id>compatibility-1.0.0</id>
-              <phase>verify</phase>
+              <!-- The latest release has passed this comparison with the one before it, and so on. -->
+              <id>compatibility</id>
+              <phase>${checks.phase}</phase>
               <goals>
                 <goal>cmp</goal>
               </goals>
               <configuration>
                 <oldVersion>
                   <file>
-                    <path>${released.api}/1.0.0/${project.artifactId}.jar</path>
-                  </file>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>compatibility-1.1.0</id>
-              <phase>verify</phase>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${released.api}/1.1.0/${project.artifactId}.jar</path>
-                  </file>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>compatibility-1.2.0</id>
-              <phase>verify</phase>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${released.api}/1.2.0/${project.artifactId}.jar</path>
-                  </file>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>compatibility-1.3.0</id>
-              <phase>verify</phase>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${released.api}/1.3.0/${project.artifactId}.jar</path>
+                    <path>${released.api}/${latest.release}/${project.artifactId}.jar</path>
                   </file>
                 </oldVersion>
               </configuration>
@@ -798,12 +763,11 @@
           <execution>
             <!-- In the last phase, because it reads every jar, which is slow. -->
             <id>one-class-one-jar</id>
-            <phase>verify</phase>
+            <phase>${checks.phase}</phase>
             <goals>
               <goal>enforce</goal>
             </goals>
             <configuration>
-              <skip>${checks.skip}</skip>
               <rules>
                 <banDuplicateClasses>
                   <findAllDuplicates>true</findAllDuplicates>
@@ -899,7 +863,7 @@
         </configuration>
         <executions>
           <execution>
-            <phase>verify</phase>
+            <phase>${checks.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -916,8 +880,10 @@
       <properties>
         <unit.tags>any() | none()</unit.tags>
         <integration.tags>any() | none()</integration.tags>
-        <busy.forks>3</busy.forks>
-        <checks.skip>false</checks.skip>
+        <busy.forks>2</busy.forks>
+        <search.depth>10</search.depth>
+        <surefire.printSummary>true</surefire.printSummary>
+        <checks.phase>verify</checks.phase>
         <packages.skip>false</packages.skip>
       </properties>
       <build>
@@ -959,8 +925,8 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <!-- JMH calls @Setup methods first, as initializers. Code that it generates isn't checked. -->
-                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify} -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup -XepExcludedPaths:.*/generated-test-sources/.*</arg>
+                <!-- JMH calls @Setup methods first, as initializers. Generated code isn't checked. -->
+                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify} -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup -XepExcludedPaths:.*/generated-(test-)?sources/.*</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -978,6 +944,21 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+
+    <!-- A part of the full tier, without Error Prone. .ci/stage chooses its tags. -->
+    <profile>
+      <id>stage</id>
+      <activation>
+        <property>
+          <name>stage</name>
+        </property>
+      </activation>
+      <properties>
+        <busy.forks>2</busy.forks>
+        <surefire.printSummary>true</surefire.printSummary>
+        <packages.skip>false</packages.skip>
+      </properties>
     </profile>
 
     <!-- mvn -B verify -Pfull -DskipFirstTier: only the tests that mvn -B verify leaves out. -->
@@ -1055,7 +1036,8 @@
       <id>quick</id>
       <properties>
         <skipITs>true</skipITs>
-        <spotless.check.skip>false</spotless.check.skip>
+        <checks.phase>verify</checks.phase>
+        <japicmp.skip>true</japicmp.skip>
         <enforcer.skip>true</enforcer.skip>
         <packages.skip>true</packages.skip>
         <exec.skip>true</exec.skip>

@@ -18,7 +18,7 @@
     <netty.version>${client.netty.version}</netty.version>
     <maven.source.skip>false</maven.source.skip>
     <maven.javadoc.skip>false</maven.javadoc.skip>
-    <test.forks>2</test.forks>
+    <test.forks>${busy.forks}</test.forks>
   </properties>
 
   <!-- The versions for applications: see client.grpc.version in the parent. -->

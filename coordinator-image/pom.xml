@@ -239,6 +239,35 @@
       <properties>
         <jib.skip>false</jib.skip>
       </properties>
+      <!-- Only for the build order: the files of a release include these libraries. -->
+      <dependencies>
+        <dependency>
+          <groupId>dev.coordinator</groupId>
+          <artifactId>coordinator-spring-boot-starter</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>provided</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>dev.coordinator</groupId>
+          <artifactId>coordinator-test</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>provided</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>

@@ -14,18 +14,18 @@
   <name>Coordinator: lease rules</name>
   <description>The lease rules: no clock, thread, I/O or randomness.</description>
 
-  <properties>
-    <!-- The random walks need the optimizing compiler. -->
-    <test.jit>-XX:+UseParallelGC ${test.pages}</test.jit>
-    <test.forks>2</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
 
+    <dependency>
+      <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-test-support</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
@@ -67,6 +67,20 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>full</id>
+      <activation>
+        <property>
+          <name>stage</name>
+          <value>search</value>
+        </property>
+      </activation>
+      <properties>
+        <!-- Deep searches need the optimizing compiler. -->
+        <test.jit>-XX:+UseParallelGC ${test.pages}</test.jit>
+        <test.forks>2</test.forks>
+      </properties>
+    </profile>
     <!-- mvn -B verify -Plong -Drun=mutants -pl coordinator-lease -am: mutation tests of the core; fails unless the scenarios
          detect 90 % of the mutants without random runs. Needs ten minutes on two cores; report in target/pit-reports.
          -->

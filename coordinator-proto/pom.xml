@@ -83,17 +83,6 @@
     </resources>
     <plugins>
       <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <!-- No warnings for generated code. -->
-          <compilerArgs combine.self="override"/>
-          <annotationProcessorPaths combine.self="override"/>
-          <proc>none</proc>
-          <showWarnings>false</showWarnings>
-          <showDeprecation>false</showDeprecation>
-        </configuration>
-      </plugin>
-      <plugin>
         <!-- Imported protos for buf (see buf.yaml). protoc reads them from the jars. -->
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

@@ -372,26 +372,6 @@
             <jna.tmpdir>${project.build.directory}</jna.tmpdir>
           </systemPropertyVariables>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <groups>(${unit.tags}) &amp; !search</groups>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- Tests with this tag compute for long. They need the optimizing compiler, and would delay tests with timers. -->
-            <id>search</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <groups>(${unit.tags}) &amp; search</groups>
-              <argLine>${test.jvm} -XX:+UseParallelGC ${test.pages}</argLine>
-              <forkCount>2</forkCount>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
@@ -406,6 +386,42 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>full</id>
+      <activation>
+        <property>
+          <name>stage</name>
+          <value>search</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <groups>(${unit.tags}) &amp; !search</groups>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- Deep searches need the optimizing compiler, and would delay tests with timers. -->
+                <id>search</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>(${unit.tags}) &amp; search</groups>
+                  <argLine>${test.jvm} -XX:+UseParallelGC ${test.pages}</argLine>
+                  <forkCount>2</forkCount>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Only the long run "fuzz" needs Jazzer. -->
     <profile>
       <id>fuzz</id>

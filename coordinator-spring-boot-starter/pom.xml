@@ -17,7 +17,7 @@
   <properties>
     <maven.source.skip>false</maven.source.skip>
     <maven.javadoc.skip>false</maven.javadoc.skip>
-    <test.forks>2</test.forks>
+    <test.forks>${busy.forks}</test.forks>
   </properties>
 
   <dependencies>

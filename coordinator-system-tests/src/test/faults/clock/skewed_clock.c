@@ -2,7 +2,6 @@
  * Library for LD_PRELOAD that gives a process clocks which drift and jump. SkewedClock.java writes the file that
  * SKEWED_CLOCK names: the number of changes, then the changes, oldest first.
  */
-#define _GNU_SOURCE
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <pthread.h>
@@ -36,7 +35,7 @@ __attribute__((constructor)) static void load(void) {
     /* On x86-64, the unversioned name can be an obsolete implementation. */
     true_wait = dlvsym(RTLD_NEXT, "pthread_cond_timedwait", "GLIBC_2.3.2") ?: dlsym(RTLD_NEXT, "pthread_cond_timedwait");
     int file = open(getenv("SKEWED_CLOCK") ?: "", O_RDONLY);
-    void *mapped = mmap(NULL, lseek(file, 0, SEEK_END), PROT_READ, MAP_SHARED, file, 0);
+    void *mapped = mmap(NULL, (size_t)lseek(file, 0, SEEK_END), PROT_READ, MAP_SHARED, file, 0);
     if (mapped == MAP_FAILED) {
         abort();
     }
@@ -57,7 +56,7 @@ static int64_t ahead(int64_t monotonic, int is_wall) {
     for (int64_t i = __atomic_load_n(&shared->count, __ATOMIC_ACQUIRE) - 1; i >= 0; i--) {
         const struct change *change = &shared->changes[i];
         if (change->since <= monotonic) {
-            int64_t drift = (__int128)(monotonic - change->since) * change->parts_per_million / 1000000;
+            int64_t drift = (int64_t)((__int128)(monotonic - change->since) * change->parts_per_million / 1000000);
             return change->skew + drift + (is_wall ? change->jump : 0);
         }
     }
@@ -72,7 +71,7 @@ static int64_t ahead_now(int is_wall) {
 
 int clock_gettime(clockid_t clock, struct timespec *time) {
     if (!shared) { /* another library's constructor runs first */
-        return syscall(SYS_clock_gettime, clock, time);
+        return (int)syscall(SYS_clock_gettime, clock, time);
     }
     int result = true_time(clock, time);
     if (result == 0 && (clock == CLOCK_MONOTONIC || clock == CLOCK_REALTIME)) {
@@ -82,6 +81,7 @@ int clock_gettime(clockid_t clock, struct timespec *time) {
 }
 
 int gettimeofday(struct timeval *time, void *zone) {
+    (void)zone;
     struct timespec now;
     int result = clock_gettime(CLOCK_REALTIME, &now);
     *time = (struct timeval){.tv_sec = now.tv_sec, .tv_usec = now.tv_nsec / 1000};

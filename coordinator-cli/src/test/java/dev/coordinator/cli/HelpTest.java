@@ -10,7 +10,9 @@ import dev.coordinator.cli.command.ExitStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -27,6 +29,9 @@ class HelpTest {
 
     private static final CommandLine ROOT = command("");
 
+    /** By the name of the command. Each run builds all commands, which is slow. */
+    private static final Map<String, Result> HELP = new HashMap<>();
+
     @RegisterExtension
     final GoldenFiles golden = new GoldenFiles();
 
@@ -42,7 +47,7 @@ class HelpTest {
     @Test
     void everyCommandHasHelpWithinEightyColumns() {
         commands().forEach(name -> {
-            Result help = cli.run(words(name, "--help"));
+            Result help = helpOf(name);
 
             assertThat(help.out()).startsWith("Usage: " + ("coordctl " + name).strip() + " ");
             assertThat(help.out().lines()).allMatch(line -> line.length() <= 80);
@@ -64,7 +69,7 @@ class HelpTest {
     @ParameterizedTest
     @MethodSource("dev.coordinator.cli.CliRunner#commands")
     void examplesAreNotWrapped(String name) {
-        List<String> help = cli.run(words(name, "--help")).out().lines().toList();
+        List<String> help = helpOf(name).out().lines().toList();
 
         assertThat(Stream.of(command(ROOT, name).getCommandSpec().usageMessage().footer())
                         .flatMap(String::lines))
@@ -83,9 +88,13 @@ class HelpTest {
                         .isSubsetOf(common));
     }
 
+    private Result helpOf(String name) {
+        return HELP.computeIfAbsent(name, any -> cli.run(words(name, "--help")));
+    }
+
     private Stream<String> listedOptions(String name) {
         return Pattern.compile("(?m)^  (?:-\\w, |    )(--[\\w\\[\\]-]+)(?:=\\S+)?(?:  |$)")
-                .matcher(cli.run(words(name, "--help")).out())
+                .matcher(helpOf(name).out())
                 .results()
                 .map(found -> found.group(1));
     }

@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The clients in other languages can be installed from a clone, without a network. */
 @FullTier("runs pip and npm")
+@Tag("integration")
 final class ClientPackagesTest {
 
     private static final Path CLIENTS =

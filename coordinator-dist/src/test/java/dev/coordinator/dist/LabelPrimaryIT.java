@@ -23,10 +23,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sidecar that labels the primary's pod, with an API server and a {@code coordctl run} that the test plays. */
+@Tag("integration")
 final class LabelPrimaryIT {
 
     private static final Path SCRIPT =

@@ -14,12 +14,14 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The installed archive has each library once: the server takes those that coordctl also needs from its jar. */
+@Tag("operations")
 final class LibrariesIT {
 
     private static final String NATIVE = ".*\\.(so|a|dll|jnilib|dylib)";

@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * </ul>
  */
 @Timeout(value = 5, unit = java.util.concurrent.TimeUnit.MINUTES)
+@Tag("operations")
 final class ManualExamplesIT {
 
     private static final Path DOCS = Path.of("..", "docs");

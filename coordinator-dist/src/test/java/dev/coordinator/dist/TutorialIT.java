@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Where the page tells its reader to wait, {@code <!-- tutorial: repeat -->} marks the block, and the test repeats it
  * until the output is that of the page.
  */
+@Tag("operations")
 final class TutorialIT {
 
     private static final Path PAGE = Path.of("..", "docs", "tutorial.md");

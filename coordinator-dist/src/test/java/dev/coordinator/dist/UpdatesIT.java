@@ -27,6 +27,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Running processes need no file of Java or Coordinator any more, so no update can break them. {@code
  * deploy/package/test-updates} uses real packages.
  */
+@Tag("operations")
 final class UpdatesIT {
 
     private static final String PASSWORD = "password";

@@ -3,26 +3,27 @@ package dev.coordinator.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
+import dev.coordinator.testing.SearchDepth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /**
  * Many short runs of random entries. After each entry the invariants hold and three machines agree: the original, one
  * restored from a snapshot, and one that also applies empty entries. Meanwhile {@link ConcurrentSnapshots} are taken.
  */
+@Tag("search")
 final class RandomWalkTest {
 
-    private static final int RUNS = 500;
+    private static final int RUNS = SearchDepth.times(200);
     private static final int ENTRIES = 60;
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 10_001, 20_001, 30_001})
-    void invariantsHoldAndReplicasAgreeForRandomEntries(long firstSeed) {
+    @Test
+    void invariantsHoldAndReplicasAgreeForRandomEntries() {
         WalkCoverage walkCoverage = new WalkCoverage();
-        for (long seed = firstSeed; seed < firstSeed + RUNS; seed++) {
+        for (long seed = 1; seed <= RUNS; seed++) {
             new Run(seed, walkCoverage).walk();
         }
         walkCoverage.isComplete();

@@ -11,15 +11,18 @@ import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.lease.Recovery.PossiblyGrantedEpochs;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
+import dev.coordinator.testing.SearchDepth;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Recovery from a state that may miss the latest grants: nothing is granted for a while, and epochs continue above all
  * of them.
  */
+@Tag("search")
 final class RecoveryTest {
 
     private static final long WALL = 1_800_000_000_000L;
@@ -227,7 +230,7 @@ final class RecoveryTest {
     @Test
     void recoveryChangesNothingElseInAnyState() {
         int compared = 0;
-        for (long seed = 1; seed <= 200; seed++) {
+        for (long seed = 1; seed <= SearchDepth.times(20); seed++) {
             RandomWalk randomWalk = new RandomWalk(seed);
             LeaseStateMachine machine = new LeaseStateMachine();
             for (int step = 0; step < 100; step++) {
@@ -242,7 +245,7 @@ final class RecoveryTest {
             RecoveryComparison.check(stored, after, WALL);
             compared += stored.pools().size();
         }
-        assertThat(compared).isGreaterThan(200);
+        assertThat(compared).isGreaterThan(SearchDepth.times(20));
     }
 
     @Test

@@ -5,21 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.server.replication.codec.LogEntry;
 import dev.coordinator.server.replication.codec.LogEntryCodec;
 import dev.coordinator.server.replication.codec.SnapshotCodec;
+import dev.coordinator.testing.PastRelease;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Version 1 of the lease rules, which never changes: nodes of the first release apply the same log beside nodes of this
@@ -37,28 +41,30 @@ final class FirstRulesTest {
             digests.add(digest(log));
         }
 
-        assertThat(digests).hasSizeGreaterThan(100).isEqualTo(linesOf("rules-1.sha256"));
+        assertThat(digests).hasSizeGreaterThan(100).isEqualTo(Files.readAllLines(digestsOf(1)));
     }
 
-    /** Each file has the results of the release that introduced its version. Never write it again. */
+    static IntStream laterVersions() {
+        return PastRelease.rulesVersions().skip(1);
+    }
+
+    /**
+     * Each file has the results of the release that introduced its version. {@code .ci/release} adds a missing one, with
+     * {@code -Drules=write}. Never write it again.
+     */
     @ParameterizedTest
-    @CsvSource({
-        "V2, rules-2.sha256",
-        "V3, rules-3.sha256",
-        "V4, rules-4.sha256",
-        "V5, rules-5.sha256",
-        "V6, rules-6.sha256"
-    })
-    void laterVersionGivesTheSameStatesAsItsRelease(RulesVersion version, String file) throws IOException {
-        assertThat(digestsUnder(version)).hasSizeGreaterThan(100).isEqualTo(linesOf(file));
+    @MethodSource("laterVersions")
+    void laterVersionGivesTheSameStatesAsItsRelease(int version) throws IOException {
+        List<String> digests = digestsUnder(RulesVersion.valueOf("V" + version));
+        if ("write".equals(System.getProperty("rules")) && !Files.exists(digestsOf(version))) {
+            Files.write(digestsOf(version), digests);
+        }
+
+        assertThat(digests).hasSizeGreaterThan(100).isEqualTo(Files.readAllLines(digestsOf(version)));
     }
 
-    private static List<String> linesOf(String file) throws IOException {
-        try (InputStream in = resource(file)) {
-            return new String(in.readAllBytes(), StandardCharsets.US_ASCII)
-                    .lines()
-                    .toList();
-        }
+    private static Path digestsOf(int version) {
+        return Path.of("src/test/resources/dev/coordinator/lease/rules-" + version + ".sha256");
     }
 
     static List<String> digestsUnder(RulesVersion version) throws IOException {

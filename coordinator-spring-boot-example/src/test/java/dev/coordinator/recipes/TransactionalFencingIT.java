@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -35,6 +36,7 @@ import org.springframework.transaction.IllegalTransactionStateException;
 
 /** {@link FeeJob} on PostgreSQL, while its primary is frozen at each step. Each run that commits adds 100 cents. */
 @Timeout(180)
+@Tag("integration")
 final class TransactionalFencingIT {
 
     private static final String BEFORE_THE_FENCE = "UPDATE fence";

@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * A test that only {@code mvn verify -Pfull} runs, because it waits for timers that it can't control, starts another
+ * A test that {@code mvn verify} leaves out, because it waits for timers that it can't control, starts another
  * process, needs an installed tool, or searches for long. Classes named {@code *IT} belong to this tier without the tag.
  */
 @Tag("full")

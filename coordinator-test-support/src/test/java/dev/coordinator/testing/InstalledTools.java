@@ -2,8 +2,6 @@ package dev.coordinator.testing;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
@@ -16,7 +14,6 @@ public final class InstalledTools {
 
     private static final Path NPM_PACKAGES =
             Path.of("target", "openapi-tools", "node_modules").toAbsolutePath();
-    private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
     private InstalledTools() {}
 
@@ -40,18 +37,11 @@ public final class InstalledTools {
     private static Path missing(String program) {
         return "required".equals(System.getProperty("tools"))
                 ? Assertions.fail(program + " is not installed")
-                : skip(program);
+                : Assumptions.abort(program + " is not installed; .ci/run installs it");
     }
 
-    /** Folder with this npm package. Without it, the test is always skipped: npm's registry may be unreachable. */
+    /** Folder with this npm package. */
     public static Path requireNpmPackage(String name) {
-        return Files.isDirectory(NPM_PACKAGES.resolve(name)) ? NPM_PACKAGES : skip("the npm package " + name);
-    }
-
-    private static Path skip(String tool) {
-        if (REPORTED.add(tool)) {
-            System.out.println("Skipped the tests that need " + tool + ". It is not installed; .ci/run installs it.");
-        }
-        return Assumptions.abort(tool + " is not installed");
+        return Files.isDirectory(NPM_PACKAGES.resolve(name)) ? NPM_PACKAGES : missing("the npm package " + name);
     }
 }

@@ -13,6 +13,7 @@ import dev.coordinator.client.internal.job.JobSchedule;
 import dev.coordinator.testing.ForwardingTime;
 import dev.coordinator.testing.JobLedger;
 import dev.coordinator.testing.ManualTime;
+import dev.coordinator.testing.SearchDepth;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -25,13 +26,16 @@ import java.util.concurrent.Future;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** A job that is due every two seconds on three instances with skewed clocks: the real client and rules, simulated time. From seed 3 on, an operator also pauses it, resumes it and requests runs. */
+/** A job that is due every two seconds on three instances with skewed clocks: the real client and rules, simulated time. In two of three seeds, an operator also pauses it, resumes it and requests runs. */
+@Tag("search")
 final class JobFaultsTest {
 
     private static final String POOL = "jobs";
@@ -62,11 +66,16 @@ final class JobFaultsTest {
         CLIENT_LOG.setLevel(null);
     }
 
+    static IntStream seeds() {
+        return IntStream.rangeClosed(1, SearchDepth.times(2));
+    }
+
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5})
+    @MethodSource("seeds")
     void through200FaultsNoFinishedRunStartsAgainAndEachDueTimeIsDoneOrReported(int seed) {
         cluster = new TestCluster(seed);
         random = new Random(seed);
+        boolean hasOperator = seed % 3 != 1;
         job = job(seed % 2 == 0);
         ledger = new JobLedger(job.repeatsInterrupted());
         cluster.setLease(POOL, Duration.ofMillis(500), Duration.ofSeconds(3));
@@ -80,7 +89,7 @@ final class JobFaultsTest {
             if (random.nextBoolean()) {
                 passUntilAWriteIsUnderWay();
             }
-            if (seed > 2) {
+            if (hasOperator) {
                 operate();
             }
             injectFault();
@@ -90,7 +99,7 @@ final class JobFaultsTest {
 
         String record = primary().checkpoint();
         assertThat(cluster.checkpoints(POOL)).as("all requests were followed").containsOnlyKeys("job/tick");
-        assertThat(requestedStarts > 10).isEqualTo(seed > 2);
+        assertThat(requestedStarts > 10).isEqualTo(hasOperator);
         ledger.requireDoneOrReported(count(record, "missed"), count(record, "interrupted"));
         assertThat(ledger.doneCount()).isGreaterThan(200);
         assertThat(log).anyMatch(line -> line.contains("missed")).anyMatch(line -> line.contains("was interrupted"));

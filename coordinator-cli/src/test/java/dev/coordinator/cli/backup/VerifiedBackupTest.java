@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.coordinator.cli.RandomDamage;
 import dev.coordinator.cli.backup.VerifiedBackup.InvalidBackupException;
 import dev.coordinator.cli.backup.VerifiedBackup.RecordFraming;
+import dev.coordinator.testing.SearchDepth;
 import dev.coordinator.v1.BackupEnd;
 import dev.coordinator.v1.BackupHeader;
 import dev.coordinator.v1.BackupPart;
@@ -20,13 +21,15 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Any content of a file is a complete backup, or is rejected. */
+@Tag("search")
 final class VerifiedBackupTest {
 
-    private static final int ROUNDS = 5_000;
+    private static final int ROUNDS = SearchDepth.times(500);
 
     @TempDir
     private Path directory;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.HashMultiset;
 import dev.coordinator.cli.fleet.EvenAssignment.HostChoice;
+import dev.coordinator.testing.SearchDepth;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,8 +14,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("search")
 class EvenAssignmentTest {
 
     @Test
@@ -27,7 +30,7 @@ class EvenAssignmentTest {
 
     @Test
     void noAssignmentIsMoreEvenOrAsEvenWithFewerMoves() {
-        for (int seed = 0; seed < 3000; seed++) {
+        for (int seed = 0; seed < SearchDepth.times(300); seed++) {
             Random random = new Random(seed);
             List<HostChoice> choices = draw(random, random.nextInt(11), 2 + random.nextInt(5), 2);
 
@@ -40,7 +43,7 @@ class EvenAssignmentTest {
 
     @Test
     void theRestOfAnInterruptedPlanNeedsNoFurtherMoves() {
-        for (int seed = 0; seed < 200; seed++) {
+        for (int seed = 0; seed < SearchDepth.times(20); seed++) {
             Random random = new Random(seed);
             List<HostChoice> choices = draw(random, 100, 2 + random.nextInt(15), 3);
             List<String> planned = EvenAssignment.of(choices);

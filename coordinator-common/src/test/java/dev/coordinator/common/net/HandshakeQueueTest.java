@@ -3,6 +3,7 @@ package dev.coordinator.common.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.testing.ManualTime;
+import dev.coordinator.testing.SearchDepth;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -11,12 +12,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Order in which waiting connections get their handshake. */
+@Tag("search")
 final class HandshakeQueueTest {
 
     private final Set<String> gone = new HashSet<>();
@@ -143,7 +146,7 @@ final class HandshakeQueueTest {
 
     @Test
     void eachOpenConnectionIsServedOnce() {
-        for (long seed = 0; seed < 200; seed++) {
+        for (long seed = 0; seed < SearchDepth.times(200); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<String> open = new ArrayList<>();
             for (int step = 0; step < 200; step++) {

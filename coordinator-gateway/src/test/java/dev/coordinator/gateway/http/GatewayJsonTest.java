@@ -9,13 +9,16 @@ import com.google.protobuf.Timestamp;
 import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
 import com.google.protobuf.util.Timestamps;
+import dev.coordinator.testing.SearchDepth;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Format of JSON responses. */
+@Tag("search")
 final class GatewayJsonTest {
 
     @Test
@@ -43,7 +46,7 @@ final class GatewayJsonTest {
         for (RpcRoute route : RpcRoute.all()) {
             Message type =
                     ((PrototypeMarshaller<Message>) route.method().getResponseMarshaller()).getMessagePrototype();
-            for (int seed = 0; seed < 50; seed++) {
+            for (int seed = 0; seed < SearchDepth.times(5); seed++) {
                 Message response = random(type.newBuilderForType(), new SplittableRandom(seed));
 
                 assertThat(JsonParser.parseString(GatewayJson.print(response)))

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that the guarantees hold in small configurations of the model. */
 @Tag("full")
+@Tag("search")
 final class ModelTest {
 
     @TempDir

@@ -40,7 +40,11 @@ public record PastRuns(List<PastRun> runs, Tally failed) {
 
     private static final long KEEP_FAILED_SECONDS = Duration.ofDays(1).toSeconds();
 
-    /** @param requested whether an operator has requested it */
+    /**
+     * Run that has ended.
+     *
+     * @param requested whether an operator has requested it
+     */
     public record PastRun(
             long due,
             long started,

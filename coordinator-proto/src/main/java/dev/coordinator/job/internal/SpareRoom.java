@@ -53,17 +53,18 @@ public final class SpareRoom {
         Map<String, JsonObject> records = recordsIn(after, mayShorten);
         Map<String, String> amended = new TreeMap<>(changes);
         while (excess > 0) {
-            Optional<String> next = records.keySet().stream()
-                    .filter(name -> spareParts(records.get(name)) > 0)
-                    .max(Comparator.comparingInt(name -> spareParts(records.get(name))));
+            Optional<Map.Entry<String, JsonObject>> next = records.entrySet().stream()
+                    .filter(entry -> spareParts(entry.getValue()) > 0)
+                    .max(Comparator.comparingInt(entry -> spareParts(entry.getValue())));
             if (next.isEmpty()) {
                 return changes;
             }
-            JsonObject record = records.get(next.get());
+            String name = next.get().getKey();
+            JsonObject record = next.get().getValue();
             removeOnePart(record);
             String shorter = record.toString();
-            excess -= bytes(after.put(next.get(), shorter)) - bytes(shorter);
-            amended.put(next.get(), shorter);
+            excess -= bytes(after.put(name, shorter)) - bytes(shorter);
+            amended.put(name, shorter);
         }
         return amended;
     }

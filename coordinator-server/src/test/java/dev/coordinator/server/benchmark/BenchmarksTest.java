@@ -8,6 +8,7 @@ import dev.coordinator.testing.FullTier;
 import java.util.Collection;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Mode;
@@ -19,6 +20,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 
 /** Runs every benchmark once, to check that it works; the time doesn't matter. */
 @FullTier("runs each benchmark")
+@Tag("stress")
 final class BenchmarksTest {
 
     /** Other builds at the same time don't matter, because nothing is measured. */

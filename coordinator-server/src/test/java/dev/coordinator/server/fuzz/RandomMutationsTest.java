@@ -3,6 +3,7 @@ package dev.coordinator.server.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.testing.FullTier;
+import dev.coordinator.testing.SearchDepth;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,14 +14,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random mutations of the stored inputs, the same ones in each build: {@code fuzz.rounds} for each target, starting at
+ * Random mutations of the stored inputs, the same ones in each build, starting at
  * {@code fuzz.seed}. Inputs that fail are written to {@code target/fuzz}.
  */
 @Tag("search")
 @FullTier("fuzzes for long")
 final class RandomMutationsTest {
 
-    private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 1_500);
+    /** With fewer than 1,500, a target may accept no input. */
+    private static final int ROUNDS = Math.max(1_500, SearchDepth.times(150));
+
     private static final long SEED = Long.getLong("fuzz.seed", 1);
 
     static Stream<String> targets() {

@@ -7,6 +7,7 @@ import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.ProgressRule.ProgressSample;
 import dev.coordinator.server.membership.ProgressRule.ProgressVerdict;
 import dev.coordinator.server.membership.ProgressRule.StallCause;
+import dev.coordinator.testing.SearchDepth;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -234,7 +235,7 @@ final class ProgressRuleTest {
     /** Whatever the hiccups of the past, as long as the others work at present. */
     @Test
     void leaderWithAHungDiskIsReplacedByAHealthyNode() {
-        for (int seed = 0; seed < 300; seed++) {
+        for (int seed = 0; seed < SearchDepth.times(30); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             Cluster cluster = new Cluster(random.nextBoolean() ? 3 : 5);
             cluster.run(random.nextInt(600), node -> random.nextInt(50) == 0 ? 1 + random.nextInt(30) : 1);
@@ -253,7 +254,7 @@ final class ProgressRuleTest {
     /** For ten minutes, with writes of up to 0.8 s to up to a minute. Hand-overs would fail, as they do on such disks. */
     @Test
     void slowDisksEverywhereMoveNoLeaderAndStopNoNode() {
-        for (int seed = 0; seed < 100; seed++) {
+        for (int seed = 0; seed < SearchDepth.times(10); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             Cluster cluster = new Cluster(2 + random.nextInt(4));
             int longest = 8 + random.nextInt(random.nextBoolean() ? 30 : 600);
@@ -270,7 +271,7 @@ final class ProgressRuleTest {
     /** Each disk has its own hiccups of up to 4 s, every few seconds. */
     @Test
     void unsteadyDisksDoNotSendLeadershipRoundInCircles() {
-        for (int seed = 0; seed < 100; seed++) {
+        for (int seed = 0; seed < SearchDepth.times(10); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             Cluster cluster = new Cluster(3);
 
@@ -283,7 +284,7 @@ final class ProgressRuleTest {
     @Test
     void nodesThatStopLeaveAMajorityEvenIfNoHandOverSucceeds() {
         int halts = 0;
-        for (int seed = 0; seed < 200; seed++) {
+        for (int seed = 0; seed < SearchDepth.times(20); seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             Cluster cluster = new Cluster(1 + random.nextInt(5));
             cluster.handOverSucceeds = false;
@@ -293,7 +294,7 @@ final class ProgressRuleTest {
             assertThat(2 * cluster.halted.size()).as("seed %d", seed).isLessThan(cluster.rules.size());
             halts += cluster.halted.size();
         }
-        assertThat(halts).isGreaterThan(50);
+        assertThat(halts).isGreaterThan(SearchDepth.times(5));
     }
 
     /** One piece of work that lasts for this many checks. */

@@ -12,12 +12,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** Checks that alerts use exported metrics, have a severity and a remedy, and fire when they should. */
+@Tag("integration")
 final class AlertRulesTest {
 
     private static final Path RULES = Path.of("..", "deploy", "prometheus", "alerts.yml");

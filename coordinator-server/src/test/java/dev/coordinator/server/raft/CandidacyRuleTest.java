@@ -8,6 +8,7 @@ import dev.coordinator.server.link.ElectionTimeout;
 import dev.coordinator.server.raft.CandidacyRule.CandidacyFacts;
 import dev.coordinator.server.raft.CandidacyRule.Handicap;
 import dev.coordinator.server.raft.CandidacyRule.LeaderLoss;
+import dev.coordinator.testing.SearchDepth;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -15,12 +16,14 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The sum of the delays of an election. Times count from the failure of the leader. {@code JRaftWorkaroundsTest} has each
  * delay alone.
  */
+@Tag("search")
 final class CandidacyRuleTest {
 
     private static final Duration GUARANTEE = Duration.ofSeconds(20);
@@ -29,7 +32,7 @@ final class CandidacyRuleTest {
     /** Longer round trips are not supported. */
     private static final Duration LONGEST_ROUND_TRIP = Duration.ofSeconds(1);
 
-    private static final int SEEDS = 20_000;
+    private static final int SEEDS = SearchDepth.times(20_000);
 
     /**
      * A survivor of the leader, which is in a healthy majority.

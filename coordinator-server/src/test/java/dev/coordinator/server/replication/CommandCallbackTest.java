@@ -13,17 +13,20 @@ import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import dev.coordinator.server.replication.codec.ForwardResponseCodec;
 import dev.coordinator.server.replication.codec.PeerMessage.ForwardResponse;
+import dev.coordinator.testing.SearchDepth;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Callbacks of the pipeline: each is called once, without a lock held, and an exception in one doesn't affect others.
  */
+@Tag("search")
 final class CommandCallbackTest {
 
     @Test
@@ -156,7 +159,7 @@ final class CommandCallbackTest {
     /** Random steps of a random cluster; in the end every command was completed once, and the queue is empty. */
     @Test
     void everyCallbackIsCalledExactlyOnceInEveryInterleaving() {
-        for (long seed = 0; seed < 400; seed++) {
+        for (long seed = 0; seed < SearchDepth.times(400); seed++) {
             Interleaving run = new Interleaving(seed);
             run.run();
             run.settle();

@@ -5,16 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.server.Clocks;
 import dev.coordinator.testing.ManualTime;
+import dev.coordinator.testing.SearchDepth;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Timestamps of a leader: they count from the time that was applied when its leadership began, and never run faster
  * than the monotonic clock.
  */
+@Tag("search")
 final class LeaderClockTest {
 
     private final ManualTime time = new ManualTime();
@@ -90,7 +93,7 @@ final class LeaderClockTest {
     /** Random advances, stalls, applies and leaderships; every stamp is compared with all earlier ones. */
     @Test
     void clusterTimeNeverRunsFasterThanTheMonotonicClockOverAnyInterval() {
-        for (long seed = 0; seed < 300; seed++) {
+        for (long seed = 0; seed < SearchDepth.times(300); seed++) {
             new Run(seed).run();
         }
     }

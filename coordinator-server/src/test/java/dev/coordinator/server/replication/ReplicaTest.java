@@ -22,6 +22,7 @@ import dev.coordinator.server.replication.codec.LogEntryCodec;
 import dev.coordinator.server.replication.codec.PeerMessage.ForwardResponse;
 import dev.coordinator.server.replication.codec.RandomValues;
 import dev.coordinator.server.replication.codec.SnapshotCodec;
+import dev.coordinator.testing.SearchDepth;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -31,9 +32,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Determinism of the replica (guarantee S8): the same log gives the same state on every node, byte for byte. */
+@Tag("search")
 final class ReplicaTest {
 
     @Test
@@ -48,7 +51,7 @@ final class ReplicaTest {
 
     @Test
     void threeNodesAgreeByteForByteThoughOneStartsFromASnapshot() throws IOException {
-        for (long seed = 0; seed < 40; seed++) {
+        for (long seed = 0; seed < SearchDepth.times(4); seed++) {
             Random random = new Random(seed);
             PipelineFixture leader = PipelineFixture.leading();
             PipelineFixture second = new PipelineFixture(PipelineFixture.PLENTY);

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>One is the Java of the build, and {@code -Dnewest.java=JAVA_HOME} names the other.
  */
-@Tag("search")
 final class SameBytesTest {
 
     private static final int SEEDS = 6;

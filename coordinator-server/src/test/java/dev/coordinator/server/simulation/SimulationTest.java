@@ -3,6 +3,7 @@ package dev.coordinator.server.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.testing.FullTier;
+import dev.coordinator.testing.SearchDepth;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -10,9 +11,11 @@ import org.junit.jupiter.api.Test;
 @Tag("search")
 final class SimulationTest {
 
-    private static final long SEEDS = Long.getLong("simulation.seeds", 1_500);
+    /** Fewer than 1,500 may miss a rare event. */
+    private static final long SEEDS = Math.max(1_500, SearchDepth.times(150));
+
     private static final long FIRST = 1;
-    private static final long FIRST_TIER_SEEDS = 100;
+    private static final long FIRST_TIER_SEEDS = SearchDepth.times(20);
 
     /** Minimum for each item; real counts are far higher. A run that rarely does something proves little about it. */
     private static final long MIN_COUNT = 2;

@@ -3,6 +3,7 @@ package dev.coordinator.server.webhook;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.server.webhook.WebhookTransport.DeliveryResult;
+import dev.coordinator.testing.SearchDepth;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,15 +12,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * At-least-once delivery in random histories: despite failures and changes of leader, every event arrives, in order
  * for each pool.
  */
+@Tag("search")
 final class AtLeastOnceTest {
 
-    private static final int SEEDS = 200;
+    private static final int SEEDS = SearchDepth.times(20);
     private static final int STEPS = 400;
     private static final int MAX_IN_FLIGHT = 3;
 

@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pushes and daily renewals, on the simulated nodes of {@link RevocationSearchIT}. */
+@Tag("operations")
 final class PushScenariosIT {
 
     @TempDir

@@ -6,16 +6,19 @@ import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
 import dev.coordinator.cli.setup.RevocationStory.StoryEvent;
 import dev.coordinator.common.io.DurableFiles;
+import dev.coordinator.testing.SearchDepth;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Search for a way in which a revoked token works again. {@link RevocationCampaign} runs more seeds. */
+@Tag("search")
 final class RevocationSearchIT {
 
-    private static final int QUICK_SEEDS = 5;
+    private static final int QUICK_SEEDS = Math.max(5, SearchDepth.times(1));
 
     @TempDir
     private Path folder;

@@ -54,7 +54,7 @@ final class ReleasedClientsIT {
     @Test
     void renewalWaitsOnlyAsLongAsItsClientIsKnownToAccept() throws Exception {
         Map<String, ObservedClient> clients = new TreeMap<>();
-        for (Release release : Release.values()) {
+        for (Release release : Release.all()) {
             clients.put(release.toString(), new ObservedClient(release.replaceIn(PRESENT), "PT1S"));
         }
         clients.put("present, 1 s", new ObservedClient(PRESENT, "PT1S"));

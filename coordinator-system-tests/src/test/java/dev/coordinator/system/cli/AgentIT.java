@@ -20,12 +20,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code coordctl agent} in front of three nodes, used by curl and by the client library over its sockets. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("operations")
 class AgentIT {
 
     private static final Pattern SESSIONS = Pattern.compile("\"sessions\": \"(\\d+)\"");

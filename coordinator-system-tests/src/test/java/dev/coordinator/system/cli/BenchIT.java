@@ -17,12 +17,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Benchmarks against a real node: they count what they requested, and leave no pools. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("stress")
 class BenchIT {
 
     /** The primary of each pool is "a" at first. */

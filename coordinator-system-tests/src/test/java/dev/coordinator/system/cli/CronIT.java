@@ -13,12 +13,14 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the jobs of {@code coordctl cron} get, and what an edit of the file does to them. */
 @Timeout(180)
+@Tag("operations")
 final class CronIT {
 
     @TempDir

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * c, so all run at once. Instance a of the pool "agent" has a sidecar; the others share the agent of a host.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("operations")
 class CycleIT {
 
     private static final List<String> POOLS = List.of("kill", "unelectable", "switchover", "agent");

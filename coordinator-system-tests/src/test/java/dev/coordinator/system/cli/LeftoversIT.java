@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * earlier release instead, and fails for the rows in which that differs.
  */
 @Timeout(300)
+@Tag("integration")
 final class LeftoversIT {
 
     private static final boolean TRIES_ALL = Boolean.getBoolean("leftovers.all");
@@ -77,8 +79,8 @@ final class LeftoversIT {
                     && !(identity == Identity.USER && row.is(Trait.NEEDS_ROOT))
                     && !(identity == Identity.CONTAINER && row.is(Trait.NEEDS_SIGNS))
                     && !(usesStandIn && needsNativeGuard)
-                    // npm's registry may be unreachable, and the checkout may be closed to other users.
-                    && (!row.command().contains("$PM2") || (identity != Identity.USER && Files.exists(PM2)));
+                    // The checkout may be closed to other users.
+                    && (!row.command().contains("$PM2") || identity != Identity.USER);
         }
     }
 
@@ -116,6 +118,7 @@ final class LeftoversIT {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root can change the user");
         Stream.of("cc", "python3", "node", "sudo", "tmux", "screen", "nginx", "gunicorn", "start-stop-daemon")
                 .forEach(InstalledTools::require);
+        InstalledTools.requireNpmPackage("pm2");
         Optional<Path> postgres = Stream.ofNullable(
                         Path.of("/usr/lib/postgresql").toFile().listFiles())
                 .flatMap(Stream::of)

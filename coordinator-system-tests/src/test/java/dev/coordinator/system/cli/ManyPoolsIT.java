@@ -32,12 +32,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** 64 pools on 8 hosts, with three real nodes. Each host is a Java client, and each pool is on four of them. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
+@Tag("stress")
 class ManyPoolsIT {
 
     private static final int POOLS = 64;

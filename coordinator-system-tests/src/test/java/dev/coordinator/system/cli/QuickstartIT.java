@@ -16,12 +16,14 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The quickstart script, with real processes of the jars that were just packaged. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("operations")
 class QuickstartIT {
 
     private static final Path SCRIPT =

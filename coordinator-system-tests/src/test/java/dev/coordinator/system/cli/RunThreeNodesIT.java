@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * programs write.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("operations")
 class RunThreeNodesIT {
 
     private static final Pattern REMAINING = Pattern.compile("\"leaseRemainingMs\": \"(\\d+)\"");

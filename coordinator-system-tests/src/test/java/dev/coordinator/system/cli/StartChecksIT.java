@@ -13,12 +13,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the cluster shows about hosts of {@code coordctl run} and {@code coordctl cron} that can't start a program. */
 @Timeout(180)
+@Tag("operations")
 final class StartChecksIT {
 
     private static final Duration INTERVAL = Duration.ofSeconds(10);

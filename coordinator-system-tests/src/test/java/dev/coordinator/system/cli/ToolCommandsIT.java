@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands for help, files, benchmarks and the agent, on a terminal. The tests share one node. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("operations")
 class ToolCommandsIT {
 
     private static final List<String> FEW_POOLS = List.of("--among-others", "--pools", "5", "--in-flight", "5");

@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Three nodes that {@code setup} and {@code install} have made, and clients that have only their connection file. They
  * use IPv6 if this machine has it.
  */
+@Tag("operations")
 class ConnectionFileIT {
 
     private static final List<String> NAMES = List.of("n1", "n2", "n3");

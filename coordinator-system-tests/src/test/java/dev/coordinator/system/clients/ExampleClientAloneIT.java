@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * bash; the packages that the others use pass clients/conformance.
  */
 @Execution(ExecutionMode.CONCURRENT) // They mostly wait.
+@Tag("operations")
 final class ExampleClientAloneIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -15,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The example programs as real processes with a real node. Those whose language isn't installed are left out. */
 @Execution(ExecutionMode.CONCURRENT) // They mostly wait.
+@Tag("operations")
 final class ExampleClientsIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -19,10 +19,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The systemd timers of clients/examples/systemd: a host decides by its own clock whether a job may run. */
+@Tag("operations")
 final class ExampleTimerIT {
 
     private static final Path EXAMPLES =

@@ -15,10 +15,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The OpenAPI description is valid for an independent tool, and a client generated from it checks in. */
+@Tag("integration")
 final class OpenApiIT {
 
     private static final Path CLIENT = Path.of("src", "test", "openapi");

@@ -3,6 +3,7 @@ package dev.coordinator.system.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.testing.InstalledTools;
+import dev.coordinator.testing.PastRelease;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** {@code buf breaking} finds no change of the protobuf files that could break a client or the data of a release. */
 @Timeout(120)
@@ -24,8 +25,13 @@ final class ProtobufCompatibilityIT {
 
     private record Verdict(int status, String output) {}
 
+    /** {@code FirstFormatIT} compares the fields of the releases before 1.0.0. */
+    static Stream<String> releases() {
+        return PastRelease.all().stream().map(PastRelease::version).filter(version -> !version.startsWith("0."));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"1.0.0", "1.1.0", "1.2.0", "1.3.0"})
+    @MethodSource("releases")
     void nothingBreaks(String release) throws Exception {
         assertThat(compareWithRelease(MODULE, release)).isEqualTo(new Verdict(0, ""));
     }

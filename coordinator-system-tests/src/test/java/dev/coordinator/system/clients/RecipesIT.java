@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The recipes of clients/recipes with a real node, while their primary is killed or frozen. */
 @Execution(ExecutionMode.CONCURRENT) // They mostly wait.
+@Tag("integration")
 final class RecipesIT {
 
     private static final Path CLIENTS =

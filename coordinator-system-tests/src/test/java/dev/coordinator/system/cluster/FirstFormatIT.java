@@ -44,6 +44,7 @@ import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What each earlier release stored and said: the present release must read it and say the same. */
@@ -74,7 +75,7 @@ final class FirstFormatIT {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    @MethodSource("dev.coordinator.testing.PastRelease#rulesVersions")
     void aNodeContinuesFromTheDataFolder(int release) throws Exception {
         unpack(release);
         try (Receiver pager = Receiver.answering(200)) {
@@ -90,7 +91,7 @@ final class FirstFormatIT {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    @MethodSource("dev.coordinator.testing.PastRelease#rulesVersions")
     void aBackupIsRestored(int release) throws Exception {
         unpack(release);
         String backup = folder.resolve("state.backup").toString();
@@ -245,7 +246,7 @@ final class FirstFormatIT {
 
     /** Of the log, the snapshots, the backups, the messages between nodes and the API. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    @MethodSource("dev.coordinator.testing.PastRelease#rulesVersions")
     void everyFieldKeepsItsNumberNameAndType(int release) throws IOException {
         unpack(release);
         try (InputStream present =
@@ -404,7 +405,7 @@ final class FirstFormatIT {
      * three grants before it registered the webhook.
      */
     private static Set<Integer> undeliveredGrants(int release) {
-        int last = Map.of(1, 13, 2, 13, 3, 19, 4, 21, 5, 23, 6, 25).get(release);
+        int last = Map.of(1, 13, 2, 13, 3, 19, 4, 21, 5, 23).getOrDefault(release, 25);
         return IntStream.rangeClosed(release == 2 ? 4 : 1, last).boxed().collect(Collectors.toSet());
     }
 

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Long polls and watches over HTTP while the leader is killed. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("operations")
 final class HttpFailoverIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

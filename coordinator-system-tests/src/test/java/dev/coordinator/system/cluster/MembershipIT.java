@@ -54,6 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("membership")
 @Tag("alone")
+@Tag("stress")
 final class MembershipIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

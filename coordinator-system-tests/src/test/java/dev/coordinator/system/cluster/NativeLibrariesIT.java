@@ -7,10 +7,12 @@ import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.TestNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Where a node unpacks native libraries. */
+@Tag("operations")
 final class NativeLibrariesIT {
 
     @TempDir

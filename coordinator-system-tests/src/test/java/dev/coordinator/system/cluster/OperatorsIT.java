@@ -39,11 +39,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Operations on pools in a cluster of three real server processes, each sent to a follower. */
+@Tag("operations")
 final class OperatorsIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -35,10 +35,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One cluster with TLS, which {@code configure} sets up. It loses a disk, and gets new addresses. */
+@Tag("operations")
 final class ReconfigureIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(90);

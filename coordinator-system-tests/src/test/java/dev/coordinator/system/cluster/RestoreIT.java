@@ -21,10 +21,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Comparison of a restored cluster with its backup, instance by instance, on real processes. */
+@Tag("operations")
 final class RestoreIT {
 
     private static final Duration PATIENCE = Duration.ofMinutes(3);

@@ -30,11 +30,13 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Webhooks of three real nodes, also after the leader is killed. */
+@Tag("operations")
 final class WebhooksIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

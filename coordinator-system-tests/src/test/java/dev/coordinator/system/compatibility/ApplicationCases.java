@@ -93,7 +93,7 @@ final class ApplicationCases implements AutoCloseable {
     }
 
     private void assertFailsWhenBuilt(Project project, List<Path> runWith) throws IOException {
-        try (Application application = start(Release.V1_0_0, project, runWith)) {
+        try (Application application = start(new Release("1.0.0"), project, runWith)) {
             assertThat(application.awaitExitStatus()).isEqualTo(1);
             assertThat(application.output())
                     .contains("Exception in thread \"main\" java.lang.IllegalStateException")

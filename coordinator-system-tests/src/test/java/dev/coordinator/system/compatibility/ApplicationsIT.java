@@ -23,13 +23,14 @@ final class ApplicationsIT {
         ApplicationCases tests =
                 new ApplicationCases(folder, List.of(UNMANAGED, BOOT_3, BOOT_4, OWN_GRPC, CONFLICTING, STARTER, KIT));
         return Stream.of(
-                        tests.withPresentLibrary(Release.V0_1_0, UNMANAGED),
-                        tests.withPresentLibrary(Release.V1_0_0, BOOT_3),
-                        tests.withPresentLibrary(Release.V1_1_0, BOOT_4),
-                        tests.withPresentLibrary(Release.V1_1_0, OWN_GRPC),
-                        tests.withPresentLibrary(Release.V0_2_0, STARTER),
-                        tests.withPresentLibrary(Release.V1_0_0, KIT),
-                        tests.withReleasedClient(Release.V0_1_0, UNMANAGED),
+                        tests.withPresentLibrary(new Release("0.1.0"), UNMANAGED),
+                        tests.withPresentLibrary(new Release("1.0.0"), BOOT_3),
+                        tests.withPresentLibrary(new Release("1.1.0"), BOOT_4),
+                        tests.withPresentLibrary(new Release("1.1.0"), OWN_GRPC),
+                        tests.withPresentLibrary(new Release("0.2.0"), STARTER),
+                        tests.withPresentLibrary(new Release("1.0.0"), KIT),
+                        tests.withReleasedClient(new Release("0.1.0"), UNMANAGED),
+                        tests.withReleasedClient(Release.latest(), UNMANAGED),
                         tests.failsWhenBuilt(CONFLICTING),
                         tests.failsWhenBuiltWithout("io.grpc.NameResolverProvider", UNMANAGED),
                         tests.failsWhenBuiltWithout("io.grpc.LoadBalancerProvider", UNMANAGED))

@@ -23,7 +23,7 @@ final class ApplicationsRun {
         List<Project> projects = projects();
         ApplicationCases tests = new ApplicationCases(folder, projects);
         List<DynamicTest> all = new ArrayList<>(List.of(tests.failsWhenBuilt(CONFLICTING)));
-        for (Release release : Release.values()) {
+        for (Release release : Release.all()) {
             for (Versions versions : List.of(Versions.UNMANAGED, Versions.SPRING_BOOT_3, Versions.SPRING_BOOT_4)) {
                 all.add(tests.withReleasedClient(release, new Project(Library.CLIENT, versions)));
             }

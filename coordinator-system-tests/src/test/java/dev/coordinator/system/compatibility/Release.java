@@ -1,23 +1,24 @@
 package dev.coordinator.system.compatibility;
 
+import com.google.common.collect.Iterables;
+import dev.coordinator.testing.PastRelease;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
 /** Release whose classes are kept in {@code src/test/api}. */
-public enum Release {
-    V0_1_0("0.1.0"),
-    V0_2_0("0.2.0"),
-    V1_0_0("1.0.0"),
-    V1_1_0("1.1.0"),
-    V1_2_0("1.2.0"),
-    V1_3_0("1.3.0");
+public record Release(String version) {
 
-    private final String version;
+    /** The oldest first. */
+    public static List<Release> all() {
+        return PastRelease.all().stream()
+                .map(release -> new Release(release.version()))
+                .toList();
+    }
 
-    Release(String version) {
-        this.version = version;
+    static Release latest() {
+        return Iterables.getLast(all());
     }
 
     boolean has(Library library) {

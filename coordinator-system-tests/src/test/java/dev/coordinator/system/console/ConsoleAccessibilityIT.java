@@ -12,6 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Accessibility and layout of the web console: contrast, names, narrow screens and complete texts. */
+@Tag("integration")
 final class ConsoleAccessibilityIT {
 
     private static final String LONG = "a-name-that-is-longer-than-any-screen-is-wide/" + "x".repeat(60);

@@ -10,10 +10,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Operations in the web console, and its state when the node is unreachable. */
+@Tag("integration")
 final class ConsoleActionsIT {
 
     /** Replaces {@code fetch} in the page: requires one known token, like a node with access control. */

@@ -13,10 +13,12 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator's morning in a real browser: a host has died, a job has failed, and then a pool has crashed for long. */
+@Tag("integration")
 final class ConsoleEventsIT {
 
     private static final int POOLS_OF_THE_HOST = 12;

@@ -19,10 +19,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Web console behind a proxy with a path prefix, in front of three nodes, while primaries and nodes fail. */
+@Tag("integration")
 final class ConsoleFailoverIT {
 
     /** Routes to the first node that is reachable; when that node ends, so do the page's connections to it. */

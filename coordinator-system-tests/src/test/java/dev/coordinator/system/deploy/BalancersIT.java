@@ -24,12 +24,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Real load balancers with the examples of deploy/balancers, in front of two instances: traffic follows the primary.
  */
+@Tag("integration")
 final class BalancersIT {
 
     private static final Path EXAMPLES = Path.of("..", "deploy", "balancers");

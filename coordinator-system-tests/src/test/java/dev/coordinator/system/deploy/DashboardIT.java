@@ -31,6 +31,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Grafana dashboard with a real Prometheus that scrapes three real nodes by the example of deploy/prometheus: every
  * panel has data.
  */
+@Tag("integration")
 final class DashboardIT {
 
     private static final Path DEPLOY = Path.of("..", "deploy");

@@ -21,10 +21,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command of docs/guide/floating-ip.md on two hosts. A third one is their switch and neighbour, and runs the node. */
+@Tag("integration")
 final class FloatingIpIT {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();

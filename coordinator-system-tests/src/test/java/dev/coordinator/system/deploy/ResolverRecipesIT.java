@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The recipes of docs/guide/dns.md, unchanged, in the real programs. They run on one host, with 10.0.0.3, a node that has
  * no majority. On a second host, a healthy node serves 10.0.0.1 and 10.0.0.2.
  */
+@Tag("integration")
 final class ResolverRecipesIT {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();

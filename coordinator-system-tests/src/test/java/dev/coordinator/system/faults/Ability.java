@@ -3,6 +3,7 @@ package dev.coordinator.system.faults;
 import dev.coordinator.system.harness.GoProgram;
 import dev.coordinator.system.harness.NetworkNamespace;
 import dev.coordinator.testing.InstalledTools;
+import dev.coordinator.testing.ScreenReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ enum Ability {
             prepare(Files.createDirectories(PROGRAMS));
             return true;
         } catch (TestAbortedException missing) {
-            System.out.println("FAULTS without " + this + ": " + missing.getMessage());
+            ScreenReport.skipped("the faults that need " + this, String.valueOf(missing.getMessage()));
             return false;
         }
     }
@@ -82,7 +83,7 @@ enum Ability {
                         SOURCES.resolve("clock/skewed_clock.c"),
                         folder.resolve("skewed_clock.c"),
                         StandardCopyOption.REPLACE_EXISTING);
-                Shell.run(folder, "gcc -O2 -Wall -shared -fPIC -o skewed_clock.so skewed_clock.c -ldl");
+                Shell.run(folder, "gcc -D_GNU_SOURCE -O2 -Wall -shared -fPIC -o skewed_clock.so skewed_clock.c -ldl");
             }
             case SOCKETS -> Assumptions.assumeTrue(ProcessSockets.areAccessible(), "pidfd_getfd is not allowed");
             case PROCESS_IDS -> tryInNamespaces(folder, "echo 100 >" + AgentFaults.LAST_PROCESS_ID);

@@ -10,10 +10,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The cases of the liveness mode that every build runs: one for each way in which a majority was found without a leader.
+ * The cases of the liveness mode that the stage "stress" runs: one for each way in which a majority was found without a leader.
  * {@link LivenessCampaign} has the long run.
  */
 @Tag("alone")
+@Tag("stress")
 final class LivenessIT {
 
     @BeforeAll

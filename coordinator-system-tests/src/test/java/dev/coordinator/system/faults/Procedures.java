@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.cli.CliRunner;
 import dev.coordinator.system.faults.check.Event.CheckIn;
 import dev.coordinator.v1.ListenerCertificate;
-import dev.coordinator.v1.StatusResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** What operators do to a running cluster. */
 final class Procedures {
@@ -98,30 +98,34 @@ final class Procedures {
 
     private static AutoCloseable roll(Stage stage, Path release) throws InterruptedException {
         for (int node : stage.leaderFirst()) {
-            String version = versionOf(stage, node);
+            String libraries = librariesOf(stage, node);
             stage.impair(List.of(node));
             assertThat(stage.nodes.process(node).stop())
                     .as("status of n%d", node)
                     .isEqualTo(Stage.STOPPED);
             Path before = stage.releases.set(node, release);
             stage.recover();
-            assertThat(versionOf(stage, node).equals(version))
-                    .as("whether n%d still has version %s", node, version)
+            assertThat(librariesOf(stage, node).equals(libraries))
+                    .as("whether n%d still runs %s", node, libraries)
                     .isEqualTo(before.equals(release));
         }
         return Fault.NOTHING;
     }
 
-    /** Until the next release, a build has the version of the last one. So only its rules tell the two apart. */
-    private static String versionOf(Stage stage, int node) {
-        StatusResponse status = stage.status(node);
-        return status.getVersion() + " with rules up to " + status.getNewestRulesVersion();
+    /** Until the next release, a build has the version of the last one. So only its class path tells the two apart. */
+    private static String librariesOf(Stage stage, int node) {
+        return Stream.of(stage.nodes.process(node).handle().info().arguments().orElseThrow())
+                .dropWhile(argument -> !argument.equals("-cp"))
+                .skip(1)
+                .findFirst()
+                .orElseThrow();
     }
 
+    /** If the earlier release has the newest rules, the command must succeed and leave them as they are. */
     static AutoCloseable finalizeUpgrade(Stage stage) {
-        long version = stage.status(0).getRulesVersion();
+        long newest = stage.status(0).getNewestRulesVersion();
         stage.operate("cluster", "finalize-upgrade");
-        Threads.waitFor("new rules", () -> stage.status(0).getRulesVersion() > version);
+        Threads.waitFor("the newest rules", () -> stage.status(0).getRulesVersion() == newest);
         return Fault.NOTHING;
     }
 

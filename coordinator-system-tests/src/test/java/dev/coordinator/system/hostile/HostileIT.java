@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real node with little memory under every kind of hostile traffic, while well-behaved clients keep their leases. */
 @Tag("alone")
+@Tag("stress")
 final class HostileIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

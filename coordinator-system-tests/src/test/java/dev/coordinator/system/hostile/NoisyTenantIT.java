@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * One tenant floods three real nodes with check-ins: no other tenant loses a lease, or waits longer for a new primary.
  */
 @Tag("alone")
+@Tag("stress")
 final class NoisyTenantIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(90);

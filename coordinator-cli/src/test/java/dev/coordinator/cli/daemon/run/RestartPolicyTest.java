@@ -2,13 +2,16 @@ package dev.coordinator.cli.daemon.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.testing.SearchDepth;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("search")
 class RestartPolicyTest {
 
     private static final Duration BRIEF = Duration.ofSeconds(1);
@@ -31,7 +34,7 @@ class RestartPolicyTest {
     @Test
     void delaysDoubleUpToAMaximumWithJitter() {
         Set<Duration> firsts = new HashSet<>();
-        for (long seed = 0; seed < 100; seed++) {
+        for (long seed = 0; seed < SearchDepth.times(100); seed++) {
             Random random = new Random(seed * 0x9E3779B97F4A7C15L);
             RestartPolicy restartPolicy =
                     new RestartPolicy(RestartPolicy.Mode.ALWAYS, BRIEF, Duration.ofSeconds(30), 50, random);

@@ -6,6 +6,7 @@ import dev.coordinator.client.internal.job.JobPlanner.JobStep;
 import dev.coordinator.job.internal.JobRecord;
 import dev.coordinator.job.internal.JobRecord.RunResult;
 import dev.coordinator.job.internal.PendingRequests;
+import dev.coordinator.testing.SearchDepth;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -17,11 +18,13 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Unless a test says otherwise, the job is due every hour, and may start a day late. */
+@Tag("search")
 final class JobPlannerTest {
 
     private static final long HOUR = 3_600;
@@ -231,7 +234,7 @@ final class JobPlannerTest {
     /** Clocks jump anywhere, and runs are interrupted. */
     @Test
     void withAnyClocksNoFinishedRunStartsAgainAndEachPassedTimeIsStartedOrCounted() {
-        for (int seed = 0; seed < 50; seed++) {
+        for (int seed = 0; seed < SearchDepth.times(5); seed++) {
             Random random = new Random(seed);
             job = job(every(10), 1 + random.nextInt(100), random.nextBoolean());
             stored = Optional.empty();
@@ -275,7 +278,7 @@ final class JobPlannerTest {
     /** The wrong clock also misses runs, whose gaps compete with that of the jump. */
     @Test
     void afterAJumpEachDueTimeRunsThatTheWrongClockHasNotReached() {
-        for (int seed = 0; seed < 50; seed++) {
+        for (int seed = 0; seed < SearchDepth.times(5); seed++) {
             Random random = new Random(seed);
             job = job(every(10), DAY, false);
             stored = Optional.empty();

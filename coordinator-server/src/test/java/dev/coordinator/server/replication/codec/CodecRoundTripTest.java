@@ -30,6 +30,7 @@ import dev.coordinator.server.cluster.RosterHistory;
 import dev.coordinator.server.cluster.RosterUpdate;
 import dev.coordinator.server.replication.codec.PeerMessage.ForwardResponse;
 import dev.coordinator.server.replication.codec.SnapshotCodec.ReplicaSnapshot;
+import dev.coordinator.testing.SearchDepth;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -37,12 +38,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Round trips of all codecs: decoding is the inverse of encoding, and one value has one encoding. */
+@Tag("search")
 final class CodecRoundTripTest {
 
-    private static final int SEEDS = 400;
+    private static final int SEEDS = SearchDepth.times(400);
     private static final String NEVER_CALLED_OFF = "a drain that is not called off yet";
 
     @Test

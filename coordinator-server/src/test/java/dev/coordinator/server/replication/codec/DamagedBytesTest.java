@@ -31,6 +31,7 @@ import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.SettingsOverrides;
 import dev.coordinator.server.replication.codec.SnapshotCodec.ReplicaSnapshot;
 import dev.coordinator.testing.FullTier;
+import dev.coordinator.testing.SearchDepth;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -220,7 +221,7 @@ final class DamagedBytesTest {
     @Test
     void garbageIsReadOrRejectedWithoutOtherErrors() {
         Random random = new Random(42);
-        for (int round = 0; round < 8_000; round++) {
+        for (int round = 0; round < SearchDepth.times(800); round++) {
             byte[] garbage = new byte[random.nextInt(60)];
             random.nextBytes(garbage);
             assertReadOrRejected(garbage);
@@ -230,7 +231,7 @@ final class DamagedBytesTest {
     @Test
     void damagedEntryIsReadOrRejectedWithoutOtherErrors() {
         Random random = new Random(43);
-        for (int round = 0; round < 8_000; round++) {
+        for (int round = 0; round < SearchDepth.times(800); round++) {
             RandomValues any = new RandomValues(round % 50);
             byte[] bytes = round % 2 == 0
                     ? LogEntryCodec.encode(any.group())

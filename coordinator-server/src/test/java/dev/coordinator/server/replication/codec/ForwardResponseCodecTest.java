@@ -20,6 +20,7 @@ import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.lease.Role;
 import dev.coordinator.lease.RoleReason;
 import dev.coordinator.server.replication.codec.PeerMessage.ForwardResponse;
+import dev.coordinator.testing.SearchDepth;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -28,16 +29,18 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Encoding of long responses: in parts, each of which states a primary once. */
+@Tag("search")
 final class ForwardResponseCodecTest {
 
     private static final int MAX_BYTES = 8 << 20;
 
     @Test
     void partIsDecodedToTheSameValue() {
-        for (long seed = 0; seed < 400; seed++) {
+        for (long seed = 0; seed < SearchDepth.times(400); seed++) {
             ForwardResponse part = new ForwardResponse.Part(new RandomCommandResults(seed).decided(), seed);
 
             byte[] bytes = ForwardResponseCodec.encode(part);
