@@ -50,13 +50,13 @@ final class FirstRulesTest {
 
     /**
      * Each file has the results of the release that introduced its version. {@code .ci/release} adds a missing one, with
-     * {@code -Drules=write}. Never write it again.
+     * {@code -Ddigests=write}. Never write it again.
      */
     @ParameterizedTest
     @MethodSource("laterVersions")
     void laterVersionGivesTheSameStatesAsItsRelease(int version) throws IOException {
         List<String> digests = digestsUnder(RulesVersion.valueOf("V" + version));
-        if ("write".equals(System.getProperty("rules")) && !Files.exists(digestsOf(version))) {
+        if ("write".equals(System.getProperty("digests")) && !Files.exists(digestsOf(version))) {
             Files.write(digestsOf(version), digests);
         }
 
