@@ -1015,6 +1015,7 @@
       </activation>
       <properties>
         <unit.tags>any() | none()</unit.tags>
+        <surefire.printSummary>true</surefire.printSummary>
       </properties>
     </profile>
     <profile>
