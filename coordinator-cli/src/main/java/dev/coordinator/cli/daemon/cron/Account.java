@@ -1,7 +1,7 @@
 package dev.coordinator.cli.daemon.cron;
 
 import com.google.common.base.Splitter;
-import dev.coordinator.cli.daemon.run.SystemTool;
+import dev.coordinator.cli.daemon.linux.SystemTool;
 import dev.coordinator.common.io.ProcessUser;
 import dev.coordinator.time.Time;
 import java.io.IOException;

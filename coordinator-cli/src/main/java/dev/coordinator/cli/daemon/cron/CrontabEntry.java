@@ -1,6 +1,6 @@
 package dev.coordinator.cli.daemon.cron;
 
-import dev.coordinator.cli.daemon.run.Daemons;
+import dev.coordinator.cli.daemon.guard.Daemons;
 import dev.coordinator.client.internal.job.JobSchedule;
 import java.time.Duration;
 import java.time.ZoneId;

@@ -2,7 +2,7 @@ package dev.coordinator.cli.daemon.cron;
 
 import com.google.protobuf.Struct;
 import com.google.protobuf.util.Values;
-import dev.coordinator.cli.daemon.run.Daemons;
+import dev.coordinator.cli.daemon.guard.Daemons;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.common.text.DurationText;

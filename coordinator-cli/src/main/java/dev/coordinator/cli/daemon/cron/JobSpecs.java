@@ -1,9 +1,9 @@
 package dev.coordinator.cli.daemon.cron;
 
+import dev.coordinator.cli.daemon.guard.Daemons;
+import dev.coordinator.cli.daemon.guard.Detachment;
+import dev.coordinator.cli.daemon.guard.Login;
 import dev.coordinator.cli.daemon.run.CronLine;
-import dev.coordinator.cli.daemon.run.Daemons;
-import dev.coordinator.cli.daemon.run.Detachment;
-import dev.coordinator.cli.daemon.run.Login;
 import dev.coordinator.cli.daemon.run.RunSettings;
 import dev.coordinator.cli.daemon.run.SupervisedJob.JobSpec;
 import dev.coordinator.client.Member;

@@ -1,9 +1,9 @@
 package dev.coordinator.cli.daemon.cron;
 
-import dev.coordinator.cli.daemon.run.DirectoryNeed;
-import dev.coordinator.cli.daemon.run.FileAccess;
-import dev.coordinator.cli.daemon.run.ProgramNeed;
-import dev.coordinator.cli.daemon.run.StartNeed;
+import dev.coordinator.cli.daemon.startcheck.DirectoryNeed;
+import dev.coordinator.cli.daemon.startcheck.FileAccess;
+import dev.coordinator.cli.daemon.startcheck.ProgramNeed;
+import dev.coordinator.cli.daemon.startcheck.StartNeed;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.coordinator.cli.daemon.cron;
 
-import dev.coordinator.cli.daemon.run.StartNeed;
+import dev.coordinator.cli.daemon.startcheck.StartNeed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

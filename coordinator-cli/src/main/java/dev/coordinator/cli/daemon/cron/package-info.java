@@ -3,8 +3,6 @@
  *
  * <p>{@link dev.coordinator.cli.daemon.cron.CrontabParser} reads the file, and {@link dev.coordinator.cli.daemon.cron.CronDaemon} keeps
  * one supervised job for each of its lines. Package {@code run} starts and stops the programs.
- *
- * <p><b>May import</b> {@code run}, {@code join}, {@code command}, {@code text} and the client library.
  */
 @NullMarked
 package dev.coordinator.cli.daemon.cron;

@@ -1,4 +1,6 @@
-/** Access to the system calls of Linux that Java lacks, for the daemons. */
+/**
+ * What the daemons need of Linux: processes, signals, tools, and the system calls that Java lacks.
+ */
 @NullMarked
 package dev.coordinator.cli.daemon.linux;
 

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.run;
 
+import dev.coordinator.cli.daemon.guard.ProcessSpec;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.time.Time;

@@ -7,6 +7,9 @@ import com.google.common.base.Splitter;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import dev.coordinator.cli.command.PrivateFiles;
+import dev.coordinator.cli.daemon.guard.RunResources;
+import dev.coordinator.cli.daemon.linux.SystemTool;
+import dev.coordinator.cli.daemon.state.StateDirectory;
 import dev.coordinator.client.CheckpointException;
 import dev.coordinator.client.Checkpoints;
 import dev.coordinator.client.Epoch;
@@ -46,7 +49,7 @@ import java.util.stream.Stream;
  *
  * <p>A failure of the disk is reported and stops no program, because most programs use no checkpoints.
  */
-final class CheckpointExchange implements Registration {
+public final class CheckpointExchange implements Registration {
 
     /** Pause while a write is on its way, after a failure, or if the kernel can't watch the directory. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -94,7 +97,7 @@ final class CheckpointExchange implements Registration {
     }
 
     /** The text of the command. It names the bash of this host, because some systems have no /bin/bash. */
-    static String script(Path bash) {
+    public static String script(Path bash) {
         String text = RunResources.CHECKPOINT_SCRIPT;
         return "#!" + bash.toAbsolutePath() + " -p" + text.substring(text.indexOf('\n'));
     }

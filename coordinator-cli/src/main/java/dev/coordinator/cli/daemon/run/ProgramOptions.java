@@ -1,6 +1,10 @@
 package dev.coordinator.cli.daemon.run;
 
 import dev.coordinator.cli.command.CommonOptions;
+import dev.coordinator.cli.daemon.guard.Daemons;
+import dev.coordinator.cli.daemon.guard.ProcessSpec;
+import dev.coordinator.cli.daemon.guard.ProgramGuard;
+import dev.coordinator.cli.daemon.liveness.HealthChecker;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.List;

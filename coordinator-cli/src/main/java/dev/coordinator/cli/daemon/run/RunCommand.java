@@ -4,11 +4,35 @@ import com.google.common.base.Suppliers;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.TzVariable;
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.daemon.guard.DelegatedWork;
+import dev.coordinator.cli.daemon.guard.GuardedService;
+import dev.coordinator.cli.daemon.guard.ProcessSpec;
+import dev.coordinator.cli.daemon.guard.ProgramGuard;
+import dev.coordinator.cli.daemon.guard.ServiceStopTime;
+import dev.coordinator.cli.daemon.guard.StopTimeBudget;
+import dev.coordinator.cli.daemon.linux.HostInfo;
+import dev.coordinator.cli.daemon.linux.RunRejectedException;
+import dev.coordinator.cli.daemon.liveness.HangDetector;
+import dev.coordinator.cli.daemon.liveness.HealthChecker;
+import dev.coordinator.cli.daemon.liveness.LivenessOptions;
+import dev.coordinator.cli.daemon.liveness.ServiceWatch;
+import dev.coordinator.cli.daemon.notify.SurroundingUnit;
+import dev.coordinator.cli.daemon.notify.UnitNotifier;
 import dev.coordinator.cli.daemon.run.RunExecution.RunConfig;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.ServiceOptions;
 import dev.coordinator.cli.daemon.service.SystemCommands;
+import dev.coordinator.cli.daemon.startcheck.FileAccess;
+import dev.coordinator.cli.daemon.startcheck.ProcessNeed;
+import dev.coordinator.cli.daemon.startcheck.ProgramNeed;
+import dev.coordinator.cli.daemon.startcheck.ServiceNeed;
+import dev.coordinator.cli.daemon.startcheck.StartChecker;
+import dev.coordinator.cli.daemon.startcheck.StartNeed;
+import dev.coordinator.cli.daemon.startcheck.StartReadiness;
+import dev.coordinator.cli.daemon.state.StateDirectory;
+import dev.coordinator.cli.daemon.state.StateOptions;
+import dev.coordinator.cli.daemon.state.StateRoots;
 import dev.coordinator.cli.join.MemberOptions;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.internal.job.JobAnnouncement;
@@ -279,7 +303,8 @@ public final class RunCommand extends CliCommand {
     }
 
     private List<StartNeed> startNeeds() {
-        List<StartNeed> needs = new ArrayList<>(service.stream().toList());
+        List<StartNeed> needs =
+                new ArrayList<>(service.map(ServiceNeed::new).stream().toList());
         command.stream()
                 .findFirst()
                 .ifPresent(program ->

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.run;
 
+import dev.coordinator.cli.daemon.guard.ProcessSpec;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.CheckpointException;
 import dev.coordinator.client.Epoch;

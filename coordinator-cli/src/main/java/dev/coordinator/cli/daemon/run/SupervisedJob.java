@@ -1,8 +1,18 @@
 package dev.coordinator.cli.daemon.run;
 
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.daemon.guard.Daemons;
+import dev.coordinator.cli.daemon.guard.Detachment;
+import dev.coordinator.cli.daemon.guard.Login;
+import dev.coordinator.cli.daemon.guard.ProcessSpec;
+import dev.coordinator.cli.daemon.guard.StopTimeBudget;
+import dev.coordinator.cli.daemon.guard.SurvivorReport;
+import dev.coordinator.cli.daemon.linux.RunRejectedException;
 import dev.coordinator.cli.daemon.run.RunExecution.RunConfig;
 import dev.coordinator.cli.daemon.run.ScheduledProgram.JobVersion;
+import dev.coordinator.cli.daemon.startcheck.StartNeed;
+import dev.coordinator.cli.daemon.startcheck.StartReadiness;
+import dev.coordinator.cli.daemon.state.StateDirectory;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.internal.job.JobDefinition;
 import dev.coordinator.v1.HostProblem;

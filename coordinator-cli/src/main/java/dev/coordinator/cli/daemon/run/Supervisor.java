@@ -1,9 +1,20 @@
 package dev.coordinator.cli.daemon.run;
 
 import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.daemon.run.HangWatch.ProgramHang;
+import dev.coordinator.cli.daemon.guard.CommandInspection;
+import dev.coordinator.cli.daemon.guard.DaemonReport;
+import dev.coordinator.cli.daemon.guard.Daemons;
+import dev.coordinator.cli.daemon.guard.GuardedProcess;
+import dev.coordinator.cli.daemon.guard.ProcessSpec;
+import dev.coordinator.cli.daemon.guard.StopTimeBudget;
+import dev.coordinator.cli.daemon.guard.StopTimeBudget.StopDeadlines;
+import dev.coordinator.cli.daemon.guard.SurvivorReport;
+import dev.coordinator.cli.daemon.guard.TimedInspection;
+import dev.coordinator.cli.daemon.guard.UptimeClock;
+import dev.coordinator.cli.daemon.linux.Signals;
+import dev.coordinator.cli.daemon.liveness.HangWatch;
+import dev.coordinator.cli.daemon.liveness.HangWatch.ProgramHang;
 import dev.coordinator.cli.daemon.run.RunExecution.RunConfig;
-import dev.coordinator.cli.daemon.run.StopTimeBudget.StopDeadlines;
 import dev.coordinator.cli.join.MemberOptions;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Lease;

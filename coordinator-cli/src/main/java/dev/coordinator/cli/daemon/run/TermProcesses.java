@@ -3,7 +3,16 @@ package dev.coordinator.cli.daemon.run;
 import static com.google.common.collect.Comparators.max;
 import static com.google.common.collect.Comparators.min;
 
-import dev.coordinator.cli.daemon.run.StopTimeBudget.StopDeadlines;
+import dev.coordinator.cli.daemon.guard.DaemonReport;
+import dev.coordinator.cli.daemon.guard.GuardRequest;
+import dev.coordinator.cli.daemon.guard.GuardedProcess;
+import dev.coordinator.cli.daemon.guard.ProcessSpec;
+import dev.coordinator.cli.daemon.guard.ProgramGuard;
+import dev.coordinator.cli.daemon.guard.ProgramRecords;
+import dev.coordinator.cli.daemon.guard.StopTimeBudget;
+import dev.coordinator.cli.daemon.guard.StopTimeBudget.StopDeadlines;
+import dev.coordinator.cli.daemon.guard.SurvivorReport;
+import dev.coordinator.cli.daemon.guard.UptimeClock;
 import dev.coordinator.client.Registration;
 import dev.coordinator.time.Time;
 import java.io.IOException;

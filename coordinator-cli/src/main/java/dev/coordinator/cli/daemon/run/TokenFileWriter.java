@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.run;
 
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.PrivateFiles;
+import dev.coordinator.cli.daemon.linux.RunRejectedException;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.entry;
 
 import com.google.common.hash.Hashing;
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
-import dev.coordinator.cli.daemon.run.Daemons;
+import dev.coordinator.cli.daemon.guard.Daemons;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

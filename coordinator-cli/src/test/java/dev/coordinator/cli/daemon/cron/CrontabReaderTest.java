@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
-import dev.coordinator.cli.daemon.run.Daemons;
+import dev.coordinator.cli.daemon.guard.Daemons;
 import dev.coordinator.client.Member;
 import dev.coordinator.testing.ManualTime;
 import java.io.IOException;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
-import dev.coordinator.cli.daemon.run.Daemons;
+import dev.coordinator.cli.daemon.guard.Daemons;
+import dev.coordinator.cli.daemon.guard.TestGuards;
 import dev.coordinator.cli.daemon.run.SupervisedJob.JobSpec;
-import dev.coordinator.cli.daemon.run.TestGuards;
 import dev.coordinator.client.Member;
 import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.ShellSetting;

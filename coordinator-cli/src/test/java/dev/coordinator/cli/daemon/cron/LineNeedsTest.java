@@ -3,7 +3,7 @@ package dev.coordinator.cli.daemon.cron;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
-import dev.coordinator.cli.daemon.run.StartNeed;
+import dev.coordinator.cli.daemon.startcheck.StartNeed;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;

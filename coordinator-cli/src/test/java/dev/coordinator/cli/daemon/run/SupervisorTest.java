@@ -5,7 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.daemon.guard.ProcessSpec;
+import dev.coordinator.cli.daemon.guard.StopTimeBudget;
+import dev.coordinator.cli.daemon.guard.TestGuards;
 import dev.coordinator.cli.daemon.run.RunExecution.RunConfig;
+import dev.coordinator.cli.daemon.startcheck.ProcessNeed;
+import dev.coordinator.cli.daemon.startcheck.StartChecker;
+import dev.coordinator.cli.daemon.startcheck.StartReadiness;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Lease;
 import dev.coordinator.client.Membership;

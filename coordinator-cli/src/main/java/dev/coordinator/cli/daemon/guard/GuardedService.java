@@ -1,0 +1,202 @@
+package dev.coordinator.cli.daemon.guard;
+
+import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.daemon.linux.RunRejectedException;
+import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.ManagedService;
+import dev.coordinator.cli.daemon.service.ServicePlan;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * A systemd service or container in place of the program of {@code run}. Its guard owns the gate and the deadlines, and a
+ * {@code ServiceWatch} starts and observes it. Safe for use by any thread.
+ *
+ * <p>Whenever no guard is known to have seen its end, the <i>backstop</i> stops it: the guard's program, started again. The
+ * unit of coordctl runs that too, from the files that this class keeps in the unit's runtime directory.
+ */
+public final class GuardedService {
+
+    private static final String RUNTIME_FOLDERS = "/run/coordctl-service/";
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    private final ManagedService service;
+    private final String systemctl;
+    private final String notifySocket;
+    private final Path backstopGuard;
+    private final Path backstopRequest;
+
+    /** By the latest inspection. */
+    private volatile ServicePlan plan;
+
+    /** The plan that the latest guard has received. */
+    private volatile ServicePlan guarded;
+
+    GuardedService(ManagedService service, ServicePlan plan, String systemctl, String notifySocket, Path runtime) {
+        this.service = service;
+        this.plan = plan;
+        this.guarded = plan;
+        this.systemctl = systemctl;
+        this.notifySocket = notifySocket;
+        this.backstopGuard = runtime.resolve(ProgramGuard.NAME);
+        this.backstopRequest = runtime.resolve("request");
+    }
+
+    /** @throws RunRejectedException if the service can't be made safe, or lacks its gate */
+    public static GuardedService of(ManagedService service, HostCommands commands, CommandContext context) {
+        String runtime = context.environmentVariable("RUNTIME_DIRECTORY");
+        String socket = context.environmentVariable("NOTIFY_SOCKET");
+        if (!runtime.startsWith(RUNTIME_FOLDERS) || socket.isEmpty()) {
+            throw new UsageException("--unit and --container work only in the unit coordctl-service@, which stops the"
+                    + " service if coordctl is killed. Use: sudo coordctl install FILE "
+                    + String.join(" ", service.options()));
+        }
+        try {
+            ServicePlan plan = service.inspect();
+            service.requireGate();
+            return new GuardedService(
+                    service, plan, commands.find("systemctl").orElseThrow(), socket, Path.of(runtime));
+        } catch (IOException e) {
+            throw new RunRejectedException(ExitStatus.PRECONDITION, e.getMessage() + ".");
+        }
+    }
+
+    public ManagedService service() {
+        return service;
+    }
+
+    public ServicePlan plan() {
+        return plan;
+    }
+
+    /**
+     * Inspects the service again, just before its start.
+     *
+     * @throws IOException if it isn't safe, or the guard would miss its processes
+     */
+    public ServicePlan requireGuarded() throws IOException {
+        inspect();
+        if (!plan.cgroup().equals(guarded.cgroup())) {
+            throw new IOException("its slice has changed");
+        }
+        return plan;
+    }
+
+    /** @throws IOException if the service isn't safe any more, or lacks its gate */
+    public void inspect() throws IOException {
+        plan = service.inspect();
+        service.requireGate();
+    }
+
+    public String subject() {
+        return service.subject();
+    }
+
+    /**
+     * Returns the request for a new guard, and leaves the same for the backstop.
+     *
+     * @param variables for the gate. The names of pools and instances need no quotes
+     */
+    public synchronized GuardRequest prepare(ProgramGuard guard, Map<String, String> variables, Duration stopTime)
+            throws IOException {
+        guarded = plan;
+        Files.createDirectories(Path.of(guarded.gate().folder()));
+        Path next = backstopRequest.resolveSibling("next");
+        Files.write(next, request(List.of(), stopTime).forBackstop());
+        Files.move(next, backstopRequest, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(Files.createSymbolicLink(next, guard.nativeFile()), backstopGuard, StandardCopyOption.ATOMIC_MOVE);
+        return request(
+                new TreeMap<>(variables)
+                        .entrySet().stream()
+                                .map(variable -> variable.getKey() + "=" + variable.getValue())
+                                .toList(),
+                stopTime);
+    }
+
+    private GuardRequest request(List<String> variables, Duration stopTime) {
+        List<String> unitStop = List.of(systemctl, "stop", "--", guarded.gate().unit());
+        return new GuardRequest(guarded, firstStop(), unitStop, notifySocket, variables, stopTime);
+    }
+
+    /** The proof must not wait for sockets: at a shutdown, systemd stops them only after the unit of coordctl. */
+    private List<String> firstStop() {
+        List<String> sockets = guarded.sockets();
+        return sockets.isEmpty()
+                ? guarded.engineStop()
+                : Stream.concat(Stream.of(systemctl, "stop", "--no-block", "--"), sockets.stream())
+                        .toList();
+    }
+
+    /**
+     * Stops what an earlier coordctl has left, or what has run before there was a gate.
+     *
+     * @param awaitsSignal waits up to this time, and returns whether coordctl is to exit
+     * @return whether this instance may join its pool
+     */
+    public boolean stopBeforeJoining(
+            ProgramGuard guard, Duration stopTime, Predicate<Duration> awaitsSignal, Consumer<String> alerts) {
+        try {
+            GuardRequest unused = prepare(guard, Map.of(), stopTime);
+        } catch (IOException e) {
+            throw new RunRejectedException(ExitStatus.FAILED, "Can't guard " + subject() + ": " + e.getMessage() + ".");
+        }
+        if (plan.hasProcess()) {
+            alerts.accept("Stopping " + subject() + ", which runs without a lease.");
+        }
+        return stopWithoutGuard(delay -> {
+            alerts.accept("This instance doesn't join its pool yet, because " + whyNotEnded() + ".");
+            return awaitsSignal.test(delay);
+        });
+    }
+
+    /**
+     * Runs the backstop until it has proven that nothing of the service is left. Call {@link #prepare} first.
+     *
+     * @param givesUp waits up to this time between two attempts, and returns whether to make no further one
+     * @return whether the end is proven
+     */
+    boolean stopWithoutGuard(Predicate<Duration> givesUp) {
+        while (!runBackstop()) {
+            if (givesUp.test(RETRY_DELAY)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The wait needs no time limit, because the backstop has its own. */
+    private boolean runBackstop() {
+        try {
+            return new ProcessBuilder(backstopGuard.toString(), "--backstop", backstopRequest.toString())
+                            .inheritIO()
+                            .redirectInput(new File("/dev/null"))
+                            .start()
+                            .onExit()
+                            .join()
+                            .exitValue()
+                    == 0;
+        } catch (IOException canStartNoProcess) {
+            return false;
+        }
+    }
+
+    /** Says why the end of the service is not proven, for people. */
+    String whyNotEnded() {
+        return subject() + " can't be stopped: "
+                + (guarded.hasProcess()
+                        ? "a process has survived KILL, and may wait for a disk or a network file system"
+                        : "its processes have ended, but systemd has not completed the stop");
+    }
+}

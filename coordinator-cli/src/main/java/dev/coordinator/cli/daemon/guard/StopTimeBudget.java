@@ -1,0 +1,192 @@
+package dev.coordinator.cli.daemon.guard;
+
+import static com.google.common.collect.Comparators.max;
+import static com.google.common.collect.Comparators.min;
+
+import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.common.text.DurationText;
+import dev.coordinator.v1.Consistency;
+import dev.coordinator.v1.GetPoolRequest;
+import dev.coordinator.v1.PoolServiceGrpc;
+import dev.coordinator.v1.PoolSettings;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Time that a program has to stop. It is asked to stop early enough to be killed, and gone, before the lease ends.
+ *
+ * @param stop from TERM to KILL, if there is time; at least 0
+ * @param beforeLeaseEnd the same if the program is stopped because the lease ends; at most {@code stop}
+ * @param provisional whether the settings of the pool were unknown, so that its lease may be too short for this time
+ */
+public record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean provisional) {
+
+    /**
+     * Time from KILL to the end of the lease: for waking up, sending the signal, and the kernel to end the processes.
+     */
+    public static final Duration RESERVE = Duration.ofMillis(250);
+
+    public static final Duration DEFAULT = Duration.ofSeconds(10);
+
+    /** Lower limit for pools with a very short safety margin, and for a first lease. */
+    private static final Duration MIN_BEFORE_LEASE_END = Duration.ofSeconds(1);
+
+    private static final int HUNDREDTH_MILLIS = 10;
+
+    public StopTimeBudget(Duration stop, Duration beforeLeaseEnd) {
+        this(stop, beforeLeaseEnd, false);
+    }
+
+    /** Uses the same time for both. */
+    public StopTimeBudget(Duration stop) {
+        this(stop, stop);
+    }
+
+    /** Settings of a pool on which the duration and renewal of a lease depend. */
+    public record LeaseSettings(Duration ttl, Duration margin, Duration interval) {
+
+        /** Settings of the pool; empty if no node responds, or the pool does not exist yet. */
+        public static Optional<LeaseSettings> of(CommandContext context, String pool) {
+            try (ClusterClient cluster = context.clusterClient()) {
+                PoolSettings settings = cluster.read(
+                                PoolServiceGrpc.getGetPoolMethod(),
+                                GetPoolRequest.newBuilder()
+                                        .setPool(pool)
+                                        .setConsistency(Consistency.CONSISTENCY_STALE)
+                                        .build())
+                        .getPool()
+                        .getSettings();
+                return Optional.of(new LeaseSettings(
+                        Duration.ofMillis(settings.getLeaseTtlMs()),
+                        Duration.ofMillis(settings.getSafetyMarginMs()),
+                        Duration.ofMillis(settings.getCheckInIntervalMs())));
+            } catch (StatusRuntimeException | ClusterUnavailableException unknown) {
+                return Optional.empty();
+            }
+        }
+
+        /**
+         * Maximum time to stop: half of what remains of the lease when the next check-in is due. The other half is for
+         * late check-ins, each of which would otherwise stop the program.
+         */
+        Duration maxStopTime() {
+            return ttl.minus(margin).minus(interval).dividedBy(2).minus(RESERVE);
+        }
+
+        /** The shortest TTL with which {@link #maxStopTime} is this time. */
+        Duration ttlFor(Duration stopTime) {
+            return stopTime.plus(RESERVE).multipliedBy(2).plus(margin).plus(interval);
+        }
+
+        String describe() {
+            return "lease_ttl " + exact(ttl) + ", safety_margin " + exact(margin) + ", check_in_interval "
+                    + exact(interval);
+        }
+    }
+
+    /**
+     * Returns the requested time, or the default, or less if the lease is shorter. By default, a program whose lease
+     * ends gets at most the safety margin to stop: otherwise a short interruption of the cluster would cost half of a
+     * short lease.
+     *
+     * @param leaseSettings empty if they are not known yet
+     * @throws IllegalArgumentException when the requested time or any time is too long for the lease; the message is
+     *     for people
+     */
+    public static StopTimeBudget of(Optional<Duration> asked, Optional<LeaseSettings> leaseSettings) {
+        return of(asked, DEFAULT, leaseSettings);
+    }
+
+    /** As above, with another default: the time that a service has of its own. */
+    public static StopTimeBudget of(Optional<Duration> asked, Duration usual, Optional<LeaseSettings> leaseSettings) {
+        if (leaseSettings.isEmpty()) {
+            return new StopTimeBudget(asked.orElse(usual), asked.orElse(min(usual, DEFAULT)), true);
+        }
+        Duration max = leaseSettings.get().maxStopTime();
+        if (max.isNegative() || max.isZero()) {
+            throw new IllegalArgumentException("the pool's lease is too short to run a program: half of lease_ttl -"
+                    + " safety_margin - check_in_interval must be above " + exact(RESERVE) + ", with "
+                    + leaseSettings.get().describe());
+        }
+        if (asked.filter(stop -> stop.compareTo(max) > 0).isPresent()) {
+            throw new IllegalArgumentException("--stop-timeout must be at most " + exact(max) + ", was "
+                    + exact(asked.get()) + ": half of lease_ttl - safety_margin - check_in_interval, less "
+                    + exact(RESERVE) + " for KILL; the pool has "
+                    + leaseSettings.get().describe());
+        }
+        if (asked.isPresent()) {
+            return new StopTimeBudget(asked.get());
+        }
+        Duration stop = min(usual, max);
+        Duration margin = leaseSettings.get().margin();
+        return new StopTimeBudget(stop, min(stop, max(margin, MIN_BEFORE_LEASE_END)));
+    }
+
+    /** Reduces the time to a third of a lease, if settings were unknown or have changed. */
+    public StopTimeBudget cappedFor(Duration lease) {
+        Duration third = lease.dividedBy(3).minus(RESERVE);
+        Duration max = third.isNegative() ? Duration.ZERO : third;
+        return stop.compareTo(max) <= 0 ? this : new StopTimeBudget(max, min(beforeLeaseEnd, max), provisional);
+    }
+
+    /**
+     * Whether the first lease of an epoch may reduce the time, so that the program starts without waiting for a renewal.
+     *
+     * <p>If the settings are known, a first lease that is too short is one whose response was late: the next renewal
+     * leaves the full time. If they are unknown, the lease itself may be short. It must leave a useful time to stop,
+     * because the program keeps that time.
+     */
+    public boolean mayBeCappedFor(Duration firstLease) {
+        return provisional && cappedFor(firstLease).stop().compareTo(MIN_BEFORE_LEASE_END) >= 0;
+    }
+
+    /**
+     * Returns the deadlines for a lease.
+     *
+     * @param now read before {@code remaining}, so that a pause between the two can't make the deadlines too late
+     */
+    public StopDeadlines deadlines(long now, Duration remaining) {
+        long kill = Math.max(now, now + hundredths(remaining.minus(RESERVE)));
+        return new StopDeadlines(Math.max(now, kill - hundredths(beforeLeaseEnd)), kill);
+    }
+
+    /** Whether the lease lasts twice as long as the program may need to stop, so that it is worth starting. */
+    public boolean fitsInto(Duration remaining) {
+        return remaining.compareTo(stop.plus(RESERVE).multipliedBy(2)) >= 0;
+    }
+
+    long stopHundredths() {
+        return hundredths(stop);
+    }
+
+    /** Rounded down. */
+    public static long hundredths(Duration duration) {
+        return Math.floorDiv(duration.toMillis(), HUNDREDTH_MILLIS);
+    }
+
+    private static String exact(Duration duration) {
+        return DurationText.exact(duration.toMillis());
+    }
+
+    /**
+     * Deadlines at which a program is asked to stop, and killed, unless its lease is renewed before.
+     *
+     * @param stopAt in hundredths of a second of {@link UptimeClock}
+     * @param killAt in the same unit; not before {@code stopAt}
+     */
+    public record StopDeadlines(long stopAt, long killAt) {
+
+        public StopDeadlines {
+            if (killAt < stopAt) {
+                throw new IllegalArgumentException("killed before it is asked to stop");
+            }
+        }
+
+        public boolean isTimeToStop(long now) {
+            return now >= stopAt;
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package dev.coordinator.cli.daemon.liveness;
+
+import dev.coordinator.cli.daemon.guard.ProcessSpec;
+import dev.coordinator.cli.daemon.guard.ProgramGuard;
+import dev.coordinator.client.Membership;
+import dev.coordinator.time.Time;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Health checker that runs a command periodically, and reports whether this instance may be primary. */
+public final class HealthChecker {
+
+    private final Probe command;
+    private final Duration interval;
+    private final Duration timeout;
+    private final HealthState health;
+    private final Consumer<String> reporter;
+    private final Time time;
+    private String latestResult = "";
+
+    /**
+     * Creates a checker; runs nothing yet.
+     *
+     * @param timeout after which the command and its processes are killed, which counts as a failure
+     */
+    public HealthChecker(
+            Supplier<ProgramGuard> guard,
+            ProcessSpec command,
+            Duration interval,
+            Duration timeout,
+            int failuresNeeded,
+            Consumer<String> reporter,
+            Time time) {
+        this.command = new CommandProbe(guard, command, time);
+        this.interval = interval;
+        this.timeout = timeout;
+        this.health = new HealthState(failuresNeeded);
+        this.reporter = reporter;
+        this.time = time;
+    }
+
+    /**
+     * Waits for the first success.
+     *
+     * @param ends waits this long, and returns true if the incarnation is to end
+     * @return false if the incarnation is to end
+     */
+    public boolean awaitFirstSuccess(Predicate<Duration> ends) throws InterruptedException {
+        boolean reported = false;
+        while (!health.update(runCommand())) {
+            if (!reported) {
+                reporter.accept(
+                        "The health command " + latestResult + "; the instance joins the pool when it succeeds.");
+                reported = true;
+            }
+            if (ends.test(interval)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Reports changes to the membership, on a separate thread, until the process ends. */
+    public void startReporting(Membership membership) {
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        while (true) {
+                            time.sleep(interval);
+                            if (health.update(runCommand())) {
+                                report(membership);
+                            }
+                        }
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                    }
+                },
+                "coordctl-health");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void report(Membership membership) {
+        if (health.isHealthy()) {
+            reporter.accept("The health command succeeds again; this instance is electable.");
+            membership.electable();
+        } else {
+            reporter.accept("The health command " + latestResult + "; this instance is unelectable.");
+            membership.unelectable("health command " + latestResult);
+        }
+    }
+
+    private boolean runCommand() throws InterruptedException {
+        Optional<String> failure = command.failure(timeout);
+        latestResult = failure.orElse("");
+        return failure.isEmpty();
+    }
+
+    /**
+     * Health of an instance by the results of its health command: several failures in a row make it unhealthy, one
+     * success healthy.
+     */
+    static final class HealthState {
+
+        private final int failuresNeeded;
+        private int failuresInARow;
+        private boolean healthy;
+
+        /** Starts as unhealthy. */
+        HealthState(int failuresNeeded) {
+            this.failuresNeeded = failuresNeeded;
+        }
+
+        /** Records a result. Returns whether it changes the health. */
+        boolean update(boolean success) {
+            failuresInARow = success ? 0 : failuresInARow + 1;
+            boolean before = healthy;
+            healthy = success || (healthy && failuresInARow < failuresNeeded);
+            return healthy != before;
+        }
+
+        boolean isHealthy() {
+            return healthy;
+        }
+    }
+}

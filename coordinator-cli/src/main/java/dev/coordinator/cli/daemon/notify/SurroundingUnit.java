@@ -1,0 +1,101 @@
+package dev.coordinator.cli.daemon.notify;
+
+import com.google.common.base.Splitter;
+import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.UnitProperties;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** The systemd unit in which {@code coordctl run} runs. It decides whether coordctl or its program notifies systemd. */
+public final class SurroundingUnit {
+
+    private static final String[] PROPERTIES = {"Type", "NotifyAccess", "MainPID", "TimeoutStartUSec"};
+
+    private final UnaryOperator<String> variables;
+    private final HostCommands commands;
+    private final Path cgroupFile;
+    private final String ownProcess;
+
+    /** @param variables returns a variable of this process, or an empty text */
+    SurroundingUnit(UnaryOperator<String> variables, HostCommands commands, Path cgroupFile, long ownProcess) {
+        this.variables = variables;
+        this.commands = commands;
+        this.cgroupFile = cgroupFile;
+        this.ownProcess = Long.toString(ownProcess);
+    }
+
+    public static SurroundingUnit ofThisProcess(UnaryOperator<String> variables, HostCommands commands) {
+        return new SurroundingUnit(
+                variables,
+                commands,
+                Path.of("/proc/self/cgroup"),
+                ProcessHandle.current().pid());
+    }
+
+    /**
+     * Returns whether the unit expects its notifications from another process, so that coordctl must send none and pass
+     * the socket on unchanged. That other process is the unit's main process, or the program.
+     */
+    public boolean isNotifiedByAnotherProcess() {
+        if (variables.apply("NOTIFY_SOCKET").isEmpty()) {
+            return false;
+        }
+        Optional<UnitProperties> unit = properties();
+        return !isMainProcess(unit)
+                || unit.filter(SurroundingUnit::listensToProgram).isPresent();
+    }
+
+    /** In doubt it is, as in a container. systemd sets the variable since its version 248. */
+    private boolean isMainProcess(Optional<UnitProperties> unit) {
+        if (unit.isPresent()) {
+            boolean hasOwnNamespace = ownProcess.equals("1"); // With PrivatePIDs=, systemd knows it by another id.
+            return hasOwnNamespace || unit.get().is("MainPID", ownProcess);
+        }
+        String startedProcess = variables.apply("SYSTEMD_EXEC_PID");
+        return startedProcess.isEmpty() || startedProcess.equals(ownProcess);
+    }
+
+    /** A standby never starts its program. So if the unit must be ready within a time limit, coordctl has to report that. */
+    private static boolean listensToProgram(UnitProperties unit) {
+        boolean mustBeReadyInTime =
+                unit.is("Type", "notify", "notify-reload") && !unit.is("TimeoutStartUSec", "infinity");
+        return unit.is("NotifyAccess", "all") && !mustBeReadyInTime;
+    }
+
+    /** Empty if systemd can't be asked, as in a container or without D-Bus, or if the unit accepts no notification. */
+    private Optional<UnitProperties> properties() {
+        try {
+            List<String> units = unitsInCgroupPath();
+            if (units.isEmpty()) {
+                return Optional.empty();
+            }
+            String unit = units.get(units.size() - 1);
+            boolean belongsToUser = units.size() > 1 && units.get(0).startsWith("user@");
+            UnitProperties shown = belongsToUser
+                    ? UnitProperties.ofUserUnit(commands, variables.apply("XDG_RUNTIME_DIR"), unit, PROPERTIES)
+                    : UnitProperties.of(commands, unit, PROPERTIES);
+            return Optional.of(shown).filter(each -> each.is("NotifyAccess", "main", "exec", "all"));
+        } catch (IOException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * A user's unit lies inside the unit of that user's own systemd, such as {@code user@1000.service}. The file has a line
+     * for each hierarchy of cgroups, and ends with the unified one, which systemd prefers.
+     */
+    private List<String> unitsInCgroupPath() throws IOException {
+        return Files.readAllLines(cgroupFile).stream()
+                .filter(line -> line.startsWith("0::") || line.contains(":name=systemd:"))
+                .map(line -> Splitter.on('/')
+                        .splitToStream(line)
+                        .filter(name -> name.endsWith(".service"))
+                        .toList())
+                .filter(units -> !units.isEmpty())
+                .reduce(List.of(), (earlier, later) -> later);
+    }
+}

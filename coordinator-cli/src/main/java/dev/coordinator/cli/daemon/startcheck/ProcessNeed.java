@@ -1,0 +1,42 @@
+package dev.coordinator.cli.daemon.startcheck;
+
+import dev.coordinator.cli.daemon.guard.ProgramGuard;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The need to start the guard, without which no program starts. A host loses that ability at a limit of processes or
+ * memory, for example, or if no folder can hold the guard's file any more.
+ */
+public record ProcessNeed(Supplier<ProgramGuard> guard) implements StartNeed {
+
+    @Override
+    public Optional<String> obstacle() {
+        try {
+            ProcessBuilder builder = new ProcessBuilder(guard.get().checkCommand())
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .redirectError(ProcessBuilder.Redirect.DISCARD);
+            builder.environment().clear();
+            Process probe = builder.start();
+            probe.getOutputStream().close();
+            int status = probe.waitFor();
+            return status == 0 ? Optional.empty() : Optional.of("the check of the guard has exited with " + status);
+        } catch (IOException | OutOfMemoryError e) { // Java reports a lack of threads as this error.
+            return Optional.of("coordctl can't start a process: " + e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public String subject() {
+        return "the start of a process";
+    }
+
+    @Override
+    public boolean isCostly() {
+        return true;
+    }
+}

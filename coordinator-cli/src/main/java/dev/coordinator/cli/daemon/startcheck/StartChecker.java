@@ -1,0 +1,139 @@
+package dev.coordinator.cli.daemon.startcheck;
+
+import dev.coordinator.client.Registration;
+import dev.coordinator.time.Time;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+
+/**
+ * Periodic check whether this host could start its programs. One checker serves all jobs of a process, on a thread of
+ * its own, and checks each need once in a round. Safe for use by any thread; no method blocks.
+ */
+public final class StartChecker implements AutoCloseable {
+
+    static final Duration PAUSE = Duration.ofSeconds(2);
+
+    /** Keeps the share of CPU time small however many jobs there are. */
+    static final Duration PAUSE_PER_NEED = Duration.ofMillis(10);
+
+    /** How long the result for a {@linkplain StartNeed#isCostly costly} need is used. */
+    static final Duration COSTLY_INTERVAL = Duration.ofSeconds(20);
+
+    /** A program whose start is checked. Its methods are called on the thread of the checker. */
+    interface CheckedProgram {
+
+        List<StartNeed> needs();
+
+        /**
+         * Receives the result of a round.
+         *
+         * @param obstacle that of the first need that the host lacks
+         * @param begunNanos when the round has begun
+         */
+        void checked(Optional<String> obstacle, long begunNanos);
+    }
+
+    private record Question(List<StartNeed> needs, CompletableFuture<Optional<String>> answer) {}
+
+    private final Time time;
+    private final Thread thread = new Thread(this::checkUntilClosed, "start-check");
+    private final Set<CheckedProgram> programs = ConcurrentHashMap.newKeySet();
+    private final BlockingQueue<Question> questions = new LinkedBlockingQueue<>();
+    private volatile boolean distrustsResults;
+
+    // Only for the thread of the checker.
+    private final NeedInspector inspector;
+    private final Map<StartNeed, Optional<String>> results = new HashMap<>();
+    private long costlyCheckedNanos;
+
+    public StartChecker(Time time) {
+        this.time = time;
+        this.inspector = new NeedInspector(time);
+        this.costlyCheckedNanos = time.nanoTime();
+        thread.setDaemon(true);
+    }
+
+    /** Checks the program in each round, until the registration is closed. */
+    synchronized Registration watch(CheckedProgram program) {
+        programs.add(program);
+        if (thread.getState() == Thread.State.NEW) {
+            thread.start();
+        }
+        return () -> programs.remove(program);
+    }
+
+    /** Checks these needs without waiting for the next round. Call {@link #watch} first. */
+    CompletableFuture<Optional<String>> checkNow(List<StartNeed> needs) {
+        Question question = new Question(needs, new CompletableFuture<>());
+        questions.add(question);
+        return question.answer();
+    }
+
+    /** Lets the next round check the costly needs too. */
+    void distrustResults() {
+        distrustsResults = true;
+    }
+
+    private void checkUntilClosed() {
+        try (inspector) {
+            while (true) {
+                checkAll();
+                answerQuestionsFor(PAUSE.plus(PAUSE_PER_NEED.multipliedBy(results.size())));
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void checkAll() throws InterruptedException {
+        long begun = time.nanoTime();
+        if (distrustsResults || time.since(costlyCheckedNanos).compareTo(COSTLY_INTERVAL) >= 0) {
+            distrustsResults = false;
+            costlyCheckedNanos = begun;
+            results.clear();
+        }
+        results.keySet().removeIf(need -> !need.isCostly());
+        for (CheckedProgram program : programs) {
+            program.checked(firstObstacle(program.needs(), results), begun);
+            answerQuestionsFor(Duration.ZERO);
+        }
+    }
+
+    private void answerQuestionsFor(Duration duration) throws InterruptedException {
+        long start = time.nanoTime();
+        Optional<Question> next = Optional.ofNullable(questions.poll());
+        while (next.isPresent() || time.since(start).compareTo(duration) < 0) {
+            if (next.isPresent()) {
+                next.get().answer().complete(firstObstacle(next.get().needs(), new HashMap<>()));
+            }
+            Duration remaining = duration.minus(time.since(start));
+            next = remaining.isNegative() || remaining.isZero() ? Optional.empty() : time.poll(questions, remaining);
+        }
+    }
+
+    private Optional<String> firstObstacle(List<StartNeed> needs, Map<StartNeed, Optional<String>> known)
+            throws InterruptedException {
+        for (StartNeed need : needs) {
+            Optional<String> obstacle =
+                    known.containsKey(need) ? known.getOrDefault(need, Optional.empty()) : inspector.obstacleOf(need);
+            known.put(need, obstacle);
+            if (obstacle.isPresent()) {
+                return obstacle;
+            }
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

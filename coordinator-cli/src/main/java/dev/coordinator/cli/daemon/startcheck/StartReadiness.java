@@ -1,0 +1,209 @@
+package dev.coordinator.cli.daemon.startcheck;
+
+import com.google.common.base.CharMatcher;
+import dev.coordinator.cli.text.SanitizedText;
+import dev.coordinator.client.Membership;
+import dev.coordinator.client.Registration;
+import dev.coordinator.client.internal.ElectionVeto;
+import dev.coordinator.client.internal.job.JobChannel;
+import dev.coordinator.time.Time;
+import dev.coordinator.v1.HostProblemKind;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * What one instance knows about its ability to start its program, and reports to the cluster. Safe for use by any
+ * thread; no method blocks.
+ *
+ * <p>A <i>doubt</i> is an obstacle that the periodic check has found. It is only reported. A <i>failure</i> is a start
+ * that was tried in vain. If it still stands when the term as primary ends, the instance is unelectable until the check
+ * has seen its cause disappear. If the check can't see the cause, the instance tries again after a growing delay.
+ */
+public final class StartReadiness implements StartChecker.CheckedProgram {
+
+    static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(5);
+    static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(5);
+
+    /** How long a failure whose cause is unknown remains a doubt, unless the instance tries again. */
+    static final Duration UNEXPLAINED_DURATION = Duration.ofHours(1);
+
+    private static final CharMatcher DIGITS = CharMatcher.inRange('0', '9');
+
+    /** @param isExplained whether the check has seen an obstacle */
+    private record FailedStart(String reason, long nanos, boolean isExplained) {}
+
+    private final StartChecker checker;
+    private final ProcessNeed processNeed;
+    private final boolean hasHook;
+    private final Consumer<String> alerts;
+    private final Time time;
+
+    private List<StartNeed> needs;
+    private JobChannel channel = new JobChannel(report -> {});
+    private ElectionVeto veto = reason -> {};
+    private Optional<String> doubt = Optional.empty();
+    private Optional<FailedStart> failure = Optional.empty();
+    private Optional<FailedStart> unexplained = Optional.empty();
+    private boolean isUnelectable;
+    private int failedTerms;
+
+    /** @param hasHook whether a hook runs before the program. It may provide what a standby lacks */
+    public StartReadiness(
+            StartChecker checker,
+            ProcessNeed processNeed,
+            List<StartNeed> needs,
+            boolean hasHook,
+            Consumer<String> alerts,
+            Time time) {
+        this.checker = checker;
+        this.processNeed = processNeed;
+        this.needs = needs;
+        this.hasHook = hasHook;
+        this.alerts = alerts;
+        this.time = time;
+    }
+
+    /** Checks periodically and reports through this membership, until the registration is closed. */
+    public Registration reportTo(Membership membership) {
+        reportTo(JobChannel.of(membership), ElectionVeto.of(membership));
+        Registration checks = checker.watch(this);
+        return () -> {
+            checks.close();
+            reportTo(new JobChannel(report -> {}), reason -> {});
+        };
+    }
+
+    public synchronized void reportTo(JobChannel newChannel, ElectionVeto newVeto) {
+        channel = newChannel;
+        veto = newVeto;
+        publish();
+    }
+
+    /** Changes the needs of the program. What is known about the former ones no longer counts. */
+    public synchronized void setNeeds(List<StartNeed> latest) {
+        if (!latest.equals(needs)) {
+            needs = latest;
+            doubt = Optional.empty();
+            succeeded();
+        }
+    }
+
+    @Override
+    public synchronized List<StartNeed> needs() {
+        return Stream.concat(Stream.of(processNeed), needs.stream()).toList();
+    }
+
+    /** Looks for the reason why a process that was started could not become the program. */
+    public synchronized CompletableFuture<Optional<String>> findObstacle() {
+        return checker.checkNow(needs);
+    }
+
+    /** Notes that the instance is about to find out whether it can start. */
+    public synchronized void beginTerm() {
+        unexplained = Optional.empty();
+        publish();
+    }
+
+    /** Notes a start that was tried in vain. */
+    public synchronized void failed(String reason) {
+        failure = Optional.of(new FailedStart(SanitizedText.of(reason), time.nanoTime(), doubt.isPresent()));
+        checker.distrustResults();
+        publish();
+    }
+
+    /** Notes that the program was started. */
+    public synchronized void succeeded() {
+        failedTerms = 0;
+        unexplained = Optional.empty();
+        withdrawFailure();
+        publish();
+    }
+
+    /** The reason of the failure that stands. */
+    public synchronized Optional<String> failure() {
+        return failure.map(FailedStart::reason);
+    }
+
+    /** Makes the instance unelectable if a failure stands, and returns whether one does. */
+    public synchronized boolean endTerm() {
+        failure.ifPresent(standing -> {
+            failure = Optional.of(new FailedStart(standing.reason(), time.nanoTime(), standing.isExplained()));
+            failedTerms++;
+            isUnelectable = true;
+            veto.setVeto(Optional.of("can't start its program: " + standing.reason()));
+            alerts.accept(
+                    "This instance is unelectable, because it can't start the program: " + standing.reason() + ".");
+        });
+        return failure.isPresent();
+    }
+
+    /** Whether the cluster has received what was reported. */
+    public synchronized boolean isDelivered() {
+        return channel.isDelivered();
+    }
+
+    @Override
+    public synchronized void checked(Optional<String> obstacle, long begunNanos) {
+        if (failure.filter(standing -> begunNanos - standing.nanos() <= 0).isPresent()) {
+            return; // The result may be older than the failure.
+        }
+        noteDoubt(obstacle.map(SanitizedText::of));
+        failure.ifPresent(standing -> reconsider(standing, obstacle.isPresent()));
+        unexplained = unexplained.filter(last -> time.since(last.nanos()).compareTo(UNEXPLAINED_DURATION) < 0);
+        publish();
+    }
+
+    /** A reason may contain the id of a process, and another id is no news. */
+    private void noteDoubt(Optional<String> latest) {
+        if (latest.map(DIGITS::removeFrom).equals(doubt.map(DIGITS::removeFrom))) {
+            return;
+        }
+        if (failure.isEmpty()) {
+            alerts.accept(latest.map(reason -> "The program may fail to start on this host: " + reason + ".")
+                    .orElse("Nothing stands in the way of starting the program any more."));
+        }
+        doubt = latest;
+    }
+
+    private void reconsider(FailedStart standing, boolean hasObstacle) {
+        boolean isRetryDue = time.since(standing.nanos()).compareTo(retryDelay()) >= 0;
+        if (!hasObstacle && standing.isExplained()) {
+            withdrawFailure();
+        } else if (isRetryDue && (!hasObstacle || hasHook)) {
+            unexplained = Optional.of(standing).filter(last -> isUnelectable);
+            withdrawFailure();
+        } else if (hasObstacle) {
+            failure = Optional.of(new FailedStart(standing.reason(), standing.nanos(), true));
+        }
+    }
+
+    private Duration retryDelay() {
+        Duration doubled = FIRST_RETRY_DELAY.multipliedBy(1L << Math.min(Math.max(0, failedTerms - 1), 20));
+        return doubled.compareTo(MAX_RETRY_DELAY) < 0 ? doubled : MAX_RETRY_DELAY;
+    }
+
+    private void withdrawFailure() {
+        failure = Optional.empty();
+        if (isUnelectable) {
+            isUnelectable = false;
+            veto.setVeto(Optional.empty());
+            alerts.accept("This instance may try to start the program again.");
+        }
+    }
+
+    private void publish() {
+        Optional<String> shownDoubt = doubt.or(
+                        () -> unexplained.map(last -> "its last start has failed: " + last.reason()))
+                .filter(text -> failure.isEmpty());
+        channel.setProblems(
+                HostProblemKind.HOST_PROBLEM_KIND_START_FAILED,
+                failure().stream().toList());
+        channel.setProblems(
+                HostProblemKind.HOST_PROBLEM_KIND_START_DOUBTED,
+                shownDoubt.stream().toList());
+    }
+}

@@ -1,0 +1,215 @@
+package dev.coordinator.cli.daemon.guard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.coordinator.testing.FullTier;
+import dev.coordinator.time.Time;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The guard of a service, as a real process. Plain files stand in for the cgroup, and a script for {@code systemctl}, so it needs
+ * no root. {@code deploy/package/test} runs it with the real ones.
+ */
+@Timeout(120)
+@FullTier("starts processes, whose deadlines follow the machine's uptime")
+final class ServiceGuardTest {
+
+    private static final long LONG = 60_000;
+
+    /** Notes each call and whether the gate was open, and waits until the test gives it an exit status. */
+    private static final String SYSTEMCTL = """
+            cd "$0"; test -e gate/lease && echo open >>stops || echo shut >>stops
+            for _ in $(seq 6000); do [ -s status ] && exit "$(cat status; rm status)"; sleep 0.01; done
+            """;
+
+    private final Path folder;
+    private final Path cgroup;
+    private final Path lease;
+    private final Path guardFile;
+    private final List<Process> started = new ArrayList<>();
+
+    ServiceGuardTest(@TempDir Path folder) throws IOException {
+        this.folder = folder;
+        this.cgroup = Files.createDirectory(folder.resolve("web.service"));
+        this.lease = Files.createDirectory(folder.resolve("gate")).resolve("lease");
+        this.guardFile = TestGuards.nativeIn(folder).nativeFile();
+        Files.createFile(cgroup.resolve("cgroup.kill"));
+        Files.createFile(folder.resolve("stops"));
+        setPopulated(true);
+    }
+
+    @AfterEach
+    void endProcesses() {
+        for (Process guard : started) {
+            List<ProcessHandle> commands = guard.descendants().toList();
+            guard.destroyForcibly();
+            commands.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    @Test
+    void theEndIsReportedOnlyAfterAStopBehindTheShutGate() throws IOException {
+        try (GuardPipes guard = startService()) {
+            assertThat(lease).hasContent("COORDINATOR_EPOCH=7");
+            guard.send("stop 15 " + inHundredths(LONG));
+            awaitStops(1);
+            setPopulated(false);
+            finishStop(1); // As if a start had cancelled the job.
+            awaitStops(2);
+            finishStop(0);
+
+            assertThat(guard.nextReport()).hasValue("ended 0 program");
+        }
+        assertThat(folder.resolve("stops")).hasContent("shut\nshut");
+        assertThat(cgroup.resolve("cgroup.kill")).isEmptyFile();
+        assertThat(folder.resolve("gate")).isEmptyDirectory();
+    }
+
+    @Test
+    void atTheDeadlineTheCgroupIsKilledAgainAndAgainWhileSystemdHangs() throws IOException {
+        try (GuardPipes guard = startService()) {
+            guard.send("until " + inHundredths(1) + " " + inHundredths(5));
+
+            awaitKill();
+            Files.writeString(cgroup.resolve("cgroup.kill"), "");
+            awaitKill();
+            assertThat(lease).doesNotExist();
+        }
+    }
+
+    @Test
+    void whatASuccessfulStopLeavesBehindIsKilledAtOnce() throws IOException {
+        try (GuardPipes guard = startService()) {
+            guard.send("stop 15 " + inHundredths(LONG));
+            finishStop(0);
+
+            awaitKill();
+            setPopulated(false);
+            assertThat(guard.nextReport()).hasValue("ended 137 program");
+        }
+    }
+
+    @Test
+    void theDeathOfCoordctlStopsTheService() throws IOException {
+        startService().close();
+
+        awaitStops(1);
+        assertThat(lease).doesNotExist();
+    }
+
+    @Test
+    void theBackstopKeepsTheDeadlineOfAKilledGuard() throws Exception {
+        try (GuardPipes guard = startService()) {
+            Path recorded = folder.resolve("gate/.kill-time");
+            ByteBuffer distant = ByteBuffer.wrap(Files.readAllBytes(recorded));
+            guard.send("stop 15 " + inHundredths(1));
+            awaitStops(1);
+            assertThat(ByteBuffer.wrap(Files.readAllBytes(recorded))).isNotEqualTo(distant);
+            endProcesses();
+            started.get(0).waitFor();
+        }
+        Files.writeString(cgroup.resolve("cgroup.kill"), "");
+
+        Process backstop = startBackstop(cgroup.toString());
+        await("a kill long before the backstop's own limit of a minute")
+                .atMost(Duration.ofSeconds(30))
+                .until(this::hasKilled);
+        setPopulated(false);
+        finishStop(0);
+        assertThat(backstop.waitFor()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "/",
+                "web.service",
+                "FOLDER",
+                "FOLDER/.service",
+                "FOLDER/system.slice",
+                "FOLDER/coordinator.slice",
+                "FOLDER/web.service/.."
+            })
+    void aPathThatCouldNameMoreThanOneServiceIsRejected(String path) throws Exception {
+        assertThat(startBackstop(path.replace("FOLDER", folder.toString())).waitFor())
+                .isEqualTo(2);
+        assertThat(folder.resolve("stops")).isEmptyFile();
+    }
+
+    private GuardPipes startService() throws IOException {
+        Process guard = start(guardFile.toString());
+        GuardPipes pipes = GuardPipes.open(guard, Time.system());
+        pipes.send(request(cgroup.toString(), inHundredths(LONG)));
+        assertThat(pipes.nextReport()).hasValue("guard " + guard.pid());
+        assertThat(pipes.nextReport()).isEqualTo(Optional.of("started " + guard.pid()));
+        return pipes;
+    }
+
+    private Process startBackstop(String path) throws IOException {
+        Path file = Files.write(folder.resolve("request"), request(path, 0));
+        return start(guardFile.toString(), "--backstop", file.toString());
+    }
+
+    private Process start(String... command) throws IOException {
+        started.add(new ProcessBuilder(command).start());
+        return started.get(started.size() - 1);
+    }
+
+    private byte[] request(String path, long deadline) {
+        return String.join(
+                        "\0",
+                        "gate " + lease.getParent(),
+                        "cgroup " + path,
+                        "unit-stop /bin/sh",
+                        "unit-stop -c",
+                        "unit-stop " + SYSTEMCTL,
+                        "unit-stop " + folder,
+                        "variable COORDINATOR_EPOCH=7",
+                        "stop-time " + LONG,
+                        "start " + deadline + " " + deadline,
+                        "")
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static long inHundredths(long delay) {
+        UptimeClock clock = new UptimeClock(Time.system());
+        return clock.hundredths() - clock.offset() + delay;
+    }
+
+    private void setPopulated(boolean hasProcess) throws IOException {
+        Files.writeString(cgroup.resolve("cgroup.events"), "populated " + (hasProcess ? 1 : 0) + "\nfrozen 0\n");
+    }
+
+    private void finishStop(int status) throws IOException {
+        Files.writeString(folder.resolve("status"), Integer.toString(status));
+    }
+
+    private void awaitStops(int count) {
+        await("stop " + count)
+                .until(() -> Files.readAllLines(folder.resolve("stops")).size() >= count);
+    }
+
+    private void awaitKill() {
+        await("cgroup.kill").until(this::hasKilled);
+    }
+
+    private boolean hasKilled() throws IOException {
+        return Files.readString(cgroup.resolve("cgroup.kill")).equals("1");
+    }
+}

@@ -1,0 +1,114 @@
+package dev.coordinator.cli.daemon.guard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.coordinator.cli.daemon.guard.StopTimeBudget.StopDeadlines;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class StopTimeBudgetTest {
+
+    private static final StopTimeBudget.LeaseSettings DEFAULTS = settings(120_000, 12_000, 30_000);
+    private static final StopTimeBudget.LeaseSettings SHORT = settings(3_000, 300, 1_000);
+
+    @Test
+    void theProgramIsKilledBeforeTheLeaseEnds() {
+        StopTimeBudget budget = new StopTimeBudget(Duration.ofSeconds(10));
+
+        assertThat(budget.deadlines(5_000, Duration.ofSeconds(100))).isEqualTo(new StopDeadlines(13_975, 14_975));
+    }
+
+    @Test
+    void withTooLittleTimeToStopTheProgramIsKilled() {
+        StopTimeBudget budget = new StopTimeBudget(Duration.ofSeconds(10));
+
+        assertThat(budget.deadlines(5_000, Duration.ofSeconds(4))).isEqualTo(new StopDeadlines(5_000, 5_375));
+        assertThat(budget.deadlines(5_000, Duration.ofMillis(100))).isEqualTo(new StopDeadlines(5_000, 5_000));
+        assertThat(budget.deadlines(5_000, Duration.ofMillis(100)).killAt()).isLessThanOrEqualTo(5_000);
+    }
+
+    @Test
+    void theDefaultIsTenSecondsOrLessIfTheLeaseRequiresIt() {
+        assertThat(StopTimeBudget.of(Optional.empty(), Optional.of(DEFAULTS)))
+                .isEqualTo(new StopTimeBudget(Duration.ofSeconds(10), Duration.ofSeconds(10)));
+        assertThat(StopTimeBudget.of(Optional.empty(), Optional.of(SHORT)))
+                .isEqualTo(new StopTimeBudget(Duration.ofMillis(600), Duration.ofMillis(600)));
+        assertThat(StopTimeBudget.of(Optional.empty(), Optional.of(settings(20_000, 2_000, 1_000))))
+                .isEqualTo(new StopTimeBudget(Duration.ofMillis(8_250), Duration.ofSeconds(2)));
+        assertThat(StopTimeBudget.of(Optional.empty(), Optional.empty()).stop()).isEqualTo(Duration.ofSeconds(10));
+    }
+
+    @Test
+    void aStopTimeoutBeyondTheLeaseIsRejected() {
+        Optional<StopTimeBudget.LeaseSettings> leaseSettings = Optional.of(DEFAULTS);
+
+        assertThat(StopTimeBudget.of(Optional.of(Duration.ofMillis(38_750)), leaseSettings)
+                        .stop())
+                .isEqualTo(Duration.ofMillis(38_750));
+        assertThatThrownBy(() -> StopTimeBudget.of(Optional.of(Duration.ofMillis(38_751)), leaseSettings))
+                .hasMessageContainingAll("--stop-timeout", "38.75s", "38.751s", "2m", "12s", "30s");
+    }
+
+    @Test
+    void aLeaseThatLeavesNoTimeToStopIsRejected() {
+        assertThatThrownBy(() -> StopTimeBudget.of(Optional.empty(), Optional.of(settings(1_000, 200, 300))))
+                .hasMessageContainingAll("1s", "200ms", "300ms");
+    }
+
+    /** Otherwise every check-in that comes just in time would stop the program. */
+    @Test
+    void theLongestStopTimeoutLeavesRoomForTheNextCheckIn() {
+        for (StopTimeBudget.LeaseSettings leaseSettings : new StopTimeBudget.LeaseSettings[] {DEFAULTS, SHORT}) {
+            StopTimeBudget longest = new StopTimeBudget(leaseSettings.maxStopTime());
+            Duration left = leaseSettings.ttl().minus(leaseSettings.margin()).minus(leaseSettings.interval());
+
+            assertThat(longest.fitsInto(left)).isTrue();
+            assertThat(longest.fitsInto(left.minusMillis(1))).isFalse();
+        }
+    }
+
+    @Test
+    void aShorterLeaseShortensTheStopTimeout() {
+        StopTimeBudget budget = new StopTimeBudget(Duration.ofSeconds(10));
+
+        assertThat(budget.cappedFor(Duration.ofSeconds(108))).isEqualTo(budget);
+        assertThat(budget.cappedFor(Duration.ofMillis(2_700)).stop()).isEqualTo(Duration.ofMillis(650));
+        assertThat(budget.cappedFor(Duration.ofMillis(90)).stop()).isZero();
+    }
+
+    @Test
+    void onlyForAPoolWithUnknownSettingsTheFirstLeaseMayShortenTheStopTimeout() {
+        StopTimeBudget known = StopTimeBudget.of(Optional.empty(), Optional.of(DEFAULTS));
+        StopTimeBudget unknown = StopTimeBudget.of(Optional.empty(), Optional.empty());
+
+        assertThat(known.mayBeCappedFor(Duration.ofMillis(13_500))).isFalse();
+        assertThat(unknown.mayBeCappedFor(Duration.ofMillis(13_500))).isTrue();
+        assertThat(unknown.mayBeCappedFor(Duration.ofMillis(3_749)))
+                .as("with less than a second to stop")
+                .isFalse();
+    }
+
+    /** Whatever the first lease is, and even if it is never renewed. */
+    @Test
+    void aProgramStartedWithTheFirstLeaseHasItsWholeTimeToStopBeforeTheLeaseEnds() {
+        for (long first = 3_750; first < 20_500; first += 250) {
+            Duration lease = Duration.ofMillis(first);
+            StopTimeBudget budget =
+                    StopTimeBudget.of(Optional.empty(), Optional.empty()).cappedFor(lease);
+            StopDeadlines deadlines = budget.deadlines(5_000, lease);
+
+            assertThat(budget.fitsInto(lease)).isTrue();
+            assertThat(deadlines.isTimeToStop(5_000)).isFalse();
+            assertThat(deadlines.killAt() - deadlines.stopAt()).isEqualTo(budget.stopHundredths());
+            assertThat(deadlines.killAt())
+                    .isLessThanOrEqualTo(5_000 + StopTimeBudget.hundredths(lease.minus(StopTimeBudget.RESERVE)));
+        }
+    }
+
+    private static StopTimeBudget.LeaseSettings settings(long ttl, long margin, long interval) {
+        return new StopTimeBudget.LeaseSettings(
+                Duration.ofMillis(ttl), Duration.ofMillis(margin), Duration.ofMillis(interval));
+    }
+}
