@@ -6,7 +6,7 @@ import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.TzVariable;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
-import dev.coordinator.cli.daemon.guard.Daemons;
+import dev.coordinator.cli.daemon.guard.DaemonsOption;
 import dev.coordinator.cli.daemon.linux.RunRejectedException;
 import dev.coordinator.cli.daemon.run.JobHost;
 import dev.coordinator.cli.daemon.run.RunLog;
@@ -178,15 +178,8 @@ public final class CronCommand extends CliCommand {
     @Nullable
     private Boolean usesToolNames;
 
-    @Option(
-            names = "--daemons",
-            order = 21,
-            paramLabel = "stop|keep",
-            converter = Daemons.DaemonsConverter.class,
-            description = "What happens to the processes that a job leaves behind, unless a comment such as "
-                    + "'# daemons: keep' above its line says otherwise. stop: all are stopped before the lease ends. "
-                    + "keep: all stay. Default: a daemon that has detached on purpose stays, with a warning.")
-    private Daemons daemons = Daemons.UNDECLARED;
+    @Mixin
+    private final DaemonsOption daemons = new DaemonsOption();
 
     @Mixin
     private final StateOptions stateOptions = new StateOptions();
@@ -203,7 +196,8 @@ public final class CronCommand extends CliCommand {
                     repeatsInterrupted,
                     user -> Account.find(user, context.time()),
                     log::output,
-                    new JobSpecs.RunOptions(Optional.ofNullable(timeLimit), daemons, errorLines, showsCommands),
+                    new JobSpecs.RunOptions(
+                            Optional.ofNullable(timeLimit), daemons.declaration(), errorLines, showsCommands),
                     context.time());
             return check ? check(dialect, specs) : runJobs(dialect, specs, log);
         } catch (RunRejectedException rejected) {

@@ -3,8 +3,6 @@ package dev.coordinator.cli.daemon.guard;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
-import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.TypeConversionException;
 
 /** The user's declaration of what happens to the processes that a program leaves behind. */
 public enum Daemons {
@@ -24,15 +22,5 @@ public enum Daemons {
 
     public String word() {
         return name().toLowerCase(Locale.ROOT);
-    }
-
-    /** Converter for the value of {@code --daemons}. */
-    public static final class DaemonsConverter implements ITypeConverter<Daemons> {
-
-        @Override
-        public Daemons convert(String value) {
-            return parse(value)
-                    .orElseThrow(() -> new TypeConversionException("'" + value + "' is not one of stop, keep"));
-        }
     }
 }

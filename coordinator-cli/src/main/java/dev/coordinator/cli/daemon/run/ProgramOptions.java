@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.run;
 
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.daemon.guard.Daemons;
+import dev.coordinator.cli.daemon.guard.DaemonsOption;
 import dev.coordinator.cli.daemon.guard.ProcessSpec;
 import dev.coordinator.cli.daemon.guard.ProgramGuard;
 import dev.coordinator.cli.daemon.liveness.HealthChecker;
@@ -16,6 +17,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
@@ -81,15 +83,8 @@ final class ProgramOptions {
                     + "count is reset after the program has run for a minute. Default: ${DEFAULT-VALUE}.")
     private int restartLimit;
 
-    @Option(
-            names = "--daemons",
-            order = 15,
-            paramLabel = "stop|keep",
-            converter = Daemons.DaemonsConverter.class,
-            description = "What happens to the processes that the program leaves behind. stop: all are stopped before "
-                    + "the lease ends. keep: all stay. Default: a daemon that has detached on purpose stays, with a "
-                    + "warning, and the others are stopped.")
-    private Daemons daemons = Daemons.UNDECLARED;
+    @Mixin
+    private final DaemonsOption daemons = new DaemonsOption();
 
     @Option(
             names = "--health-command",
@@ -156,7 +151,7 @@ final class ProgramOptions {
     }
 
     Daemons daemons() {
-        return daemons;
+        return daemons.declaration();
     }
 
     Optional<String> stopSignal() {
@@ -169,7 +164,7 @@ final class ProgramOptions {
 
     /** Whether an option is given that only fits a process that coordctl starts itself. */
     boolean describesProcess() {
-        return input || stopSignal != null || restartsProgram() || daemons != Daemons.UNDECLARED;
+        return input || stopSignal != null || restartsProgram() || daemons() != Daemons.UNDECLARED;
     }
 
     boolean restartsProgram() {
@@ -201,7 +196,7 @@ final class ProgramOptions {
 
     Optional<ProcessSpec> onPrimary(Map<String, String> environment) {
         return Optional.ofNullable(onPrimary)
-                .map(line -> ProcessSpec.shellCommand(line, environment).withDaemons(daemons));
+                .map(line -> ProcessSpec.shellCommand(line, environment).withDaemons(daemons()));
     }
 
     Optional<ProcessSpec> onStandby(Map<String, String> environment) {
