@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
  * Repeated {@link CommandInspection} of one program, which delays no start for long. A script may name a file on a dead
  * server, and every access to that hangs. For one thread.
  */
-public final class TimedInspection {
+final class TimedInspection {
 
     static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -17,12 +17,12 @@ public final class TimedInspection {
     private CountDownLatch done = new CountDownLatch(0);
     private volatile boolean latestResult;
 
-    public TimedInspection(Time time) {
+    TimedInspection(Time time) {
         this.time = time;
     }
 
     /** Returns the result of the inspection, or the latest one if it takes too long or an earlier one still hangs. */
-    public boolean resultOf(BooleanSupplier inspection) {
+    boolean resultOf(BooleanSupplier inspection) {
         if (done.getCount() == 0) {
             CountDownLatch thisDone = new CountDownLatch(1);
             done = thisDone;

@@ -56,7 +56,7 @@ final class TermProcesses {
         boolean mustStop(StopDeadlines deadlines);
 
         /** Lets all processes stop, for this reason unless there is one already. */
-        void stopFor(String reason);
+        void stopFor(StopReason reason);
 
         /** Time from TERM to KILL for a stop that begins now. */
         Duration stopTime();
@@ -217,7 +217,7 @@ final class TermProcesses {
     private boolean mayContinue(GuardedProcess process, boolean hasOwnReason) {
         StopDeadlines deadlines = term.currentDeadlines();
         if (process.killDeadline().isEmpty() && process.isUnguarded() && !term.mustStop(deadlines)) {
-            term.stopFor(Supervisor.UNGUARDED);
+            term.stopFor(StopReason.UNGUARDED);
         }
         if (term.mustStop(deadlines) || hasOwnReason || process.killDeadline().isPresent()) {
             return false;
@@ -267,9 +267,9 @@ final class TermProcesses {
             pauseWhileStopping();
         }
         if (process.isUnguarded()) {
-            term.stopFor(Supervisor.UNGUARDED);
+            term.stopFor(StopReason.UNGUARDED);
         } else if (process.wasCutOff() && !wasAskedToStop) {
-            term.stopFor("LEASE_ENDING");
+            term.stopFor(StopReason.LEASE_ENDING);
         }
         forget(process);
     }

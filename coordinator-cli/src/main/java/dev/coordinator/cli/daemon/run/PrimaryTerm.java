@@ -1,0 +1,448 @@
+package dev.coordinator.cli.daemon.run;
+
+import dev.coordinator.cli.daemon.guard.DaemonReport;
+import dev.coordinator.cli.daemon.guard.DisguisedWork;
+import dev.coordinator.cli.daemon.guard.GuardedProcess;
+import dev.coordinator.cli.daemon.guard.ProcessSpec;
+import dev.coordinator.cli.daemon.guard.StopTimeBudget;
+import dev.coordinator.cli.daemon.guard.StopTimeBudget.StopDeadlines;
+import dev.coordinator.cli.daemon.guard.SurvivorReport;
+import dev.coordinator.cli.daemon.guard.UptimeClock;
+import dev.coordinator.cli.daemon.liveness.HangWatch;
+import dev.coordinator.cli.daemon.liveness.HangWatch.ProgramHang;
+import dev.coordinator.cli.daemon.run.RunExecution.RunConfig;
+import dev.coordinator.client.Epoch;
+import dev.coordinator.client.Membership;
+import dev.coordinator.client.Registration;
+import dev.coordinator.time.Time;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** One epoch as primary. All methods run on the supervising thread, which holds the monitor of the {@link Supervisor}. */
+final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.LeaseTerm {
+
+    private static final Duration POLL_INTERVAL = TermProcesses.POLL_INTERVAL;
+
+    private static final Duration NO_TIMEOUT = Duration.ofDays(36_500);
+
+    /** Delay before another attempt to start what the host could not start. */
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    /** After a signal to exit, how long coordctl still waits for the cluster to confirm the record of its job. */
+    private static final Duration LAST_WRITE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** How long a run is tried whose process the host can't start. Meanwhile it is shown as running. */
+    private static final Duration RUN_START_TIMEOUT = Duration.ofSeconds(15);
+
+    /** Longest wait for the cause of a failed start, and for the cluster to receive it. */
+    private static final Duration START_REPORT_TIMEOUT = Duration.ofSeconds(5);
+
+    /** What all terms of an incarnation share. */
+    record TermContext(
+            RunConfig config,
+            ReceivedSignals signals,
+            DisguisedWork disguisedWork,
+            UptimeClock uptimeClock,
+            Consumer<String> reporter,
+            Consumer<String> alerts,
+            Time time) {}
+
+    private final Supervisor supervisor;
+    private final RunConfig runConfig;
+    private final ReceivedSignals signals;
+    private final DisguisedWork disguisedWork;
+    private final UptimeClock uptimeClock;
+    private final Consumer<String> reporter;
+    private final Consumer<String> alerts;
+    private final Time time;
+    private final StopTimeBudget budget;
+    private final Membership membership;
+    private final Epoch epoch;
+    private final TermProcesses processes;
+    private final ProgramFiles files;
+    private boolean hasBegun;
+    private boolean hasReleased;
+
+    /** Present while the program runs. */
+    private Optional<HangWatch> hangWatch = Optional.empty();
+
+    /** Present if the program is stopped because it hangs. */
+    private Optional<ProgramHang> hang = Optional.empty();
+
+    /** Reason for the end of the program; empty while it may run. */
+    private Optional<StopReason> stopReason = Optional.empty();
+
+    PrimaryTerm(
+            Supervisor supervisor,
+            TermContext context,
+            Membership membership,
+            Epoch epoch,
+            StopTimeBudget budget,
+            ProgramFiles files,
+            DaemonReport daemons) {
+        this.supervisor = supervisor;
+        this.runConfig = context.config();
+        this.signals = context.signals();
+        this.disguisedWork = context.disguisedWork();
+        this.uptimeClock = context.uptimeClock();
+        this.reporter = context.reporter();
+        this.alerts = context.alerts();
+        this.time = context.time();
+        this.budget = budget;
+        this.processes = new TermProcesses(
+                this,
+                runConfig.guard().get(),
+                runConfig.programLock(),
+                files,
+                new SurvivorReport(membership, alerts),
+                daemons,
+                uptimeClock,
+                time);
+        this.membership = membership;
+        this.epoch = epoch;
+        this.files = files;
+    }
+
+    /**
+     * Runs the program until the term ends, or until its job {@linkplain #isResting rests}.
+     *
+     * @return the exit status if the incarnation is to end
+     */
+    OptionalInt serve() {
+        beginOnce();
+        OptionalInt status =
+                runConfig.job().map(job -> job.serve(membership, epoch, this)).orElseGet(this::run);
+        if (!isResting()) {
+            end(status.isPresent());
+        }
+        return status;
+    }
+
+    /** Whether the term continues, but has nothing to do until the next run of its job. */
+    boolean isResting() {
+        return runConfig.job().filter(ScheduledProgram::isResting).isPresent();
+    }
+
+    /** Whether it has given up its lease, which must not be used again. */
+    boolean hasReleased() {
+        return hasReleased;
+    }
+
+    void killBackground() {
+        processes.killBackground();
+    }
+
+    private void beginOnce() {
+        if (hasBegun) {
+            return;
+        }
+        hasBegun = true;
+        reporter.accept("Primary, epoch " + epoch + ".");
+        runConfig.readiness().beginTerm();
+        runConfig.onPrimary().ifPresent(hook -> runOnPrimaryHook(hook.forLease(epoch.toString(), "GRANTED")));
+    }
+
+    /** @param isLast whether the incarnation ends with it */
+    private void end(boolean isLast) {
+        String reason = stopReason.map(StopReason::name).orElse("");
+        String ended = runConfig.job().isPresent() ? "The schedule has stopped" : "The program has ended";
+        reporter.accept(ended + ", epoch " + epoch + ": " + reason + ".");
+        runConfig.onStandby().ifPresent(hook -> runOnStandbyHook(hook.forLease(epoch.toString(), reason)));
+        hang.ifPresent(failure -> {
+            hasReleased = true;
+            membership.releaseAfterFailure(epoch, failure);
+        });
+        if (runConfig.readiness().endTerm() || isUnguarded()) {
+            reporter.accept("This host could not start the program, or its guard was killed; handing the lease over.");
+            hasReleased = true;
+            membership.release();
+            if (isLast) { // The request to leave the pool carries no report.
+                awaitBriefly(runConfig.readiness()::isDelivered);
+            }
+        }
+    }
+
+    /** Runs the on-primary hook. The program is started whatever its result. */
+    private void runOnPrimaryHook(ProcessSpec hook) {
+        Optional<GuardedProcess> ended =
+                keepTrying(() -> processes.runToEnd(hook, runConfig.hookTimeout()), NO_TIMEOUT);
+        ended.filter(process -> process.exitStatus() != 0)
+                .ifPresent(process -> reporter.accept("The on-primary hook exited with " + process.exitStatus() + "."));
+    }
+
+    /** Runs the program, and restarts it if configured. Returns the exit status if the incarnation is to end. */
+    private OptionalInt run() {
+        String cause = "GRANTED";
+        while (true) {
+            long started = uptimeClock.hundredths();
+            ProcessSpec program = runConfig.program().forLease(epoch.toString(), cause);
+            Optional<GuardedProcess> ended = keepTrying(() -> runWatched(disguisedWork.inspect(program)), NO_TIMEOUT);
+            ended.ifPresent(this::noteStart);
+            // If this process was frozen, it notices the end of the lease and an earlier exit at the same time.
+            boolean hasExitedByItself =
+                    ended.filter(process -> !process.wasCutOff()).isPresent()
+                            && !supervisor.isSuperseded()
+                            && !isLast();
+            if (stopReason.isPresent() && !hasExitedByItself) {
+                boolean last = signals.isEnding() && ended.isPresent();
+                return last ? OptionalInt.of(ended.get().exitStatus()) : OptionalInt.empty();
+            }
+            int status = ended.orElseThrow().exitStatus();
+            Duration ranFor = Duration.ofMillis((uptimeClock.hundredths() - started) * 10);
+            Optional<Duration> delay = runConfig.restartPolicy().nextDelay(status, ranFor);
+            reporter.accept("The program exited with " + status
+                    + delay.map(wait -> "; restarting it in " + wait.toMillis() + "ms.")
+                            .orElse("."));
+            if (delay.isEmpty()) {
+                // For example, a library is missing. The pool must not look as if all had left in order.
+                if (isStatusOfFailedStart(status) && startFailure().isEmpty()) {
+                    runConfig.readiness().failed("the program has exited with " + status);
+                }
+                stopReason = Optional.of(StopReason.PROGRAM_ENDED);
+                return OptionalInt.of(status);
+            }
+            if (mustStopWithin(delay.get())) {
+                return OptionalInt.empty();
+            }
+            cause = "RESTARTED";
+        }
+    }
+
+    private GuardedProcess runWatched(ProcessSpec program) throws IOException {
+        try (HangWatch watch = new HangWatch(runConfig.hangDetectors(), epoch, this::wake)) {
+            hangWatch = Optional.of(watch);
+            return processes.runToEnd(program, NO_TIMEOUT);
+        } finally {
+            hangWatch = Optional.empty();
+        }
+    }
+
+    @Override
+    public boolean continues() {
+        signals.dropThoseForProgram();
+        return !mustStop(currentDeadlines());
+    }
+
+    @Override
+    public boolean isLast() {
+        return signals.isEnding();
+    }
+
+    @Override
+    public void rest(Duration longest) {
+        processes.pause(longest);
+    }
+
+    @Override
+    public Optional<ScheduledProgram.Exit> runCommand(
+            ProcessSpec program, ActiveRun run, Consumer<Boolean> onBackgroundEnd) {
+        Optional<GuardedProcess> process = keepTrying(
+                () -> processes.runCommand(disguisedWork.inspect(program), run, onBackgroundEnd), RUN_START_TIMEOUT);
+        process.ifPresent(this::noteStart); // It may wait, and the work in the background may end meanwhile.
+        startFailure().ifPresent(reason -> stopFor(StopReason.UNGUARDED));
+        return process.map(
+                ended -> new ScheduledProgram.Exit(ended.exitStatus(), ended.wasCutOff(), backgroundOf(ended)));
+    }
+
+    @Override
+    public Optional<String> startFailure() {
+        return runConfig.readiness().failure();
+    }
+
+    private void noteStart(GuardedProcess ended) {
+        startFailureOf(ended).ifPresentOrElse(runConfig.readiness()::failed, runConfig.readiness()::succeeded);
+    }
+
+    /**
+     * The guard knows whether it could run the program. But that may be a shell, which exits with 126 or 127 if it
+     * can't run the command. So may any program, so these statuses count only with a visible cause.
+     */
+    private Optional<String> startFailureOf(GuardedProcess ended) {
+        if (ended.startFailure().isPresent()) {
+            return ended.startFailure();
+        }
+        if (ended.wasCutOff() || !isStatusOfFailedStart(ended.exitStatus())) {
+            return Optional.empty();
+        }
+        CompletableFuture<Optional<String>> obstacle = runConfig.readiness().findObstacle();
+        awaitBriefly(obstacle::isDone);
+        return obstacle.getNow(Optional.empty());
+    }
+
+    private void awaitBriefly(BooleanSupplier isDone) {
+        long start = time.nanoTime();
+        await(() -> isDone.getAsBoolean() || time.since(start).compareTo(START_REPORT_TIMEOUT) >= 0);
+    }
+
+    private ScheduledProgram.Leftovers backgroundOf(GuardedProcess ended) {
+        if (processes.isInBackground(ended)) {
+            return ScheduledProgram.Leftovers.CONTINUE;
+        }
+        return ended.wasBackgroundCutOff() ? ScheduledProgram.Leftovers.CUT_OFF : ScheduledProgram.Leftovers.NONE;
+    }
+
+    @Override
+    public void awaitEndOfBackground() {
+        processes.awaitEndOfBackground();
+    }
+
+    @Override
+    public boolean await(BooleanSupplier isDone) {
+        long end = time.nanoTime() + LAST_WRITE_TIMEOUT.toNanos();
+        while (!isDone.getAsBoolean()) {
+            if (signals.isEnding() && (signals.killsNow() || time.nanoTime() - end >= 0)) {
+                return false;
+            }
+            processes.pause(POLL_INTERVAL);
+        }
+        return true;
+    }
+
+    /**
+     * Runs one process. If this host can't start it, tries again for this time, or until the current lease
+     * ends: a failure to start is not an exit of the program.
+     *
+     * @return empty if it had to stop before it was started, or could not be started
+     */
+    private Optional<GuardedProcess> keepTrying(ProcessStart start, Duration longest) {
+        long lastTry = Math.min(currentDeadlines().stopAt(), uptimeClock.hundredths() + longest.toMillis() / 10);
+        while (!mustStop(currentDeadlines())) {
+            try {
+                GuardedProcess ended = start.run();
+                if (ended.hasStarted()) {
+                    return Optional.of(ended);
+                }
+            } catch (IOException e) {
+                reporter.accept("This host can't start the program or hook now, trying again: " + e.getMessage());
+                runConfig.readiness().failed(String.valueOf(e.getMessage()));
+            }
+            if (uptimeClock.hundredths() >= lastTry) {
+                stopFor(StopReason.UNGUARDED);
+            }
+            if (isUnguarded() && startFailure().isEmpty()) {
+                runConfig.readiness().failed("its guard did not start in time");
+            }
+            if (mustStopWithin(RETRY_DELAY)) {
+                break;
+            }
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public void stopFor(StopReason reason) {
+        stopReason = stopReason.or(() -> Optional.of(reason));
+    }
+
+    private boolean isUnguarded() {
+        return stopReason.equals(Optional.of(StopReason.UNGUARDED));
+    }
+
+    @Override
+    public Duration stopTime() {
+        return budget.stop();
+    }
+
+    @Override
+    public boolean killsNow() {
+        return signals.killsNow();
+    }
+
+    @Override
+    public Optional<String> endingSignal() {
+        return signals.usualEnding();
+    }
+
+    @Override
+    public Optional<String> nextSignal() {
+        return signals.nextForProgram();
+    }
+
+    @Override
+    public void pause(Duration longest) {
+        supervisor.pause(longest);
+    }
+
+    @Override
+    public void wake() {
+        supervisor.wake();
+    }
+
+    private boolean mustStopWithin(Duration timeout) {
+        long end = time.nanoTime() + timeout.toNanos();
+        while (!mustStop(currentDeadlines()) && time.nanoTime() - end < 0) {
+            processes.pause(POLL_INTERVAL);
+        }
+        return stopReason.isPresent();
+    }
+
+    @Override
+    public StopDeadlines currentDeadlines() {
+        long now = uptimeClock.hundredths();
+        return Supervisor.held(membership, epoch)
+                .map(lease -> budget.deadlines(now, lease.remaining()))
+                .orElse(new StopDeadlines(now, now));
+    }
+
+    @Override
+    public boolean mustStop(StopDeadlines deadlines) {
+        stopReason = stopReason.or(() -> supervisor.reasonToStop(membership, epoch));
+        if (stopReason.isEmpty() && deadlines.isTimeToStop(uptimeClock.hundredths())) {
+            stopFor(StopReason.LEASE_ENDING);
+        }
+        hangWatch.ifPresent(this::stopIfHung);
+        return stopReason.isPresent();
+    }
+
+    /** A program that is being stopped needn't respond, so any reason to stop ends the watch. */
+    private void stopIfHung(HangWatch watch) {
+        if (stopReason.isEmpty() && watch.hang().isPresent()) {
+            hang = watch.hang();
+            stopFor(StopReason.LIVENESS_FAILED);
+            alerts.accept("Stopping the program, because " + hang.orElseThrow() + ".");
+        }
+        if (stopReason.isPresent()) {
+            watch.close();
+        }
+    }
+
+    private void runOnStandbyHook(ProcessSpec hook) {
+        try {
+            Registration provided = files.provide();
+            try (provided) {
+                awaitOnStandbyHook(GuardedProcess.startOutsideLease(
+                        runConfig.guard().get(), hook, runConfig.hookTimeout(), this::wake, time));
+            }
+        } catch (IOException e) {
+            reporter.accept("The on-standby hook can't be run: " + e.getMessage());
+        }
+    }
+
+    private void awaitOnStandbyHook(GuardedProcess process) throws IOException {
+        long end = time.nanoTime() + runConfig.hookTimeout().toNanos();
+        while (process.isAlive() && time.nanoTime() - end < 0) {
+            pause(POLL_INTERVAL);
+        }
+        process.requireWorkingGuard();
+        if (process.isAlive()) {
+            process.killWithOrphans();
+            reporter.accept("The on-standby hook exceeded its time limit and was killed.");
+        } else if (process.exitStatus() != 0) {
+            reporter.accept("The on-standby hook exited with " + process.exitStatus() + ".");
+        }
+    }
+
+    private static boolean isStatusOfFailedStart(int status) {
+        return status == 126 || status == 127;
+    }
+
+    @FunctionalInterface
+    private interface ProcessStart {
+        GuardedProcess run() throws IOException;
+    }
+}

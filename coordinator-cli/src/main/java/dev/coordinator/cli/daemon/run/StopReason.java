@@ -1,0 +1,28 @@
+package dev.coordinator.cli.daemon.run;
+
+import dev.coordinator.client.StandbyReason;
+
+/**
+ * Reason why the work of a primary ends.
+ *
+ * @param name as the log and {@code COORDINATOR_REASON} show it
+ */
+record StopReason(String name) {
+
+    /** The program has exited, and is not restarted. */
+    static final StopReason PROGRAM_ENDED = new StopReason("PROGRAM_ENDED");
+
+    /** No node has renewed the lease in time. */
+    static final StopReason LEASE_ENDING = new StopReason("LEASE_ENDING");
+
+    static final StopReason LIVENESS_FAILED = new StopReason("LIVENESS_FAILED");
+
+    /** The host could not start the program while the lease lasted, or its guard was killed. */
+    static final StopReason UNGUARDED = new StopReason("UNGUARDED");
+
+    static final StopReason JOB_REMOVED = new StopReason("JOB_REMOVED");
+
+    static StopReason of(StandbyReason reason) {
+        return new StopReason(reason.name());
+    }
+}
