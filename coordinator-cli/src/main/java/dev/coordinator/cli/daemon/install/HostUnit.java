@@ -40,6 +40,15 @@ record HostUnit(UnitKind kind, String name) {
             return optionsVariable;
         }
 
+        /** Whether the command of this unit file uses the variables that {@code install} sets. */
+        boolean isServedBy(String unitFile) {
+            return unitFile.replace("\\\n", " ")
+                    .lines()
+                    .filter(line -> line.strip().startsWith("ExecStart"))
+                    .anyMatch(line ->
+                            line.contains(optionsVariable) && (this != PROGRAM || line.contains(UnitSettings.POOL)));
+        }
+
         String folder() {
             return CONFIGURATION + "/" + word;
         }

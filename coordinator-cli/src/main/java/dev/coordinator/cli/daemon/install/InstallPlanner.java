@@ -186,9 +186,7 @@ final class InstallPlanner {
             throw new UsageException(
                     "systemd can't load " + kind.template() + ": it is " + loaded.get("LoadState") + ".");
         }
-        if (plan.read(existing)
-                .filter(text -> text.contains("coordctl install"))
-                .isEmpty()) {
+        if (plan.read(existing).filter(kind::isServedBy).isEmpty()) {
             throw new UsageException(
                     existing + " is a unit of an earlier release, which doesn't know all settings. Remove"
                             + " it, or upgrade its package. Then run: systemctl daemon-reload");

@@ -151,6 +151,17 @@ final class InstallPlannerTest {
         assertThat(settings.text()).endsWith("\nCOMMAND=\"/bin/echo 'it\\\\'s \\\"\\$HOME\\\"' ''\"\n");
     }
 
+    @Test
+    void aUnitIsRecognizedByTheVariablesThatItUses() throws IOException {
+        for (HostUnit.UnitKind kind : HostUnit.UnitKind.values()) {
+            assertThat(kind.isServedBy(SHIPPED.unit(kind).replaceAll("(?m)^#.*", "")))
+                    .isTrue();
+        }
+        assertThat(HostUnit.UnitKind.PROGRAM.isServedBy(
+                        "# coordctl install\nExecStart=coordctl run --pool %i $RUN_OPTIONS"))
+                .isFalse();
+    }
+
     private void installWeb() throws IOException {
         assertThat(carryOut(plan(service("web", "orders/web", "token")))).endsWith("Start " + UNIT);
         host.set(UNIT, "LoadState=loaded", "ActiveState=active", "UnitFileState=enabled")
