@@ -13,6 +13,8 @@ import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.internal.TextFiles;
+import dev.coordinator.common.io.ShortCommand;
+import dev.coordinator.common.io.ShortCommand.CommandOutcome;
 import dev.coordinator.time.Time;
 import java.io.File;
 import java.io.IOException;
@@ -237,7 +239,7 @@ public final class BundleCommand extends CliCommand {
         String journal() throws IOException {
             Path lines = Files.createTempFile("coordctl-journal", ".txt");
             try {
-                Process process = new ProcessBuilder(
+                ProcessBuilder command = new ProcessBuilder(
                                 journalctl().toString(),
                                 "-q",
                                 "--no-pager",
@@ -245,11 +247,8 @@ public final class BundleCommand extends CliCommand {
                                 UNIT,
                                 "-n",
                                 Integer.toString(MAX_JOURNAL_LINES))
-                        .redirectOutput(lines.toFile())
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start();
-                process.getOutputStream().close();
-                await(process);
+                        .redirectOutput(lines.toFile());
+                CommandOutcome unused = ShortCommand.run(command, Duration.ofSeconds(MAX_SECONDS), time);
                 if (Files.size(lines) == 0) {
                     throw new IOException("the journal has no entries of " + UNIT + " that this user may read");
                 }
@@ -266,19 +265,6 @@ public final class BundleCommand extends CliCommand {
                     .filter(Files::isExecutable)
                     .findFirst()
                     .orElseThrow(() -> new IOException("journalctl was not found"));
-        }
-
-        private void await(Process process) throws IOException {
-            try {
-                if (!time.await(Duration.ofSeconds(MAX_SECONDS), process::waitFor)) {
-                    throw new IOException("journalctl took longer than " + MAX_SECONDS + "s");
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IOException("journalctl was interrupted", e);
-            } finally {
-                process.destroyForcibly();
-            }
         }
     }
 }

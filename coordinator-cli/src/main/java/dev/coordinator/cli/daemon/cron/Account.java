@@ -3,9 +3,9 @@ package dev.coordinator.cli.daemon.cron;
 import com.google.common.base.Splitter;
 import dev.coordinator.cli.daemon.linux.SystemTool;
 import dev.coordinator.common.io.ProcessUser;
+import dev.coordinator.common.io.ShortCommand;
 import dev.coordinator.time.Time;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
@@ -74,16 +74,7 @@ record Account(String name, String uid, String gid, String home, boolean isOther
     }
 
     private static String outputOf(Time time, String... command) throws IOException {
-        Process lookup = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        try {
-            if (!time.awaitUninterruptibly(LOOKUP_TIMEOUT, lookup::waitFor)) {
-                throw new IOException(command[0] + " did not respond within " + LOOKUP_TIMEOUT.toSeconds() + "s");
-            }
-            return new String(lookup.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        } finally {
-            lookup.destroyForcibly();
-        }
+        return ShortCommand.run(new ProcessBuilder(command), LOOKUP_TIMEOUT, time)
+                .output();
     }
 }

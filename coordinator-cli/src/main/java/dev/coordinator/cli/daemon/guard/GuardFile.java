@@ -3,9 +3,10 @@ package dev.coordinator.cli.daemon.guard;
 import com.google.common.hash.Hashing;
 import dev.coordinator.cli.daemon.state.StateRoots;
 import dev.coordinator.common.io.ProcessUser;
+import dev.coordinator.common.io.ShortCommand;
+import dev.coordinator.common.io.ShortCommand.CommandOutcome;
 import dev.coordinator.time.Time;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -141,19 +142,9 @@ final class GuardFile implements ProgramGuard.NativeGuard {
         if (!Files.isExecutable(guard)) {
             throw new IOException(guard.getParent() + " allows no programs");
         }
-        Process check = new ProcessBuilder(guard.toString(), "--check")
-                .redirectErrorStream(true)
-                .start();
-        try {
-            if (!time.awaitUninterruptibly(CHECK_TIMEOUT, check::waitFor)) {
-                throw new IOException(guard + " hangs");
-            }
-            if (check.exitValue() != 0) {
-                String output = new String(check.getInputStream().readNBytes(200), StandardCharsets.UTF_8);
-                throw new IOException((guard + " exits with " + check.exitValue() + " " + output).strip());
-            }
-        } finally {
-            check.destroyForcibly();
+        CommandOutcome check = ShortCommand.run(new ProcessBuilder(guard.toString(), "--check"), CHECK_TIMEOUT, time);
+        if (check.status() != 0) {
+            throw new IOException((guard + " exits with " + check.status() + " " + check.errors()).strip());
         }
     }
 }

@@ -2,13 +2,10 @@ package dev.coordinator.cli.daemon.service;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
-import dev.coordinator.common.text.DurationText;
+import dev.coordinator.common.io.ShortCommand;
+import dev.coordinator.common.io.ShortCommand.CommandOutcome;
 import dev.coordinator.time.Time;
-import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InterruptedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,30 +48,15 @@ public final class SystemCommands implements HostCommands {
         String program = command.get(0);
         List<String> words = new ArrayList<>(command);
         words.set(0, find(program).orElseThrow(() -> new IOException(program + " is not installed")));
-        ProcessBuilder builder = new ProcessBuilder(words).redirectInput(new File("/dev/null"));
+        ProcessBuilder builder = new ProcessBuilder(words);
         builder.environment().clear();
         builder.environment().putAll(ENVIRONMENT);
-        Process process = builder.start();
-        try {
-            if (!time.await(limit, process::waitFor)) {
-                throw new IOException(program + " has not responded within " + DurationText.write(limit));
-            }
-            if (process.exitValue() != 0) {
-                String error = CharMatcher.whitespace().trimAndCollapseFrom(writtenTo(process.getErrorStream()), ' ');
-                throw new CommandFailedException(program + " has exited with " + process.exitValue() + ": "
-                        + CharMatcher.is('.').trimTrailingFrom(Ascii.truncate(error, MAX_SHOWN_ERROR, "…")));
-            }
-            return writtenTo(process.getInputStream());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException(program + " was interrupted");
-        } finally {
-            process.destroyForcibly();
+        CommandOutcome outcome = ShortCommand.run(builder, limit, time);
+        if (outcome.status() != 0) {
+            String error = CharMatcher.whitespace().trimAndCollapseFrom(outcome.errors(), ' ');
+            throw new CommandFailedException(program + " has exited with " + outcome.status() + ": "
+                    + CharMatcher.is('.').trimTrailingFrom(Ascii.truncate(error, MAX_SHOWN_ERROR, "…")));
         }
-    }
-
-    /** Doesn't wait for the end of the stream, because a daemon that the program has started may keep it open. */
-    private static String writtenTo(InputStream stream) throws IOException {
-        return new String(stream.readNBytes(stream.available()), StandardCharsets.UTF_8);
+        return outcome.output();
     }
 }

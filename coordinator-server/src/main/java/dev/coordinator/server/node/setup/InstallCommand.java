@@ -168,7 +168,8 @@ public final class InstallCommand implements Callable<Integer> {
         NodeFile file = read();
         config = config.toAbsolutePath();
         Optional<SystemService> service = config.equals(NodeConfigurator.DEFAULT_CONFIG_FILE)
-                ? Optional.of(SystemService.ofThisMachine(ServerInvocation.environmentOf(spec), out))
+                ? Optional.of(SystemService.ofThisMachine(
+                        ServerInvocation.environmentOf(spec), out, ServerInvocation.timeOf(spec)))
                 : Optional.empty();
         NodeFileSettings settings = new NodeFileSettings(file, source.toString(), listen, InetAddress::getAllByName);
         requireConsistentOptions(file);

@@ -1,14 +1,17 @@
 package dev.coordinator.server.node.setup;
 
+import dev.coordinator.common.io.ShortCommand;
+import dev.coordinator.common.io.ShortCommand.CommandOutcome;
 import dev.coordinator.server.node.command.CommandException;
 import dev.coordinator.server.node.command.ServerExitStatus;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -22,6 +25,9 @@ final class SystemService {
     private static final String USER = "coordinator";
     private static final String UNIT = "coordinator-server.service";
     private static final String STATE = "/var/lib/coordinator";
+
+    /** Longer than systemd waits for a node to stop and to start. */
+    private static final Duration COMMAND_LIMIT = Duration.ofHours(1);
 
     /** The unit hides these from the node. */
     private static final List<String> HIDDEN_FOLDERS = List.of("home", "root", "run", "tmp", "var/tmp");
@@ -54,7 +60,7 @@ final class SystemService {
     }
 
     /** @throws CommandException if the caller is not root */
-    static SystemService ofThisMachine(Map<String, String> environment, PrintWriter out)
+    static SystemService ofThisMachine(Map<String, String> environment, PrintWriter out, Time time)
             throws CommandException, URISyntaxException {
         if (!NodeUser.runsAsRoot()) {
             throw new CommandException(
@@ -67,14 +73,17 @@ final class SystemService {
                 .getLocation()
                 .toURI());
         return new SystemService(
-                Path.of("/"), jar.resolve("../../..").normalize(), environment, SystemService::runProcess, out);
+                Path.of("/"),
+                jar.resolve("../../..").normalize(),
+                environment,
+                command -> runProcess(command, time),
+                out);
     }
 
-    private static ProgramResult runProcess(List<String> command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        process.getOutputStream().close();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new ProgramResult(process.waitFor() == 0, output.strip());
+    private static ProgramResult runProcess(List<String> command, Time time) throws IOException {
+        CommandOutcome outcome =
+                ShortCommand.run(new ProcessBuilder(command).redirectErrorStream(true), COMMAND_LIMIT, time);
+        return new ProgramResult(outcome.status() == 0, outcome.output().strip());
     }
 
     /** Creates what a package would have created. */
