@@ -15,7 +15,9 @@
   <description>Node of a Coordinator cluster.</description>
 
   <properties>
-    <test.forks>${busy.forks}</test.forks>
+    <!-- These tests take longest, and the system tests wait for them. -->
+    <test.forks>2</test.forks>
+    <benchmarks.skip>${long.skip}</benchmarks.skip>
   </properties>
 
   <dependencies>
@@ -237,8 +239,19 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>
-            <id>default-testCompile</id>
+            <!-- Not in the first tier: a processor makes the compiler read all sources several times. -->
+            <id>benchmarks</id>
+            <goals>
+              <goal>testCompile</goal>
+            </goals>
             <configuration>
+              <skip>${benchmarks.skip}</skip>
+              <testIncludes>
+                <testInclude>**/*Benchmark.java</testInclude>
+              </testIncludes>
+              <!-- Compiles them although the first execution has done so. -->
+              <useIncrementalCompilation>false</useIncrementalCompilation>
+              <staleMillis>-2000000000</staleMillis>
               <annotationProcessorPaths combine.children="append">
                 <!-- Generates the code that runs the benchmarks. -->
                 <path>
@@ -394,6 +407,9 @@
           <value>search</value>
         </property>
       </activation>
+      <properties>
+        <benchmarks.skip>false</benchmarks.skip>
+      </properties>
       <build>
         <plugins>
           <plugin>
