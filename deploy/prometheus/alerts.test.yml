@@ -951,6 +951,27 @@ tests:
         exp_samples:
           - {labels: '{alertname="CoordinatorBackupOverdue"}', value: 1}
 
+  # A new or restored cluster has one night for its first backup. One node that knows a backup is enough.
+  - interval: 1m
+    input_series:
+      - series: 'coordinator_backup_expected{job="coordinator", instance="n1"}'
+        values: '1x1580'
+      - series: 'coordinator_backup_last_timestamp_seconds{job="coordinator", instance="n1"}'
+        values: '0x1580'
+      - series: 'coordinator_backup_last_timestamp_seconds{job="coordinator", instance="n2"}'
+        values: '0x1570 94260x10'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 25h
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 1565m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorBackupMissing"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 1575m
+        exp_samples: []
+
   # A certificate of 24 hours: no alert until its renewal is late.
   - interval: 1m
     input_series:

@@ -450,6 +450,18 @@ groups:
             A restore would lose all decisions since then. On the machine that saves them, see journalctl --unit
             'coordctl-backup@*'.
 
+      - alert: CoordinatorBackupMissing
+        expr: >-
+          max by (job) (coordinator_backup_expected) == 1
+          and max by (job) (coordinator_backup_last_timestamp_seconds) == 0
+        for: 26h
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.job }} has a caller for backups, but no backup"
+          description: >-
+            The timer has never worked, or still has the connection file from before a restore. On its machine, see journalctl
+            --unit 'coordctl-backup@*'.
+
       - alert: CoordinatorIssuerFailing
         expr: coordinator_issuers_failing > 0
         for: 15m

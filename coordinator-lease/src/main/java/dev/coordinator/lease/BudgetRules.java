@@ -11,9 +11,10 @@ import java.util.Optional;
  * ceiling. Until the cluster has a budget, they allow everything and change nothing.
  *
  * <p><em>Growth</em> must fit into the budget, of which a caller gets nine tenths of what the others have left. When an
- * instance departs, its pool <em>keeps its room</em> for a while, so its return or its replacement needs none. A pool
- * that <em>regains</em> its former size later, or with a larger instance, may use a reserve above the budget. The
- * <em>decisions</em> of operators have room of their own above that.
+ * instance departs, its pool <em>keeps its room</em> for a while, so its return or its replacement needs none. The
+ * <em>work</em> of a pool may use a reserve above the budget, which callers share by the same formula: its checkpoints, its
+ * reports, and instances with which it <em>regains</em> its former size. The <em>decisions</em> of operators have room of
+ * their own above that.
  */
 public final class BudgetRules {
     /** Field that a refusal names. */
@@ -22,6 +23,7 @@ public final class BudgetRules {
     public static final String REMEDY = "delete pools that are no longer needed, or raise -Xmx on all nodes";
 
     private static final String FOR_CALLER = "for this caller";
+    private static final String FROM_RESERVE = "from the reserve for this caller";
     private static final String FOR_DECISIONS = "for cordons and evictions";
 
     /** Lets an address, a counter or a checkpoint become some characters longer in a full cluster. */
@@ -72,26 +74,64 @@ public final class BudgetRules {
     }
 
     private Optional<Refusal> refusalOfGrowth(long heldBytes, long bytes) {
-        return refusalAbove(FOR_CALLER, growthLimit(heldBytes), heldBytes, bytes);
-    }
-
-    /** Needed bytes to which a caller that holds these may grow. */
-    private long growthLimit(long heldBytes) {
-        long leftByOthers = Math.max(0, budget().bytes() - (ledger.takenBytes() - heldBytes));
-        return leftByOthers - leftByOthers / 10;
+        return refusalAbove(FOR_CALLER, ledger.growthLimit(heldBytes), heldBytes, bytes);
     }
 
     /** Returns why not even the reserve has room for these bytes; empty if it has. */
     Optional<Refusal> refusalOfReserve(Pool pool, int account, long bytes) {
+        long beyondKept = beyondKeptRoom(pool, bytes);
+        return servesWork()
+                ? refusalOfWork(pool, account, beyondKept)
+                : refusalOfCommonReserve(pool, account, beyondKept);
+    }
+
+    /** Whether checkpoints and reports count as work. Up to version 6 of the rules, they are growth. */
+    boolean servesWork() {
+        return budget().isSet() && ledger.usesRules(RulesVersion.V7);
+    }
+
+    /**
+     * Returns why neither the budget nor the reserve has room for the work of a pool; empty if one has. The other callers
+     * together count like one, so they always leave a part of the reserve. The ceiling limits the sum.
+     */
+    Optional<Refusal> refusalOfWork(Pool pool, int account, long bytes) {
+        int own = pool.share().account();
+        long booked = account == own || account == PoolShare.NO_ACCOUNT
+                ? ledger.borrowedBytesOf(own)
+                : ledger.borrowedBytesOf(account) + pool.share().borrowedBytes();
+        long held = heldWith(pool, account);
+        // What a pool has borrowed stays booked until its size changes, although the budget may have room for it by
+        // now.
+        long borrowed = Math.min(booked, Math.max(0, held - ledger.growthLimit(held)));
+        long reserve = budget().reserveBytes();
+        long share = StateBudget.shareOf(
+                reserve, Math.min(ledger.borrowedBytes() - booked, StateBudget.shareOf(reserve, 0)));
+        long belowCeiling = Math.max(0, budget().ceilingBytes() - ledger.takenBytes());
+        return refusalOfGrowth(held, bytes)
+                .flatMap(full -> refusalAbove(FROM_RESERVE, Math.min(share, borrowed + belowCeiling), borrowed, bytes));
+    }
+
+    /** Notes that an instance is about to store a larger report. That must not make the replacement of another look like growth. */
+    void noteLargerReport(Pool pool, long bytes) {
+        long peak = pool.share().peakBytes();
+        pool.setShare(pool.share()
+                .withPeak(Math.max(peak, Math.min(peak, pool.countedSize().livingBytes()) + bytes)));
+    }
+
+    /** Notes that its checkpoints change their size. That takes no room from its instances. */
+    void noteCheckpoints(Pool pool, long bytes) {
+        if (bytes != 0 && servesWork()) {
+            pool.setShare(pool.share().resizedBy(bytes));
+        }
+    }
+
+    /** The rule of version 6, by which one caller can use up the reserve. */
+    private Optional<Refusal> refusalOfCommonReserve(Pool pool, int account, long bytes) {
         long heldBytes = heldWith(pool, account);
         long decisionsInOwnRoom = Math.min(ledger.decisionBytes(), budget().bytes() / 10);
         long takenByOthers = ledger.takenBytes() - decisionsInOwnRoom - heldBytes;
         long leftByOthers = Math.max(0, budget().reserveLimitBytes() - takenByOthers);
-        return refusalAbove(
-                FOR_CALLER,
-                Math.min(leftByOthers, budget().reserveLimitOfCallerBytes()),
-                heldBytes,
-                beyondKeptRoom(pool, bytes));
+        return refusalAbove(FOR_CALLER, Math.min(leftByOthers, budget().reserveLimitOfCallerBytes()), heldBytes, bytes);
     }
 
     /** Cordons keep departed instances beside their replacements, so even kept room must end at the ceiling. */
@@ -117,7 +157,7 @@ public final class BudgetRules {
         return refusalOfDecision(StateSize.of(requester)).isEmpty();
     }
 
-    private Optional<Refusal> refusalOfDecision(long bytes) {
+    Optional<Refusal> refusalOfDecision(long bytes) {
         long takenByPools = ledger.takenBytes() - ledger.decisionBytes();
         return refusalAbove(
                 FOR_DECISIONS,
@@ -155,8 +195,7 @@ public final class BudgetRules {
         if (!budget().isSet() || livingBytes <= pool.share().peakBytes()) {
             return;
         }
-        long heldBytes = ledger.chargedBytesOf(pool.share().account());
-        if (heldBytes <= growthLimit(heldBytes)) {
+        if (ledger.isWithinLimit(pool.share().account())) {
             pool.setShare(pool.share().withPeak(livingBytes));
         }
     }
@@ -186,6 +225,16 @@ public final class BudgetRules {
         pools.setPolicy(pools.policy().with(budget().changedTo(bytes, sizeToKeep())));
     }
 
+    /** Counts the state by other rules. If it is larger by these, it keeps all that it has, as under a new budget. */
+    void setRules(RulesVersion rules) {
+        long before = ledger.takenBytes();
+        ledger.setRules(rules, pools.all());
+        long added = ledger.takenBytes() - before;
+        if (budget().isSet() && added > 0) {
+            pools.setPolicy(pools.policy().with(new StateBudget(budget().bytes(), budget().excessBytes() + added)));
+        }
+    }
+
     /** The instance that has departed last may be about to be replaced. */
     private static long newestDepartedBytes(Pool pool) {
         return pool.instances().stream()
@@ -195,23 +244,20 @@ public final class BudgetRules {
                 .orElse(0L);
     }
 
-    /**
-     * Forgets what the cluster doesn't need, until the state is below its ceiling. Departed instances and the past of
-     * pools compete for the same room, and the one that has more of it gives way. So neither displaces all of the other.
-     */
+    /** Forgets what the cluster doesn't need, until the state is below its ceiling. */
     void enforceCeiling(ApplyContext context) {
         if (!budget().isSet()) {
             return;
         }
-        while (ledger.totalBytes() > budget().ceilingBytes() && ledger.departedBytes() + ledger.pastBytes() > 0) {
-            if (ledger.departedBytes() >= ledger.pastBytes()) {
-                Pool pool = ledger.poolWithOldestDeparture().orElseThrow();
-                pools.beforeChange(pool);
+        while (ledger.totalBytes() > budget().ceilingBytes()
+                && ledger.nextToForget().isPresent()) {
+            ForgettingOrder order = ledger.nextToForget().orElseThrow();
+            Pool pool = order.nextPool();
+            pools.beforeChange(pool);
+            if (order.isDepartedNext()) {
                 pool.forget(context, pool.oldestDeparted().orElseThrow());
                 pools.reschedule(context, pool);
             } else {
-                Pool pool = ledger.poolWithLargestPast().orElseThrow();
-                pools.beforeChange(pool);
                 pool.forgetSomePast();
                 ledger.recount(pool);
             }

@@ -170,6 +170,7 @@ final class CheckInLeaseRules {
      */
     private RoleAssignment releaseLease(Trigger how) {
         transitions.endLease(how);
+        DoubtRules.yieldingWith(context, instance).forEach(transitions::yieldForOneInterval);
         transitions.yieldForOneInterval(instance);
         transitions.fillVacancy();
         return instance.isEvicted() ? RoleAssignment.superseded(RoleReason.EVICTED) : nonHolder(RoleReason.YIELDED);

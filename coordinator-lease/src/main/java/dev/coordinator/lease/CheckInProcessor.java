@@ -231,8 +231,15 @@ final class CheckInProcessor {
     private CommandResult applyReport(Instance instance, Command.CheckIn checkIn, boolean isNew) {
         CheckInExtras extras = checkpoints.write(instance.pool(), checkIn, true);
         long moreBytes = isNew ? 0 : StateSize.ofReported(checkIn) - instance.reportedBytes();
-        Optional<Refusal> refusal =
-                moreBytes > 0 ? budget.refusalOfMore(instance.pool(), checkIn.account(), moreBytes) : Optional.empty();
+        boolean isWork = moreBytes > 0
+                && budget.servesWork()
+                && checkIn.attributes().withDetailsOf(instance.attributes()).equals(checkIn.attributes());
+        Optional<Refusal> refusal = Optional.empty();
+        if (moreBytes > 0) {
+            refusal = isWork
+                    ? budget.refusalOfReserve(instance.pool(), checkIn.account(), moreBytes)
+                    : budget.refusalOfMore(instance.pool(), checkIn.account(), moreBytes);
+        }
         JobProcessor jobs = new JobProcessor(context, instance.pool());
         InstanceAttributes attributes = checkIn.attributes();
         if (refusal.isPresent()) {
@@ -242,6 +249,9 @@ final class CheckInProcessor {
                     + refusal.get().message());
         } else {
             jobs.report(instance, checkIn.jobs());
+            if (isWork) {
+                budget.noteLargerReport(instance.pool(), moreBytes);
+            }
             if (moreBytes > 0) {
                 budget.charge(instance.pool(), checkIn.account());
             }
@@ -324,7 +334,9 @@ final class CheckInProcessor {
         if (held.isPresent()) {
             extras = checkpoints
                     .deliver(pool, intent.reportedEpoch(), held.get(), extras)
-                    .withJobOrders(pool.jobState().ordersAt(context.now()));
+                    .withJobOrders(pool.jobState()
+                            .ordersAt(context.now())
+                            .withNoStandbyWithoutDoubt(DoubtRules.hasNoBetterHost(context, instance)));
         }
         if (full.isPresent() && instance.attributes().leaseTtlMillis() != 0) {
             extras = extras.withLeaseTtlNotice(StatedLeaseRules.notice(context, instance, ttlCap));

@@ -19,10 +19,12 @@ final class CheckpointProcessor {
 
     private final ApplyContext context;
     private final Pools pools;
+    private final BudgetRules budget;
 
     CheckpointProcessor(ApplyContext context, Pools pools) {
         this.context = context;
         this.pools = pools;
+        this.budget = pools.budgetRules();
     }
 
     /**
@@ -53,12 +55,14 @@ final class CheckpointProcessor {
                 pool,
                 write.values(),
                 after,
-                bytes -> pools.budgetRules().refusalOfMore(pool, checkIn.account(), bytes));
+                bytes -> budget.servesWork()
+                        ? budget.refusalOfWork(pool, checkIn.account(), bytes)
+                        : budget.refusalOfMore(pool, checkIn.account(), bytes));
         if (rejection.isPresent()) {
             return CheckInExtras.NONE.withWrite(rejection.get());
         }
-        if (StateSize.ofCheckpoints(after) > pool.checkpointBytes()) {
-            pools.budgetRules().charge(pool, checkIn.account());
+        if (moreBytes(pool, after) > 0) {
+            budget.charge(pool, checkIn.account());
         }
         long clusterEpoch = context.idAllocator().lastEpoch();
         store(pool, after, write.epoch(), clusterEpoch, before.announcedUntil(), before.receiptsWith(receipt));
@@ -109,7 +113,10 @@ final class CheckpointProcessor {
                 pool,
                 update.values(),
                 after,
-                bytes -> pools.budgetRules().refusalOfReserve(pool, PoolShare.NO_ACCOUNT, bytes));
+                bytes -> budget.servesWork()
+                        ? budget.refusalOfDecision(bytes)
+                                .flatMap(full -> budget.refusalOfWork(pool, PoolShare.NO_ACCOUNT, bytes))
+                        : budget.refusalOfReserve(pool, PoolShare.NO_ACCOUNT, bytes));
         if (rejection.isPresent()) {
             return rejection.get().toRejection();
         }
@@ -152,9 +159,15 @@ final class CheckpointProcessor {
                 .or(() -> PoolCheckpoints.rejectionBySize(after))
                 .or(() -> rejectionByAllCheckpoints(pool.checkpoints(), after))
                 .or(() -> refusalOfBytes
-                        .apply(StateSize.ofCheckpoints(after) - pool.checkpointBytes())
+                        .apply(moreBytes(pool, after))
                         .map(refusal ->
                                 new CheckpointResult(CheckpointResult.WriteOutcome.CLUSTER_FULL, refusal.message())));
+    }
+
+    /** The record of a job has the room for its largest size from the start, so a run never needs more. */
+    private long moreBytes(Pool pool, SortedMap<String, String> after) {
+        long bytes = StateSize.ofCheckpoints(after) - pool.checkpointBytes();
+        return budget.servesWork() ? bytes + StateSize.ofRecordRoom(after) - pool.recordRoomBytes() : bytes;
     }
 
     private Optional<CheckpointResult> rejectionByAllCheckpoints(
@@ -162,7 +175,7 @@ final class CheckpointProcessor {
         long growth = PoolCheckpoints.storedBytes(after) - PoolCheckpoints.storedBytes(before.values());
         long total = pools.checkpointBytes() + growth;
         long limit = pools.limits().checkpointBytes();
-        if (growth <= 0 || total <= limit) {
+        if (budget.servesWork() || growth <= 0 || total <= limit) {
             return Optional.empty();
         }
         return Optional.of(new CheckpointResult(
@@ -178,10 +191,11 @@ final class CheckpointProcessor {
             long clusterEpoch,
             ClusterTime announcedUntil,
             List<PoolCheckpoints.Receipt> receipts) {
+        budget.noteCheckpoints(pool, StateSize.ofCheckpoints(values) - pool.checkpointBytes());
         pools.setCheckpoints(
                 pool, new PoolCheckpoints(values, epoch, context.wallMillis(), clusterEpoch, announcedUntil, receipts));
         pools.ledger().recount(pool);
-        pools.budgetRules().notePeak(pool);
+        budget.notePeak(pool);
     }
 
     private CheckpointsView view(Pool pool) {

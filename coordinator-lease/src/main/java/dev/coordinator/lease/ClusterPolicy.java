@@ -7,11 +7,14 @@ import java.util.Optional;
  * What applies to many pools at once, including pools that don't exist yet. Immutable.
  *
  * @param sitePreferences in order of prefix
+ * @param originWallMillis when version 7 of the rules began; 0: it has not. A cluster that was created again may have the id
+ *     of a lost one, and in time also higher counters. Only this tells their backups apart
  */
-public record ClusterPolicy(List<SitePreference> sitePreferences, TtlCap ttlCap, StateBudget stateBudget) {
+public record ClusterPolicy(
+        List<SitePreference> sitePreferences, TtlCap ttlCap, StateBudget stateBudget, long originWallMillis) {
 
     /** Policy of a new cluster. */
-    public static final ClusterPolicy NONE = new ClusterPolicy(List.of(), TtlCap.NONE, StateBudget.NONE);
+    public static final ClusterPolicy NONE = new ClusterPolicy(List.of(), TtlCap.NONE, StateBudget.NONE, 0);
 
     /** Result of a change while the cluster uses older rules. */
     public static final CommandResult NOT_FINALIZED = CommandResult.Rejected.of(
@@ -36,14 +39,18 @@ public record ClusterPolicy(List<SitePreference> sitePreferences, TtlCap ttlCap,
     }
 
     ClusterPolicy with(List<SitePreference> newSitePreferences) {
-        return new ClusterPolicy(newSitePreferences, ttlCap, stateBudget);
+        return new ClusterPolicy(newSitePreferences, ttlCap, stateBudget, originWallMillis);
     }
 
     ClusterPolicy with(TtlCap newTtlCap) {
-        return new ClusterPolicy(sitePreferences, newTtlCap, stateBudget);
+        return new ClusterPolicy(sitePreferences, newTtlCap, stateBudget, originWallMillis);
     }
 
     ClusterPolicy with(StateBudget newBudget) {
-        return new ClusterPolicy(sitePreferences, ttlCap, newBudget);
+        return new ClusterPolicy(sitePreferences, ttlCap, newBudget, originWallMillis);
+    }
+
+    ClusterPolicy withOrigin(long wallMillis) {
+        return new ClusterPolicy(sitePreferences, ttlCap, stateBudget, wallMillis);
     }
 }

@@ -56,9 +56,7 @@ final class JobProcessor {
 
     /** Like {@link #report} in a full cluster: records the events, but stores no further job or problem. */
     void reportWithoutGrowth(Instance instance, ReportedJobs received) {
-        ReportedJobs stored =
-                pool.jobState().reporter(instance.id()).map(Reporter::report).orElse(ReportedJobs.NONE);
-        report(instance, received.limitedTo(stored));
+        report(instance, received.limitedTo(pool.reportOf(instance)));
     }
 
     /** Ends the requests for a primary, and records the work that it still had in the background. */

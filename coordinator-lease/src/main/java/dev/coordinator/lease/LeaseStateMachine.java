@@ -41,11 +41,13 @@ public final class LeaseStateMachine {
     LeaseStateMachine(ClusterLimits clusterLimits, RulesVersion rules) {
         this.pools = new Pools(clusterLimits, ClusterTime.ZERO);
         this.idAllocator = new IdAllocator(rules);
+        pools.ledger().setRules(rules, pools.all());
     }
 
     private LeaseStateMachine(StateSnapshot snapshot) {
         pools = new Pools(ClusterLimits.FIXED, snapshot.quietUntil());
         pools.setPolicy(snapshot.policy());
+        pools.ledger().setRules(snapshot.rules(), pools.all());
         idAllocator = IdAllocator.from(snapshot);
         time = snapshot.time();
         newestWallMillis = snapshot.newestWallMillis();
@@ -216,15 +218,17 @@ public final class LeaseStateMachine {
 
     /** Size of the state, with its budget. */
     public StateUsage usage() {
-        return new StateUsage(
-                pools.ledger().totalBytes(),
-                pools.ledger().takenBytes(),
-                pools.policy().stateBudget());
+        return pools.ledger().usage();
     }
 
     /** Whether the name of a pool ends with a dot and {@code parent}, as {@code eu.shop} does for {@code shop}. */
     public boolean hasPoolBelow(PoolName parent) {
         return pools.hasPoolBelow(parent);
+    }
+
+    /** Time of the latest change that the history of a pool has lost to the budget; 0: none. */
+    public long forgottenWallMillis(PoolName name) {
+        return pools.find(name).map(pool -> pool.share().forgottenWallMillis()).orElse(0L);
     }
 
     /** History of a pool, oldest change first, with at least its last 64 grants. */
@@ -353,7 +357,8 @@ public final class LeaseStateMachine {
      *
      * @param pools maximum number of pools
      * @param instancesPerPool maximum number of instances that a pool remembers
-     * @param checkpointBytes maximum size of all checkpoints, each with {@link PoolCheckpoints#OVERHEAD_BYTES}
+     * @param checkpointBytes maximum size of all checkpoints, each with {@link PoolCheckpoints#OVERHEAD_BYTES}. Since
+     *     version 7 of the rules, the {@link StateBudget} takes its place
      */
     public record ClusterLimits(int pools, int instancesPerPool, long checkpointBytes) {
 
@@ -429,13 +434,21 @@ public final class LeaseStateMachine {
                 return new PolicyProcessor(context, pools, change.requester()).process(change.change());
             }
             if (command instanceof Command.RaiseRules raise) {
-                idAllocator.raiseRules(raise.to());
+                raiseRules(raise.to());
                 return CommandResult.BARRIER_PASSED;
             }
             if (command instanceof Command.Barrier) {
                 return CommandResult.BARRIER_PASSED;
             }
             throw new IllegalStateException("no processor for " + command);
+        }
+
+        private void raiseRules(RulesVersion to) {
+            if (to.isAtLeast(RulesVersion.V7) && !context.usesRules(RulesVersion.V7)) {
+                pools.setPolicy(pools.policy().withOrigin(context.wallMillis()));
+            }
+            idAllocator.raiseRules(to);
+            pools.budgetRules().setRules(idAllocator.rules());
         }
 
         private CommandResult operate(Command.Operate operate) {

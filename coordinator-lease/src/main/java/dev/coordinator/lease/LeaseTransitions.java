@@ -428,7 +428,7 @@ final class LeaseTransitions {
         Optional<Instance> holder = pool.holderSubjectToFailback();
         if (holder.isPresent() && holder.get().isFresh(context.now()) && isOver(pool.failbackNotBefore())) {
             ranking()
-                    .chooseForFailback(holder.get())
+                    .chooseForFailback(holder.get(), preferred -> DoubtRules.barsFailback(context, preferred))
                     .ifPresent(better -> drain(
                             pool.held().orElseThrow(),
                             DrainCause.FAILBACK,

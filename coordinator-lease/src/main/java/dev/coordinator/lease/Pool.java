@@ -52,6 +52,7 @@ final class Pool {
 
     private boolean hasUncountedChange;
     private int checkpointBytes;
+    private int recordRoomBytes;
 
     /** Copy from the {@link ClusterPolicy}, which every check-in needs. It is not part of the pool's snapshot. */
     private Optional<String> preferredSite = Optional.empty();
@@ -245,6 +246,7 @@ final class Pool {
     void setCheckpoints(PoolCheckpoints newCheckpoints) {
         checkpoints = newCheckpoints;
         checkpointBytes = (int) StateSize.of(checkpoints);
+        recordRoomBytes = (int) StateSize.ofRecordRoom(checkpoints.values());
     }
 
     void removeForgottenInstances(ApplyContext context) {
@@ -316,7 +318,7 @@ final class Pool {
         return share;
     }
 
-    /** Only the {@link StateLedger} may change the account. */
+    /** Only the {@link StateLedger} may change the account and what is borrowed. */
     void setShare(PoolShare newShare) {
         share = newShare;
     }
@@ -340,6 +342,10 @@ final class Pool {
         return checkpointBytes;
     }
 
+    long recordRoomBytes() {
+        return recordRoomBytes;
+    }
+
     long historyBytes() {
         return changeHistory.bytes();
     }
@@ -349,7 +355,7 @@ final class Pool {
         instances.forEach(context.idAllocator()::unregister);
         instances.clear();
         changeHistory.clear();
-        share = PoolShare.NONE.withAccount(share.account());
+        share = PoolShare.NONE.withAccount(share.account()).withBorrowed(share.borrowedBytes());
         jobState = PoolJobState.NONE;
         statedLease = StatedLease.NONE;
         setSettingsOverrides(SettingsOverrides.NONE);
@@ -393,6 +399,13 @@ final class Pool {
 
     PoolJobState jobState() {
         return jobState;
+    }
+
+    /** What the instance has reported last about its jobs and its host. */
+    ReportedJobs reportOf(Instance instance) {
+        return jobState.reporter(instance.id())
+                .map(PoolJobState.Reporter::report)
+                .orElse(ReportedJobs.NONE);
     }
 
     void setJobState(PoolJobState newState) {

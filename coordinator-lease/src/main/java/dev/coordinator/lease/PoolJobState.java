@@ -70,7 +70,7 @@ public record PoolJobState(List<Reporter> reporters, ClusterTime heldUntil, List
         boolean isHeld = heldUntil.isAfter(now);
         boolean hasStops = stopsUntil.isAfter(now);
         return isHeld || hasStops
-                ? new JobOrders(isHeld ? heldUntil.millisSince(now) : 0, hasStops ? stops : List.of())
+                ? new JobOrders(isHeld ? heldUntil.millisSince(now) : 0, hasStops ? stops : List.of(), false)
                 : JobOrders.NONE;
     }
 }

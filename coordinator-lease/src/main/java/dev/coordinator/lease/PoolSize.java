@@ -10,6 +10,7 @@ package dev.coordinator.lease;
  * @param pastBytes its history and dual claims, and what its other instances remember of earlier incarnations
  * @param livingBytes the part of the needed bytes that live instances and checkpoints use
  * @param vacantBytes the part of the {@linkplain PoolShare#keptBytes room that it keeps} that no instance uses
+ * @param recordRoomBytes by how much the records of its jobs can still grow
  * @param oldestDepartureMillis cluster time of the earliest last check-in among the departed instances
  */
 record PoolSize(
@@ -19,10 +20,11 @@ record PoolSize(
         long pastBytes,
         long livingBytes,
         long vacantBytes,
+        long recordRoomBytes,
         long oldestDepartureMillis) {
-    static final PoolSize NONE = new PoolSize(0, 0, 0, 0, 0, 0, Long.MAX_VALUE);
+    static final PoolSize NONE = new PoolSize(0, 0, 0, 0, 0, 0, 0, Long.MAX_VALUE);
 
-    static PoolSize of(Pool pool) {
+    static PoolSize of(Pool pool, boolean countsRecordRoom) {
         long needed = pool.checkpointBytes();
         long decisions = StateSize.ofDecisionsAbout(pool);
         long departed = 0;
@@ -49,7 +51,7 @@ record PoolSize(
         long vacant = Math.max(0, pool.share().keptBytes() - needed);
         if (forgettable > 0 && forgettable == pool.instances().size() && pool.endsWithItsInstances()) {
             return new PoolSize(
-                    0, 0, departed + decisions + StateSize.ofNewPool(pool.name()), past, 0, 0, oldestDeparture);
+                    0, 0, departed + decisions + StateSize.ofNewPool(pool.name()), past, 0, 0, 0, oldestDeparture);
         }
         return new PoolSize(
                 needed + StateSize.ofNewPool(pool.name()),
@@ -58,6 +60,7 @@ record PoolSize(
                 past,
                 livingBytesOf(pool),
                 vacant,
+                countsRecordRoom ? pool.recordRoomBytes() : 0,
                 oldestDeparture);
     }
 
@@ -71,6 +74,10 @@ record PoolSize(
 
     /** What counts towards its caller. */
     long chargedBytes() {
-        return neededBytes + vacantBytes;
+        return neededBytes + vacantBytes + recordRoomBytes;
+    }
+
+    long totalBytes() {
+        return neededBytes + decisionBytes + departedBytes + pastBytes;
     }
 }

@@ -29,7 +29,7 @@ final class Pools {
     private final TreeSet<String> dottedBackwards = new TreeSet<>();
 
     private final DeadlineQueue due = new DeadlineQueue();
-    private final StateLedger ledger = new StateLedger();
+    private final StateLedger ledger = new StateLedger(() -> policy().stateBudget());
     private final BudgetRules budgetRules = new BudgetRules(this, ledger);
     private final ClusterLimits clusterLimits;
     private final ClusterTime quietUntil;
@@ -62,7 +62,7 @@ final class Pools {
     void restore(Pool pool, ClusterTime now) {
         add(pool);
         countCheckpoints(pool);
-        ledger.recount(pool);
+        ledger.add(pool);
         schedule(pool, now);
     }
 

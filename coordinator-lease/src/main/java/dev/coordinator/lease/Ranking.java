@@ -83,10 +83,10 @@ final class Ranking implements Comparator<Instance> {
     }
 
     /** Best fresh instance that is preferred to {@code holder} and has been eligible for the hold-down time. */
-    Optional<Instance> chooseForFailback(Instance holder) {
+    Optional<Instance> chooseForFailback(Instance holder, Predicate<Instance> isBarred) {
         long holdDown = pool.settings().holdDownMillis();
         return candidates()
-                .filter(instance -> instance.isPreferredTo(holder))
+                .filter(instance -> instance.isPreferredTo(holder) && !isBarred.test(instance))
                 .filter(instance -> instance.isFresh(now) && !instance.isYielding(now))
                 .filter(instance -> !instance.eligibleFor(holdDown).isAfter(now))
                 .min(this);

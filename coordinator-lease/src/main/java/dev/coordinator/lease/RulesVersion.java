@@ -38,7 +38,14 @@ public enum RulesVersion {
      * The state has a {@link StateBudget}. In a full pool, a new instance displaces the oldest departed one. The
      * history names an instance that reports a run of another one.
      */
-    V6(6);
+    V6(6),
+
+    /**
+     * Not released yet. The reserve of the budget serves the work of existing pools, and callers share it like the budget. A
+     * job's record has its room from the start. The cluster forgets the past of the caller that has the most. A job prefers a
+     * host without a doubt. The state has an {@linkplain ClusterPolicy#originWallMillis origin}.
+     */
+    V7(7);
 
     private final int number;
 
@@ -52,7 +59,7 @@ public enum RulesVersion {
     }
 
     static RulesVersion latest() {
-        return V6;
+        return V7;
     }
 
     /**

@@ -31,18 +31,29 @@ public record StateBudget(long bytes, long excessBytes) {
         return 3 * budgetBytes + HEAP_WITHOUT_STATE_BYTES;
     }
 
+    /** What one caller may hold of the budget or of the reserve: nine tenths of what the others leave. */
+    static long shareOf(long bytes, long takenByOthers) {
+        long left = Math.max(0, bytes - takenByOthers);
+        return left - left / 10;
+    }
+
     public boolean isSet() {
         return bytes > 0;
     }
 
+    /** Room above the budget, for the work of existing pools. */
+    long reserveBytes() {
+        return bytes / 20;
+    }
+
     /** Limit of the needed state for pools that only regain their former size. */
     long reserveLimitBytes() {
-        return Math.max(bytes + bytes / 20, reserveLimitOfCallerBytes());
+        return Math.max(bytes + reserveBytes(), reserveLimitOfCallerBytes());
     }
 
     /** The part of {@link #reserveLimitBytes} that one caller may hold. */
     long reserveLimitOfCallerBytes() {
-        return growthLimitOfCallerBytes() + excessBytes + bytes / 20;
+        return growthLimitOfCallerBytes() + excessBytes + reserveBytes();
     }
 
     /** Limit of the needed state for the decisions of operators. */

@@ -33,6 +33,9 @@ public final class StateSize {
     /** A small object with its references, such as a cordon, a job or a dual claim, without its texts. */
     private static final int RECORD = 100;
 
+    /** Clients shorten the list of runs in the record of a job to this size. */
+    private static final int LARGEST_JOB_RECORD = 1024;
+
     private StateSize() {}
 
     static long ofNewPool(PoolName name) {
@@ -145,6 +148,17 @@ public final class StateSize {
 
     static long ofCheckpoints(SortedMap<String, String> values) {
         return (1 + PoolCheckpoints.MAX_RECEIPTS) * RECORD + ofMap(values);
+    }
+
+    /** By how much the records of jobs among these checkpoints can still grow. */
+    static long ofRecordRoom(SortedMap<String, String> values) {
+        long bytes = 0;
+        for (Map.Entry<String, String> entry : List.copyOf(values.entrySet())) {
+            if (entry.getKey().startsWith(PoolJobs.RECORD)) {
+                bytes += Math.max(0, LARGEST_JOB_RECORD - entry.getValue().length());
+            }
+        }
+        return bytes == 0 ? 0 : Math.min(bytes, Math.max(0, PoolCheckpoints.MAX_BYTES - PoolCheckpoints.bytes(values)));
     }
 
     /** A change may be the last to refer to the ids of forgotten instances, so these count too. */

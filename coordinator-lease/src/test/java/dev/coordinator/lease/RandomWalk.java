@@ -66,6 +66,8 @@ final class RandomWalk {
         List<Command> commands = new ArrayList<>();
         if (entries++ == rulesAreRaisedAt) {
             commands.add(new Command.RaiseRules(RulesVersion.latest()));
+        } else if (entries == 1 && hasBudget && rulesAreRaisedAt == 20) {
+            commands.add(new Command.RaiseRules(RulesVersion.V6)); // The upgrade then finds a budget.
         }
         for (int i = random.nextInt(5); i > 0; i--) {
             int roll = random.nextInt(100);

@@ -9,12 +9,17 @@ import dev.coordinator.lease.CommandResult.RejectionReason;
 import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.lease.PoolView.InstanceView;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a cluster accepts, refuses and forgets under its budget. */
 final class StateBudgetTest {
@@ -292,7 +297,144 @@ final class StateBudgetTest {
     }
 
     @Test
-    void aFullClusterRefusesNewCheckpointsOfAPrimaryButNotAnOperatorsRequest() {
+    void checkpointsOfAFullClusterUseTheReserveAndLeaveTheRoomOfInstancesAlone() {
+        setBudget(BUDGET);
+        apply(checkIn("orders", "a", LARGE, GREEDY));
+        int pools = fill("shard", GREEDY);
+
+        assertThat(write("orders", "offset", 4_000, GREEDY)).isTrue();
+        leave("orders", "a");
+        useUpReserve("shard", pools, GREEDY);
+
+        assertThat(role(apply(checkIn("orders", "b", LARGE, GREEDY)))).isEqualTo(Role.PRIMARY);
+        assertThat(machine.usage().neededBytes()).isLessThan(BUDGET * 95 / 100);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"V6", "V7"})
+    void aJobKeepsItsRecordAndCanBePausedWhenEvenTheReserveIsUsedUp(RulesVersion admittedUnder) {
+        machine = new LeaseStateMachine(ClusterLimits.FIXED, admittedUnder);
+        setBudget(BUDGET);
+        assertThat(write("report", "job/report", 100, GREEDY)).isTrue();
+        int pools = fill("shard", GREEDY);
+        apply(new Command.RaiseRules(RulesVersion.V7));
+        fill("billing", MODEST);
+        useUpReserve("shard", pools, GREEDY);
+
+        for (int size : List.of(1_024, 200, 1_024)) {
+            assertThat(write("report", "job/report", size, GREEDY)).isTrue();
+        }
+        assertThat(apply(new Command.UpdateCheckpoints(
+                        new PoolName("report"), new TreeMap<>(Map.of("job-pause/report", "1")), false, Requester.NONE)))
+                .isInstanceOf(CommandResult.CheckpointsUpdated.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void neitherALargeCallerNorASmallOneTakesTheReserveOfTheOther(boolean isNoisyLarge) {
+        setBudget(BUDGET);
+        apply(checkIn("billing", "a", LARGE, MODEST));
+        if (!isNoisyLarge) {
+            fill("early", MODEST);
+        }
+        int pools = fill("shard", GREEDY);
+        fill("late", MODEST);
+        useUpReserve("shard", pools, GREEDY);
+        machine = LeaseStateMachine.from(machine.snapshot());
+
+        leave("billing", "a");
+
+        assertThat(role(apply(checkIn("billing", "b", labelled(3_000), MODEST))))
+                .isEqualTo(Role.PRIMARY);
+        assertThat(machine.usage().largestAccount()).isEqualTo(isNoisyLarge ? GREEDY : MODEST);
+    }
+
+    @Test
+    void manyCallersThatUseTheReserveEndAtTheCeiling() {
+        setBudget(BUDGET);
+        for (int caller = 1; caller < 300; caller++) {
+            apply(checkIn("app-" + caller, "a", LARGE, caller));
+        }
+
+        for (int caller = 1; caller <= machine.pools(); caller++) {
+            write("app-" + caller, "o", 1_000, caller);
+        }
+
+        assertThat(machine.usage().totalBytes()).isBetween(BUDGET, BUDGET * 5 / 4);
+    }
+
+    @Test
+    void replacementsThatReportMoreLaterDoNotEnlargeTheirPool() {
+        setBudget(BUDGET);
+        Set<Long> sizes = new HashSet<>();
+        for (int pod = 10; pod < 30; pod++) {
+            apply(checkIn("orders", "pod-" + pod, LARGE, GREEDY));
+            apply(checkIn("orders", "pod-" + pod, LARGE.withAddress("10.0.0.7:80"), GREEDY));
+            leave("orders", "pod-" + pod);
+            sizes.add(machine.usage().neededBytes());
+        }
+
+        assertThat(sizes).hasSize(1);
+    }
+
+    @Test
+    void theCheckpointsOfOneCallerDoNotStopThoseOfAnother() {
+        machine = new LeaseStateMachine(new ClusterLimits(10, 3, 1_000), RulesVersion.latest());
+        setBudget(BUDGET);
+
+        assertThat(write("shard", "offset", 860, GREEDY)).isTrue();
+        assertThat(write("billing", "offset", 100, MODEST)).isTrue();
+    }
+
+    @Test
+    void theChurnOfOneCallerCostsAnotherNeitherItsHistoryNorItsLastInstance() {
+        setBudget(BUDGET);
+        apply(checkIn("calm", "a", LARGE, MODEST));
+        for (int round = 0; round < 9; round++) {
+            operate("calm", new Operation.Pause(OptionalLong.empty()));
+            operate("calm", new Operation.Resume());
+        }
+        leave("calm", "a");
+        Optional<List<Change>> history = machine.history(new PoolName("calm"));
+
+        for (int pod = 0; pod < 1_000; pod++) {
+            now += 60_000;
+            apply(checkIn("once-" + pod, "a", InstanceAttributes.DEFAULT, GREEDY));
+            leave("once-" + pod, "a");
+        }
+
+        assertThat(machine.pools()).isLessThan(500);
+        assertThat(instances("calm")).hasSize(1);
+        assertThat(machine.history(new PoolName("calm"))).isEqualTo(history);
+    }
+
+    /** Enlarges the checkpoints of the pools of {@link #fill} until not one byte more is accepted. */
+    private void useUpReserve(String prefix, int pools, int account) {
+        int size = 0;
+        for (int pool = 0; pool < pools; pool++) {
+            size = 0;
+            for (int step = 2_048; step > 0; step /= 2) {
+                size += write(prefix + "-" + pool, "o", size + step, account) ? step : 0;
+            }
+        }
+        assertThat(size).as("what the last pool has got").isZero();
+    }
+
+    /** Returns whether the write of the primary was confirmed. */
+    private boolean write(String pool, String name, int size, int account) {
+        long epoch = ((CheckInResult) apply(checkIn(pool, "a", LARGE, account)))
+                .validity()
+                .epoch()
+                .orElseThrow()
+                .number();
+        CheckInResult result = (CheckInResult) apply(checkIn(pool, "a", LARGE, account)
+                .withWrite(Optional.of(new CheckpointWrite(epoch, Map.of(name, "7".repeat(size))))));
+        return result.extras().write().orElseThrow().equals(CheckpointResult.CONFIRMED);
+    }
+
+    @Test
+    void inVersion6AFullClusterRefusesNewCheckpointsOfAPrimaryButNotAnOperatorsRequest() {
+        machine = new LeaseStateMachine(ClusterLimits.FIXED, RulesVersion.V6);
         setBudget(BUDGET);
         apply(checkIn("orders", "a", LARGE, GREEDY));
         fill("shard", GREEDY);
@@ -361,6 +503,7 @@ final class StateBudgetTest {
         assertThat(machine.usage().totalBytes()).isLessThanOrEqualTo(BUDGET * 5 / 4);
         assertThat(machine.history(new PoolName("calm")).orElseThrow()).hasSize(1);
         assertThat(machine.history(new PoolName("shard-0")).orElseThrow()).hasSizeBetween(1, 10);
+        assertThat(machine.forgottenWallMillis(new PoolName("shard-0"))).isPositive();
         assertThat(Pool.from(machine.snapshot().pools().get(1)).historyCompleteSinceWallMillis())
                 .isPositive();
     }
@@ -406,7 +549,9 @@ final class StateBudgetTest {
             leave("shard-" + pool, pool == 7 ? "c" : "a");
             operate("shard-" + pool, new Operation.Delete());
         }
-        assertThat(machine.usage()).isEqualTo(new StateUsage(0, 0, new StateBudget(BUDGET, 0)));
+        assertThat(machine.usage())
+                .isEqualTo(new StateUsage(
+                        0, 0, new StateBudget(BUDGET, 0), PoolShare.NO_ACCOUNT, 0, RulesVersion.latest()));
     }
 
     @Test

@@ -4,11 +4,13 @@ import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.coordinator.testing.FullTier;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
+@FullTier("starts programs")
 final class ShortCommandTest {
 
     @Test

@@ -149,11 +149,8 @@ public final class ApiServer {
         authInterceptor = new AuthInterceptor(
                 security, requestRateLimiter, executors, settings.limits().maxConnections(), time);
         ReplicationErrors errors = new ReplicationErrors(nodes.rosterHolder(), state.status());
-        CommandDispatcher commands = new CommandDispatcher(
-                new CommandScreen(state, settings.defaultLease(), security.checkpointWrites()),
-                errors,
-                requestRateLimiter,
-                meter);
+        CommandScreen screen = new CommandScreen(state, settings.defaultLease(), security.checkpointWrites());
+        CommandDispatcher commands = new CommandDispatcher(screen, errors, requestRateLimiter, meter);
         QueryExecutor queries = new QueryExecutor(state.stateReader(), errors);
         leases = new LeaseEndpoint(
                 new CheckInServices(
@@ -172,7 +169,8 @@ public final class ApiServer {
         backups = new BackupEndpoint(settings, queries, state.status(), nodes.backups(), executors, meter, time);
         nodeHealth = new NodeHealth(state.status());
         NodeDrain nodeDrain = new NodeDrain(nodes.self(), leases, nodeHealth);
-        ClusterEndpoint cluster = new ClusterEndpoint(settings, security, state, nodes, nodeDrain, executors, time);
+        ClusterEndpoint cluster =
+                new ClusterEndpoint(settings, security, state, nodes, nodeDrain, screen.callerNames(), executors, time);
         reporter = new NodeReporter(state.stateReader(), nodes, changes.activity(), cluster::ownStatus, time);
         List<ServerServiceDefinition> own = List.of(
                 authInterceptor.guardIfAccessControlled(leases),

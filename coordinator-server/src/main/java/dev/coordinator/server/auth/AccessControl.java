@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -149,6 +150,17 @@ public final class AccessControl {
     /** Never blocks. */
     public RulesInForce inForce() {
         return inForce;
+    }
+
+    public Set<String> listedPrincipals() {
+        return rules.value().listedPrincipals();
+    }
+
+    /** Whether a grant permits backups but no administration, as that for a timer does. */
+    public boolean expectsBackups() {
+        return rules.value().grants().stream()
+                .anyMatch(grant -> grant.permissions().contains(Permission.BACKUP)
+                        && !grant.permissions().contains(Permission.ADMINISTER));
     }
 
     /** Describes the grants whose claims can never match. */

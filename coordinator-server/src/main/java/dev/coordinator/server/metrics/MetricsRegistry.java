@@ -138,7 +138,11 @@ public final class MetricsRegistry {
     }
 
     /** Registers the metrics of the last backup. Both suppliers must not block. */
-    public void registerLastBackup(LongSupplier savedSeconds, LongSupplier maxAgeSeconds) {
+    public void registerLastBackup(LongSupplier savedSeconds, LongSupplier maxAgeSeconds, BooleanSupplier isExpected) {
+        metrics.gauge(
+                "coordinator_backup_expected",
+                "1 if the access rules have a caller for backups.",
+                () -> isExpected.getAsBoolean() ? 1 : 0);
         metrics.gauge(
                 "coordinator_backup_last_timestamp_seconds",
                 "When coordctl last told this node that it has stored a backup, in seconds since 1970; 0: never.",

@@ -1,7 +1,6 @@
 package dev.coordinator.server.metrics;
 
 import dev.coordinator.lease.ClusterTime;
-import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.StateStatistics;
 import dev.coordinator.lease.StateStatistics.PoolStatistics;
 import dev.coordinator.lease.StateUsage;
@@ -33,6 +32,7 @@ public final class StateMetrics {
     private final Gauge requiredWithoutPrimary;
     private final Gauge clusterTime;
     private final Gauge checkpointBytes;
+    private final Gauge checkpointLimitBytes;
     private final Gauge stateBytes;
     private final Gauge neededBytes;
     private final Gauge budgetBytes;
@@ -89,10 +89,8 @@ public final class StateMetrics {
         checkpointBytes = metrics.settableGauge(
                 "coordinator_checkpoint_bytes",
                 "Size of the checkpoints of all pools, as it counts towards the limit of the cluster.");
-        metrics.gauge(
-                "coordinator_checkpoint_limit_bytes",
-                "Limit of coordinator_checkpoint_bytes.",
-                LeaseStateMachine.ClusterLimits.FIXED::checkpointBytes);
+        checkpointLimitBytes =
+                metrics.settableGauge("coordinator_checkpoint_limit_bytes", "Limit of coordinator_checkpoint_bytes.");
         stateBytes = metrics.settableGauge(
                 "coordinator_state_bytes", "Size of the replicated state, as the heap that it is estimated to need.");
         neededBytes = metrics.settableGauge(
@@ -150,6 +148,7 @@ public final class StateMetrics {
     public void updateMemory(StateUsage usage, double retainedRatio) {
         stateBytes.set((double) usage.totalBytes());
         neededBytes.set((double) usage.neededBytes());
+        checkpointLimitBytes.set((double) usage.checkpointLimitBytes());
         budgetBytes.set((double) usage.budget().bytes());
         heapRetainedRatio.set(retainedRatio);
     }

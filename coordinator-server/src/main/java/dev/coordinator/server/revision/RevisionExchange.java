@@ -325,7 +325,8 @@ public final class RevisionExchange {
                             + " with --overwrite\"",
                     callers);
             List<String> changes = List.of("revoked the token of " + callers);
-            audit.accept(from, new RevisionOutcome(rules.revision(), rules.revision(), "-", changes, false, false));
+            audit.accept(
+                    from, new RevisionOutcome(rules.revision(), rules.revision(), "-", changes, false, false, false));
         }
     }
 

@@ -14,6 +14,7 @@ import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.tls.ProposedCertificate;
+import dev.coordinator.server.tls.SubjectAlternativeNames;
 import dev.coordinator.time.Time;
 import java.io.Closeable;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,7 +81,8 @@ public final class RevisionInstaller {
             String author,
             List<String> changes,
             boolean needsAllNodes,
-            boolean changesCertificate) {
+            boolean changesCertificate,
+            boolean changesKeyOrNames) {
 
         boolean isChange() {
             return previous != revision || !changes.isEmpty();
@@ -355,7 +358,14 @@ public final class RevisionInstaller {
                 revision.content().getAuthor(),
                 changes,
                 dropsCa || !issuerOf(now).equals(issuerOf(next)),
-                changesCertificate);
+                changesCertificate,
+                !keyAndNames(now).equals(keyAndNames(next)));
+    }
+
+    private static Optional<List<Object>> keyAndNames(PendingFiles files) {
+        return certificates(files.getCertificate()).stream()
+                .findFirst()
+                .map(own -> List.of(own.getPublicKey(), Set.copyOf(SubjectAlternativeNames.list(own))));
     }
 
     /** The name of the issuer. {@code setup} gives a new CA another name than the old one. */

@@ -268,7 +268,8 @@ record CertificateChain(
             throw new ConfigurationException(
                     file,
                     which + " is not valid before " + certificate.getNotBefore().toInstant() + ", and it is " + now
-                            + " now; check this machine's clock");
+                            + " now; check this machine's clock. If the clock of `coordctl setup` was ahead instead, correct"
+                            + " that, and run: coordctl setup DIR --renew --push");
         }
     }
 }

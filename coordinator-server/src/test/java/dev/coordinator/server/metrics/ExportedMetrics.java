@@ -82,7 +82,7 @@ final class ExportedMetrics {
                         List.of(new LinkMetrics.MeasuredLink("n2", true, false, Optional.of(Duration.ofMillis(1)))));
         metricsRegistry.links().updateSites(List.of(new LinkMetrics.SiteFigures("fra", true, 1, 1, 1, 1)), 0);
         metricsRegistry.registerDifferingAccessRules(() -> 0);
-        metricsRegistry.registerLastBackup(() -> 0, () -> 0);
+        metricsRegistry.registerLastBackup(() -> 0, () -> 0, () -> false);
         metricsRegistry.registerStalls(() -> false, () -> 0);
         metricsRegistry.registerGauges(
                 () -> new LogPosition(true, true, 1, 1, 1, 1),

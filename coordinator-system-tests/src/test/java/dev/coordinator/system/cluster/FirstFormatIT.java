@@ -12,6 +12,7 @@ import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
+import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.node.CommandRun;
 import dev.coordinator.server.node.command.ServerExitStatus;
@@ -120,7 +121,7 @@ final class FirstFormatIT {
             assertThat(send("/v1/pools/jobs-before:holdJobs", "{}").body()).contains("UPGRADE_NOT_FINALIZED");
 
             assertThat(post("/v1/cluster:finalizeUpgrade", "{}"))
-                    .contains("\"rulesVersion\":6", "\"previousRulesVersion\":" + release);
+                    .contains("\"rulesVersion\":" + RulesVersion.latestNumber(), "\"previousRulesVersion\":" + release);
 
             assertThat(historyAfterDeath("after")).contains("CHANGE_CAUSE_PROCESS_DIED");
             assertThat(historyAfterFailedRun("jobs-after")).contains("CHANGE_KIND_JOB_FAILED");
@@ -156,13 +157,33 @@ final class FirstFormatIT {
         String noBudget = "coordinator_state_budget_bytes 0.0";
         try (CoordinatorNode node = start(configuration)) {
             assertThat(node.httpPort()).hasValue(ports.get(2));
-            String history = get("/v1/pools/held/history").body().replaceFirst("\"logIndex\":\"\\d+\"}\\s*$", "");
+            String history = get("/v1/pools/held/history").body().replaceFirst("\"logIndex\":\"\\d+\".*\\s*$", "");
             assertThat(get("/metrics").body()).contains(noBudget).doesNotContain("coordinator_state_bytes 0.0");
 
             post("/v1/cluster:finalizeUpgrade", "{}");
 
             await("a budget").until(() -> !get("/metrics").body().contains(noBudget));
             assertThat(get("/v1/pools/held/history").body()).startsWith(history);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.coordinator.testing.PastRelease#rulesVersions")
+    void aDoubtCountsOnceTheUpgradeIsFinalizedAndAlsoAfterARestart(int release) throws Exception {
+        unpack(release);
+        Path configuration = configuration("first-format", "data", URI.create("http://127.0.0.1:1/"));
+        String checkIn = "/v1/pools/doubted/instances/a:checkIn";
+        String report = "{'jobReport': {'jobs': [{'name': 'j'}],"
+                + " 'problems': [{'kind': 'HOST_PROBLEM_KIND_START_DOUBTED', 'text': 'no disk'}]}}";
+        String keepsJob = "\"noStandbyWithoutDoubt\":true";
+        try (CoordinatorNode node = start(configuration)) {
+            assertThat(node.httpPort()).hasValue(ports.get(2));
+            assertThat(post(checkIn, report)).contains("ROLE_PRIMARY").doesNotContain(keepsJob);
+            post("/v1/cluster:finalizeUpgrade", "{}");
+        }
+        try (CoordinatorNode node = start(configuration)) {
+            assertThat(node.httpPort()).hasValue(ports.get(2));
+            assertThat(post(checkIn, report)).contains(keepsJob);
         }
     }
 

@@ -46,13 +46,23 @@ public final class BackupRecordWriter {
         SnapshotCodec.write(backup.snapshot(), whole, pools -> parts.poolsWritten = pools);
         whole.flush();
         // Not in the header, in which earlier releases reject an unknown field.
-        BackupEnd.Builder end = parts.end().toBuilder();
+        BackupEnd.Builder end = parts.end().toBuilder()
+                .setOriginMs(backup.snapshot().policy().originWallMillis())
+                .setOldestChangeMs(oldestChangeMillis(backup));
         if (!backup.tokens().equals(KnownTokens.NONE)) {
             end.setTokens(BackupTokens.newBuilder()
                     .addAllRevoked(backup.tokens().revoked().ids())
                     .putAllCallers(backup.tokens().callers()));
         }
         sink.accept(BackupRecord.newBuilder().setEnd(end).build(), parts.poolsWritten);
+    }
+
+    private static long oldestChangeMillis(Backup backup) {
+        return backup.snapshot().pools().stream()
+                .filter(pool -> !pool.history().isEmpty())
+                .mapToLong(pool -> pool.history().get(0).wallMillis())
+                .min()
+                .orElse(0);
     }
 
     static BackupHeader header(Backup backup) {

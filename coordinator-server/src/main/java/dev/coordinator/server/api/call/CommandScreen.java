@@ -8,7 +8,6 @@ import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolCheckpoints;
-import dev.coordinator.lease.PoolShare;
 import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.RulesVersion;
@@ -37,6 +36,7 @@ import java.util.function.Consumer;
  */
 public final class CommandScreen {
 
+    private final CallerNames callerNames = new CallerNames();
     private final CommandSubmitter log;
     private final StateReader state;
     private final DefaultLease defaultLease;
@@ -55,6 +55,10 @@ public final class CommandScreen {
         this.writeMeter = writeMeter;
     }
 
+    public CallerNames callerNames() {
+        return callerNames;
+    }
+
     void submit(Caller caller, Command request, Urgency urgency, CommandCallback callback) {
         Command command = withAccount(caller, request);
         if (command instanceof Command.CheckIn checkIn && !checkIn.jobs().isEmpty()) {
@@ -68,10 +72,10 @@ public final class CommandScreen {
     /** Names the caller in a command that can make the state grow. No command waits until the version is known for that. */
     private Command withAccount(Caller caller, Command command) {
         if (command instanceof Command.CheckIn checkIn && knowsAccounts()) {
-            return checkIn.withAccount(PoolShare.accountOf(caller.quotaKey().name()));
+            return checkIn.withAccount(callerNames.accountOf(caller));
         }
         if (command instanceof Command.SetPoolSettings set && knowsAccounts()) {
-            return set.withAccount(PoolShare.accountOf(caller.quotaKey().name()));
+            return set.withAccount(callerNames.accountOf(caller));
         }
         return command;
     }

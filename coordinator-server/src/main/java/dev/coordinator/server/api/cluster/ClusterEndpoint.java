@@ -8,6 +8,7 @@ import dev.coordinator.server.api.access.ApiSecurity;
 import dev.coordinator.server.api.call.ApiServerConfig;
 import dev.coordinator.server.api.call.CallExecutors;
 import dev.coordinator.server.api.call.Caller;
+import dev.coordinator.server.api.call.CallerNames;
 import dev.coordinator.server.api.call.Responder;
 import dev.coordinator.server.api.call.StateAccess;
 import dev.coordinator.server.api.message.EnumProtoMapper;
@@ -45,6 +46,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** gRPC service for the status of this node and of the cluster as this node knows it. Works without a quorum. */
@@ -58,6 +60,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
     private final StateAccess state;
     private final ClusterContext nodes;
     private final NodeDrain nodeDrain;
+    private final CallerNames callerNames;
     private final CallExecutors executors;
     private final Time time;
     private final long startedNanos;
@@ -68,6 +71,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
             StateAccess state,
             ClusterContext nodes,
             NodeDrain nodeDrain,
+            CallerNames callerNames,
             CallExecutors executors,
             Time time) {
         this.time = time;
@@ -77,6 +81,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
         this.state = state;
         this.nodes = nodes;
         this.nodeDrain = nodeDrain;
+        this.callerNames = callerNames;
         this.executors = executors;
     }
 
@@ -226,8 +231,17 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
 
     private MemoryUse memory(StateUsage usage) {
         ClusterContext.LocalNode.HeapSpace heap = nodes.self().heap();
-        return MemoryUse.newBuilder()
-                .setStateBytes(usage.totalBytes())
+        MemoryUse.Builder memory = MemoryUse.newBuilder();
+        if (MemoryFindings.isNearlyFull(usage)) {
+            callerNames
+                    .nameOf(
+                            usage.largestAccount(),
+                            security.access()
+                                    .map(AccessControl::listedPrincipals)
+                                    .orElse(Set.of()))
+                    .ifPresent(name -> memory.setLargestCaller(name).setLargestShareBytes(usage.largestAccountBytes()));
+        }
+        return memory.setStateBytes(usage.totalBytes())
                 .setNeededStateBytes(usage.neededBytes())
                 .setBudgetBytes(usage.budget().bytes())
                 .setHeapMaxBytes(heap.maxBytes())
@@ -241,6 +255,7 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
         AccessRules.Builder rules = AccessRules.newBuilder()
                 .setLoadedMs(status.loaded().toEpochMilli())
                 .setDigest(inForce.digest())
+                .setExpectsBackups(control.expectsBackups())
                 .setSetupRevision(inForce.revision());
         status.failure()
                 .ifPresent(failure ->

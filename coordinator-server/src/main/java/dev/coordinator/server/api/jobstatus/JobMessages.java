@@ -35,7 +35,9 @@ public final class JobMessages {
     }
 
     public static JobRequests requests(JobOrders orders) {
-        JobRequests.Builder message = JobRequests.newBuilder().setHoldForMs(orders.holdForMillis());
+        JobRequests.Builder message = JobRequests.newBuilder()
+                .setHoldForMs(orders.holdForMillis())
+                .setNoStandbyWithoutDoubt(orders.noStandbyWithoutDoubt());
         orders.stops()
                 .forEach(run -> message.addStops(
                         RunToStop.newBuilder().setJob(run.job()).setDue(time(run.due()))));

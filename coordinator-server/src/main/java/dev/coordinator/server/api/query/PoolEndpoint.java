@@ -203,10 +203,13 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
                         requested -> queries.readPool(
                                 requested.pool(),
                                 requested.consistency(),
-                                machine -> machine.history(requested.pool()),
+                                machine -> machine.history(requested.pool())
+                                        .map(changes -> new KeptHistory(
+                                                changes, machine.forgottenWallMillis(requested.pool()))),
                                 responder,
                                 (logIndex, kept) -> GetHistoryResponse.newBuilder()
-                                        .addAllChanges(requested.select(kept).stream()
+                                        .setForgottenUntilMs(kept.forgottenWallMillis())
+                                        .addAllChanges(requested.select(kept.changes()).stream()
                                                 .map(PoolProtoMapper::change)
                                                 .toList())
                                         .setLogIndex(logIndex)
@@ -328,4 +331,6 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
             return latest;
         }
     }
+
+    private record KeptHistory(List<Change> changes, long forgottenWallMillis) {}
 }

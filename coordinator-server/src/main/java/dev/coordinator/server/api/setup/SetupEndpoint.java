@@ -52,6 +52,7 @@ public final class SetupEndpoint extends SetupServiceGrpc.SetupServiceImplBase {
                     .setPreviousRevision(outcome.previous())
                     .addAllChanges(outcome.changes())
                     .setNeedsAllNodes(outcome.needsAllNodes())
+                    .setChangesKeyOrNames(outcome.changesKeyOrNames())
                     .setChangesCertificate(outcome.changesCertificate())
                     .setStorageId(storageId.number())
                     .setRosterVersion(members.version());

@@ -2,6 +2,7 @@ package dev.coordinator.server.api.text;
 
 import dev.coordinator.lease.BudgetRules;
 import dev.coordinator.lease.StateBudget;
+import dev.coordinator.lease.StateUsage;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.MemoryUse;
 import dev.coordinator.v1.NodeRole;
@@ -27,7 +28,8 @@ public final class MemoryFindings {
     /** Heaps that are meant to be equal differ a little, for example by their collector. */
     private static final int SMALLER_HEAP_PERCENT = 80;
 
-    private static final String REFUSAL = "; from 90 % on, the cluster may refuse new pools and additional instances";
+    private static final String REFUSAL =
+            "; a caller that holds nine tenths of what the others leave gets no new pools or additional instances";
     private static final String RAISE_HEAP = "raise -Xmx in COORDINATOR_JAVA_OPTS";
     private static final String GUIDE = "; see docs/operate/sizing.md";
 
@@ -51,6 +53,11 @@ public final class MemoryFindings {
                 .toList();
     }
 
+    public static boolean isNearlyFull(StateUsage usage) {
+        return usage.budget().isSet()
+                && 100 * usage.neededBytes() / usage.budget().bytes() >= BUDGET_WARNING_PERCENT;
+    }
+
     private static Optional<Finding> fullBudget(MemoryUse memory) {
         long percent = memory.getBudgetBytes() == 0 ? 0 : 100 * memory.getNeededStateBytes() / memory.getBudgetBytes();
         if (percent < BUDGET_WARNING_PERCENT) {
@@ -61,7 +68,7 @@ public final class MemoryFindings {
                 "state-budget",
                 "",
                 "the state needs " + percent + " % of its budget of " + mebibytes(memory.getBudgetBytes()) + REFUSAL,
-                BudgetRules.REMEDY + GUIDE));
+                BudgetRules.REMEDY + ", which raises the budget only while all nodes respond" + GUIDE));
     }
 
     /** An upgraded cluster has no budget yet. The operator must learn before {@code finalize-upgrade} that it will be full. */

@@ -259,13 +259,17 @@ public final class PoolFindings {
         int kept = pool.instances() - pool.displaceable();
         if (kept >= MANY_INSTANCES) {
             boolean isFull = kept >= MAX_INSTANCES;
+            boolean hasDeparted = pool.live() < kept;
             add(
                     PoolCheck.MANY_INSTANCES,
                     isFull ? Severity.SEVERITY_PROBLEM : Severity.SEVERITY_WARNING,
-                    kept + " of at most " + MAX_INSTANCES + " instances, of which only " + pool.live() + " are live; "
+                    kept + " of at most " + MAX_INSTANCES + " instances, "
+                            + (hasDeparted ? "of which only " + pool.live() : "and all") + " are live; "
                             + (isFull ? "" : "at the limit, ") + "new ones are rejected",
-                    "use instance ids that stay the same after a restart; to forget lost instances sooner:"
-                            + " coordctl pool set " + name + " --retention 1h");
+                    hasDeparted
+                            ? "use instance ids that stay the same after a restart; to forget lost instances sooner:"
+                                    + " coordctl pool set " + name + " --retention 1h"
+                            : "run fewer instances in this pool, or divide them among several pools");
         }
         if (pool.maxInstanceLosses() >= InstanceView.MIN_FLAPPING_LOSSES) {
             warn(

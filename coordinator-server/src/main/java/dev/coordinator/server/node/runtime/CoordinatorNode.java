@@ -212,7 +212,13 @@ public final class CoordinatorNode implements AutoCloseable {
                         threads.membership());
                 SigningContext signingContext = signing(keys, commandPipeline, metricsRegistry);
                 LastBackup lastBackup = new LastBackup(configuration.node().dataDir());
-                metricsRegistry.registerLastBackup(lastBackup::savedSeconds, lastBackup::maxAgeSeconds);
+                metricsRegistry.registerLastBackup(
+                        lastBackup::savedSeconds,
+                        lastBackup::maxAgeSeconds,
+                        () -> apiSecurity
+                                .access()
+                                .filter(AccessControl::expectsBackups)
+                                .isPresent());
                 ClusterContext nodes = new ClusterContext(
                         configuration.cluster().name().orElse(""),
                         rosterHolder,

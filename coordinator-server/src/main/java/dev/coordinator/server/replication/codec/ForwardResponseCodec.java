@@ -254,6 +254,7 @@ public final class ForwardResponseCodec {
             extras.write().ifPresent(result -> out.setWrite(CheckpointCodec.encode(result)));
             out.setLeaseTtlNotice(extras.leaseTtlNotice());
             out.setBudgetNotice(extras.budgetNotice());
+            out.setNoStandbyWithoutDoubt(extras.jobOrders().noStandbyWithoutDoubt());
             out.setHoldJobsForMs(extras.jobOrders().holdForMillis());
             extras.jobOrders().stops().forEach(run -> out.addStopRuns(JobCodec.encode(run)));
         }
@@ -338,7 +339,7 @@ public final class ForwardResponseCodec {
     }
 
     private static CheckInExtras extras(Answer in) {
-        boolean hasJobOrders = in.getHoldJobsForMs() != 0 || in.getStopRunsCount() > 0;
+        boolean hasJobOrders = in.getHoldJobsForMs() != 0 || in.getStopRunsCount() > 0 || in.getNoStandbyWithoutDoubt();
         if (!in.hasCheckpoints()
                 && !in.hasWrite()
                 && in.getLeaseTtlNotice().isEmpty()
@@ -350,7 +351,10 @@ public final class ForwardResponseCodec {
                 in.hasCheckpoints() ? Optional.of(CheckpointCodec.decode(in.getCheckpoints())) : Optional.empty(),
                 in.hasWrite() ? Optional.of(CheckpointCodec.decode(in.getWrite())) : Optional.empty(),
                 in.getLeaseTtlNotice(),
-                new JobOrders(in.getHoldJobsForMs(), CodecSupport.decodeList(in.getStopRunsList(), JobCodec::decode)),
+                new JobOrders(
+                        in.getHoldJobsForMs(),
+                        CodecSupport.decodeList(in.getStopRunsList(), JobCodec::decode),
+                        in.getNoStandbyWithoutDoubt()),
                 in.getBudgetNotice());
     }
 

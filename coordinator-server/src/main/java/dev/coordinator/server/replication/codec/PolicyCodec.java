@@ -65,6 +65,7 @@ final class PolicyCodec {
         }
         header.setStateBudgetBytes(policy.stateBudget().bytes())
                 .setStateExcessBytes(policy.stateBudget().excessBytes());
+        header.setOriginWallMs(policy.originWallMillis());
         TtlCap cap = policy.ttlCap();
         if (!cap.equals(TtlCap.NONE)) {
             header.setTtlCap(StoredTtlCap.newBuilder()
@@ -84,7 +85,8 @@ final class PolicyCodec {
                                 OperatorActionCodec.decode(in.getActor()),
                                 in.getSinceWallMs())),
                 header.hasTtlCap() ? ttlCap(header.getTtlCap()) : TtlCap.NONE,
-                new StateBudget(header.getStateBudgetBytes(), header.getStateExcessBytes()));
+                new StateBudget(header.getStateBudgetBytes(), header.getStateExcessBytes()),
+                header.getOriginWallMs());
     }
 
     private static TtlCap ttlCap(StoredTtlCap in) {

@@ -38,6 +38,7 @@ final class PoolCodec {
                 .setAccount(pool.share().account())
                 .setPeakBytes(pool.share().peakBytes())
                 .setKeptBytes(pool.share().keptBytes())
+                .setBorrowedBytes(pool.share().borrowedBytes())
                 .setKeptUntilMs(pool.share().keptUntil().millis())
                 .setForgottenWallMs(pool.share().forgottenWallMillis());
         LeaseStateCodec.encode(pool.leaseState(), out);
@@ -83,7 +84,8 @@ final class PoolCodec {
                         in.getPeakBytes(),
                         in.getForgottenWallMs(),
                         in.getKeptBytes(),
-                        new ClusterTime(in.getKeptUntilMs())));
+                        new ClusterTime(in.getKeptUntilMs()),
+                        in.getBorrowedBytes()));
     }
 
     /** State of a pool's lease ↔ the messages of a snapshot. */

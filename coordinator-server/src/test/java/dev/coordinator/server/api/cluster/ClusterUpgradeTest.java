@@ -127,8 +127,8 @@ final class ClusterUpgradeTest {
 
         assertRejected(rejected, Code.FAILED_PRECONDITION, "OLDER_RELEASE");
         assertThat(rejected.getMessage())
-                .isEqualTo("every node must support version 6 of the rules; of an older release: n2;"
-                        + " not reached: n3. Nothing was changed");
+                .isEqualTo("every node must support version " + RulesVersion.latestNumber()
+                        + " of the rules; of an older release: n2;" + " not reached: n3. Nothing was changed");
         assertThat(info(rejected).getMetadataMap()).containsEntry("nodes", "n2, n3");
         assertThat(activeRules()).isEqualTo(RulesVersion.V1);
     }

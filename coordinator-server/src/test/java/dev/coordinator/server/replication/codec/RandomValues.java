@@ -127,7 +127,8 @@ public final class RandomValues {
         return new ClusterPolicy(
                 list(3, () -> new SitePreference(prefix(), name(), requester(), random.nextLong())),
                 bool() ? TtlCap.NONE : new TtlCap(positive(), positive(), time()),
-                bool() ? StateBudget.NONE : new StateBudget(positive(), number()));
+                bool() ? StateBudget.NONE : new StateBudget(positive(), number()),
+                number());
     }
 
     private String prefix() {
@@ -263,7 +264,7 @@ public final class RandomValues {
                 random.nextBoolean() ? PoolCheckpoints.NONE : checkpoints(),
                 random.nextBoolean() ? StatedLease.NONE : new StatedLease(positive() % 100_000, bool(), time()),
                 bool() ? PoolJobState.NONE : jobState(),
-                bool() ? PoolShare.NONE : new PoolShare(account(), number(), number(), number(), time()));
+                bool() ? PoolShare.NONE : new PoolShare(account(), number(), number(), number(), time(), number()));
     }
 
     private int account() {
@@ -316,7 +317,7 @@ public final class RandomValues {
     }
 
     JobOrders jobOrders() {
-        return new JobOrders(bool() ? 0 : number(), list(2, this::runId));
+        return new JobOrders(bool() ? 0 : number(), list(2, this::runId), bool());
     }
 
     private PoolCheckpoints checkpoints() {

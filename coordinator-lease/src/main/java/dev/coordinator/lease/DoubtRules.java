@@ -1,0 +1,47 @@
+package dev.coordinator.lease;
+
+import java.util.List;
+
+/**
+ * Rules for instances that doubt whether they can start their program. A doubt is a guess: it lets a job prefer another host,
+ * and never leaves a pool without a primary. Since version 7 of the rules.
+ */
+final class DoubtRules {
+
+    private DoubtRules() {}
+
+    /** Whether the holder has a job and a doubt, and should keep the job all the same. */
+    static boolean hasNoBetterHost(ApplyContext context, Instance holder) {
+        return doubtsItsJob(context, holder)
+                && holder.pool().instances().stream()
+                        .noneMatch(other -> other.isEligible() && other.isFresh(context.now()) && !hasDoubt(other));
+    }
+
+    /** Instances that step back with a holder that releases its lease. Otherwise two hosts in doubt could pass a job back and forth. */
+    static List<Instance> yieldingWith(ApplyContext context, Instance holder) {
+        return doubtsItsJob(context, holder) && !hasNoBetterHost(context, holder)
+                ? holder.pool().instances().stream()
+                        .filter(DoubtRules::hasDoubt)
+                        .toList()
+                : List.of();
+    }
+
+    /** Whether a failback would return the lease to a host on which the work has failed. */
+    static boolean barsFailback(ApplyContext context, Instance preferred) {
+        return doubtsItsJob(context, preferred)
+                || (context.usesRules(RulesVersion.V7)
+                        && preferred.pool().reportOf(preferred).has(ReportedJobs.ProblemKind.START_FAILED));
+    }
+
+    /** An instance reports its job once it has been primary. Called for each renewal, so the cheap conditions come first. */
+    private static boolean doubtsItsJob(ApplyContext context, Instance instance) {
+        return context.usesRules(RulesVersion.V7)
+                && !instance.pool().jobState().reporters().isEmpty()
+                && hasDoubt(instance)
+                && !instance.pool().reportOf(instance).jobs().isEmpty();
+    }
+
+    private static boolean hasDoubt(Instance instance) {
+        return instance.pool().reportOf(instance).questionsStart();
+    }
+}
