@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BackupTest {
@@ -72,6 +73,7 @@ class BackupTest {
     private final FakeNode node = new FakeNode();
     private final CliRunner cli = new CliRunner().at(node);
     private Path file = Path.of("");
+    private volatile long origin;
 
     @BeforeEach
     void choose() {
@@ -96,6 +98,62 @@ class BackupTest {
         golden.check(0, cli.run("backup", "verify", file.toString()));
         assertThat(node.requests(SaveBackupRequest.class).get(0).getConsistency())
                 .isEqualTo(Consistency.CONSISTENCY_LINEARIZABLE);
+    }
+
+    /** The lost cluster has run for 61 s, and the new backup is saved an hour after its last one. */
+    @ParameterizedTest
+    @CsvSource({"1, 2, 5", "1, 2, 3000", "1, 1, 5", "0, 0, 5", "0, 0, 3000", "0, 2, 3000"})
+    void aClusterThatWasCreatedAgainDeletesNoBackup(long lostOrigin, long newOrigin, long secondsOfNew) {
+        origin = lostOrigin;
+        sends(HEADER);
+        saveNightly(folder);
+        origin = newOrigin;
+        sends(anHourLater(secondsOfNew));
+
+        for (int night = 0; night < 3; night++) {
+            Result result = saveNightly(folder);
+            assertThat(result.status()).isOne();
+            assertThat(result.err()).contains("created again", "2026-03-03T100000Z-c1.backup");
+        }
+
+        assertThat(folder.toFile().list()).hasSize(4);
+        assertThat(node.requests(ConfirmBackupRequest.class)).hasSize(1);
+    }
+
+    @Test
+    void theOldestStateGoesFirstWhateverItsNameAndItsRules() throws IOException {
+        sends(HEADER);
+        saveNightly(folder);
+        Path misdated = Files.move(
+                folder.resolve("2026-03-03T100000Z-c1.backup"), folder.resolve("2099-01-01T000000Z-c1.backup"));
+        origin = 7;
+        sends(anHourLater(3_650));
+        saveNightly(folder);
+
+        assertThat(saveNightly(folder).status()).isZero();
+
+        assertThat(misdated).doesNotExist();
+        assertThat(folder.toFile().list()).hasSize(2);
+    }
+
+    @Test
+    void aDamagedBackupIsReportedAndNothingIsDeleted() throws IOException {
+        sends(HEADER);
+        saveNightly(folder);
+        saveNightly(folder);
+        Path damaged = Files.writeString(folder.resolve("2026-03-04T100000Z-c1.backup"), "COORDBAK\0\0");
+
+        assertThat(saveNightly(folder).err()).contains(damaged + " can't be read");
+        assertThat(folder.toFile().list()).hasSize(3);
+    }
+
+    private static BackupHeader anHourLater(long clusterSeconds) {
+        return HEADER.toBuilder()
+                .setLogIndex(clusterSeconds)
+                .setClusterTimeMs(clusterSeconds * 1_000)
+                .setSavedTime(
+                        Timestamp.newBuilder().setSeconds(HEADER.getSavedTime().getSeconds() + 3_600))
+                .build();
     }
 
     private Result saveNightly(Path into, String... options) {
@@ -398,10 +456,11 @@ class BackupTest {
                 BackupServiceGrpc.getSaveBackupMethod(), (question, answers) -> send(header, answers));
     }
 
-    private static void send(BackupHeader header, StreamObserver<SaveBackupResponse> answers) {
+    private void send(BackupHeader header, StreamObserver<SaveBackupResponse> answers) {
         answers.onNext(piece(BackupRecord.newBuilder().setHeader(header), 0));
         List.of("one", "two").forEach(data -> answers.onNext(piece(part(data), 1)));
-        answers.onNext(piece(BackupRecord.newBuilder().setEnd(end("onetwo")), 2));
+        answers.onNext(
+                piece(BackupRecord.newBuilder().setEnd(end("onetwo").toBuilder().setOriginMs(origin)), 2));
         answers.onCompleted();
     }
 

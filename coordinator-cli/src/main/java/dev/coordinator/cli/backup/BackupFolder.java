@@ -1,5 +1,7 @@
 package dev.coordinator.cli.backup;
 
+import com.google.common.collect.Lists;
+import dev.coordinator.cli.text.Formats;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -10,6 +12,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -17,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Folder that keeps the last backups of a cluster. Each name has the time and the cluster's id. So the backups of a cluster
- * that was created again by mistake never push out those of the real one.
+ * Folder that keeps the last backups of a cluster. Each name has the time and the cluster's id, but only the
+ * content shows whether a newer backup continues an older one.
  */
 final class BackupFolder {
 
@@ -64,6 +67,7 @@ final class BackupFolder {
      * @param saved stays, even if the clock was set back
      * @param keep the number of backups that remain, with {@code saved}
      * @return the backups that were deleted
+     * @throws UnexpectedBackupException if a backup of this cluster is not continued by a newer one. None is deleted then
      */
     List<Path> prune(String clusterId, Path saved, int keep, Instant now) throws IOException {
         for (Path partial : filesLike(Pattern.quote(UNFINISHED) + "\\.[0-9]+\\.partial")) {
@@ -73,11 +77,42 @@ final class BackupFolder {
         }
         List<Path> others = filesLike(TIME_PATTERN + Pattern.quote(ending(clusterId)));
         others.remove(saved);
-        List<Path> oldest = others.subList(0, Math.max(0, others.size() - (keep - 1)));
+        List<Path> ancestors = ancestorsOf(StoredBackup.read(saved), others);
+        List<Path> oldest = ancestors.subList(0, Math.max(0, ancestors.size() - (keep - 1)));
         for (Path file : oldest) {
             Files.deleteIfExists(file);
         }
         return List.copyOf(oldest);
+    }
+
+    /** Returns the files in the order of their states, the oldest first. */
+    private static List<Path> ancestorsOf(StoredBackup newest, List<Path> files) throws IOException {
+        List<StoredBackup> backups = new ArrayList<>();
+        for (Path file : files) {
+            try {
+                backups.add(StoredBackup.read(file));
+            } catch (VerifiedBackup.InvalidBackupException e) {
+                throw new UnexpectedBackupException(
+                        file + " can't be read (" + e.getMessage() + "). Move that file out of the folder.");
+            }
+        }
+        backups.sort(Comparator.comparingLong(StoredBackup::logIndex));
+        List<Path> foreign = new ArrayList<>();
+        StoredBackup next = newest;
+        for (StoredBackup backup : Lists.reverse(backups)) {
+            if (newest.continues(backup) || next.continues(backup)) {
+                next = backup;
+            } else {
+                foreign.add(backup.file());
+            }
+        }
+        if (!foreign.isEmpty()) {
+            throw new UnexpectedBackupException("it doesn't continue " + Formats.count(foreign.size(), "backup")
+                    + " in this folder, of which the latest is " + foreign.get(0)
+                    + ". The cluster was probably created again. If it should have its earlier data, restore that"
+                    + " backup. Otherwise move the earlier backups out of the folder.");
+        }
+        return backups.stream().map(StoredBackup::file).toList();
     }
 
     /** In the order of their names. */
@@ -89,6 +124,16 @@ final class BackupFolder {
                     .filter(Files::isRegularFile)
                     .sorted()
                     .collect(Collectors.toCollection(ArrayList::new));
+        }
+    }
+
+    /** The message says what keeps the new backup from replacing older ones, and what to do. */
+    static final class UnexpectedBackupException extends IOException {
+
+        private static final long serialVersionUID = 1;
+
+        UnexpectedBackupException(String message) {
+            super(message);
         }
     }
 }

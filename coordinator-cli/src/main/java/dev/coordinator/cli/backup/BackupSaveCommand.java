@@ -77,7 +77,7 @@ public final class BackupSaveCommand extends CliCommand {
             paramLabel = "N",
             description =
                     "Save into the folder FILE, under a name with the time. Then delete all but the last N backups of"
-                            + " this cluster there.")
+                            + " this cluster there. If the new one doesn't continue them, delete none and fail.")
     private @Nullable Integer keep;
 
     @Option(
@@ -104,8 +104,11 @@ public final class BackupSaveCommand extends CliCommand {
             progress.clear();
             target.report(() -> printResult(
                     saved, streams ? "Verified and sent to " + target : "Saved and verified " + saved.file()));
-            confirm(cluster);
-            return keep == null ? ExitStatus.OK.code() : prune(saved, keep).code();
+            ExitStatus status = keep == null ? ExitStatus.OK : prune(saved, keep);
+            if (status == ExitStatus.OK) { // Otherwise `doctor` and the alerts must warn too.
+                confirm(cluster);
+            }
+            return status.code();
         } catch (FileAlreadyExistsException exists) {
             context.printError(file
                     + (Files.isDirectory(file)
@@ -179,6 +182,9 @@ public final class BackupSaveCommand extends CliCommand {
                             context.time().instant())
                     .forEach(old -> context.printUnlessJson("Deleted " + old + "."));
             return ExitStatus.OK;
+        } catch (BackupFolder.UnexpectedBackupException unexpected) {
+            context.printError("The backup is saved, but none was deleted, because " + unexpected.getMessage());
+            return ExitStatus.FAILED;
         } catch (IOException failed) {
             BackupCommand.reportError(context, file, failed, " The backup is saved, but older ones were not deleted.");
             return ExitStatus.FAILED;
