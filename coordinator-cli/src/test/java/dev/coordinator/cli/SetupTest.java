@@ -1,16 +1,19 @@
 package dev.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.coordinator.cli.CliRunner.Result;
 import dev.coordinator.cli.certs.AccessTokens;
 import dev.coordinator.client.ConnectionFile;
+import dev.coordinator.common.io.ProcessUser;
 import dev.coordinator.common.text.NodeFile;
 import dev.coordinator.common.text.PemFile;
 import dev.coordinator.common.text.RevisionHistory;
 import dev.coordinator.common.text.RevokedTokens;
+import dev.coordinator.testing.FullTier;
 import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.PoolServiceGrpc;
 import java.io.IOException;
@@ -495,5 +498,32 @@ class SetupTest {
 
         assertThat(result.status()).isEqualTo(2);
         assertThat(result.err()).contains("n1.node is not a complete connection file");
+    }
+
+    @Test
+    void anInvalidNameInAnEditedInventoryIsNamed() throws IOException {
+        setup(CLUSTER);
+        Files.writeString(
+                file("setup.json"),
+                Files.readString(file("setup.json")).replace("\"name\": \"orders\"", "\"name\": \"../orders\""));
+
+        assertThat(setup("").err()).contains("setup.json has the invalid name \"../orders\"");
+    }
+
+    @Test
+    @FullTier("needs root")
+    void whatRootWritesBelongsToTheOwnerOfTheFolder() throws IOException {
+        assumeTrue(ProcessUser.effectiveId() == 0, "needs root");
+        Files.setAttribute(Files.createDirectory(file("")), "unix:uid", 65534);
+        Path ofRoot = Files.createFile(file("notes"));
+
+        setup(CLUSTER);
+        setup("--renew --app billing");
+
+        for (Path each : allFiles().keySet()) {
+            assertThat(Files.getAttribute(each, "unix:uid"))
+                    .as("%s", each)
+                    .isEqualTo(each.equals(ofRoot) || each.endsWith("setup.lock") ? 0 : 65534);
+        }
     }
 }

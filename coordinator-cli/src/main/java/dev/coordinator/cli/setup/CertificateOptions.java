@@ -29,7 +29,8 @@ final class CertificateOptions {
             names = "--renew-if-due",
             order = 6,
             description = "For a daily timer: renew the certificates in the last third of their lifetime, and push them"
-                    + " until all nodes have them. On other days, only check that a push would work.")
+                    + " until all nodes have them. On other days, only check that a push would work. Fails if"
+                    + " the folder has another change that was not pushed.")
     private boolean renewsIfDue;
 
     @Option(

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.setup;
 
+import com.google.common.base.Ascii;
 import com.google.common.net.InetAddresses;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
@@ -224,7 +225,17 @@ record Inventory(
         if (read.format() < FORMAT || read.format() > FORMAT_WITH_NEW_CALLERS) {
             throw new IllegalArgumentException("was written by a newer release. Use that release of coordctl");
         }
+        read.nodes.forEach(node -> requireName(node.name()));
+        read.callers.forEach(caller -> requireName(caller.name()));
         return read;
+    }
+
+    /** Names become parts of file names. */
+    private static void requireName(String name) {
+        if (!InventoryOptions.NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException("has the invalid name " + JSON.toJson(Ascii.truncate(name, 80, "..."))
+                    + ". Use 1 to 63 characters of [A-Za-z0-9._-], beginning with a letter or digit");
+        }
     }
 
     String json() {

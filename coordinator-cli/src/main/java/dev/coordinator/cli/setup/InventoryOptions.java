@@ -25,7 +25,7 @@ final class InventoryOptions {
 
     private static final int MAX_NODES = 9;
     private static final String ALL_CALLERS = "*";
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
+    static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
     private static final Pattern YAML_WORD = Pattern.compile("(?i)true|yes|on|false|no|off|none|null");
     private static final Pattern POOLS = Pattern.compile("[A-Za-z0-9._:/*-]{1,253}");
     private static final Splitter COMMAS = Splitter.on(',').trimResults().omitEmptyStrings();

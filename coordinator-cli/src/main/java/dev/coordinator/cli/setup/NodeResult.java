@@ -56,6 +56,18 @@ record NodeResult(PushedNode node, PushVerdict verdict, PushRevisionResponse res
                         && response.getChangesList().stream().anyMatch(change -> change.startsWith("new certificate")));
     }
 
+    /** Whether the node would get more than new dates in its certificate. */
+    boolean changesMoreThanDates() {
+        return response.getChangesKeyOrNames()
+                || response.getNeedsAllNodes()
+                || response.getChangesCount() > (lacksCertificate() ? 1 : 0);
+    }
+
+    /** Release 1.2.0 takes the permission for backups for a mistake. */
+    boolean isTooOldForBackups() {
+        return verdict == PushVerdict.REFUSED && error.contains("invalid access rules") && error.contains("backup");
+    }
+
     boolean isOfOlderRelease() {
         return error.isEmpty() && response.getMembersCount() == 0;
     }

@@ -47,6 +47,27 @@ record PushReport(int revision, boolean isCheck, List<NodeResult> results) {
         return results.stream().anyMatch(NodeResult::lacksCertificate);
     }
 
+    /**
+     * Whether a check shows a change that an operator has only prepared: even the nodes with the newest revision lack it.
+     *
+     * @param present the revision of the folder without a renewal
+     */
+    boolean hasUnpushedChange(int present) {
+        int newest = results.stream()
+                .mapToInt(result -> result.response().getPreviousRevision())
+                .max()
+                .orElse(0);
+        return isCheck
+                && newest < present
+                && results.stream()
+                        .anyMatch(result ->
+                                result.response().getPreviousRevision() == newest && result.changesMoreThanDates());
+    }
+
+    boolean isRefused() {
+        return has(PushVerdict.REFUSED);
+    }
+
     /** Says if a complete push doesn't carry the promise of docs/operate/security.md. */
     Optional<String> warning() {
         return !isCheck && results.stream().anyMatch(NodeResult::isOfOlderRelease)
@@ -130,6 +151,9 @@ record PushReport(int revision, boolean isCheck, List<NodeResult> results) {
 
     /** Only the operator knows which of two copies of the folder is right. */
     private String adviceIfOthersAccept(String command) {
+        if (results.stream().anyMatch(NodeResult::isTooOldForBackups)) {
+            return " A caller for backups needs release 1.3.0 or later. Upgrade all nodes. Then: " + command;
+        }
         String unknown = results.stream()
                 .filter(result -> result.verdict() == PushVerdict.REFUSED
                         && !result.node().isInFolder())

@@ -24,7 +24,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -113,6 +115,8 @@ public final class SetupCommand extends CliCommand {
      * @param running the nodes that a push can reach at the addresses of the folder
      * @param toCertify the nodes that get a new certificate
      * @param warnings about tokens that stop working
+     * @param isOnlyRenewal whether this is the command of a timer. It changes the dates of certificates, or else nothing
+     * @param presentRevision for that command: the number of what the folder has before a renewal, with any edits
      */
     private record SetupPlan(
             FolderRevision before,
@@ -120,7 +124,14 @@ public final class SetupCommand extends CliCommand {
             List<InventoryNode> running,
             List<InventoryNode> toCertify,
             RenewalPlan renewal,
-            List<String> warnings) {}
+            List<String> warnings,
+            boolean isOnlyRenewal,
+            int presentRevision) {
+
+        boolean hasUnpushedChange(PushReport check) {
+            return isOnlyRenewal && check.hasUnpushedChange(presentRevision);
+        }
+    }
 
     @Override
     @SuppressWarnings("try") // The lock is only held.
@@ -138,7 +149,8 @@ public final class SetupCommand extends CliCommand {
             if (!folder.hasInventory()) {
                 SetupPlan unused = plan(folder); // A mistake must leave no folder and no lock behind.
             }
-            try (Closeable unused = FolderLock.acquire(path, context.time(), context::printNotice)) {
+            try (Closeable unused = FolderLock.acquire(path, context.time(), context::printNotice);
+                    Closeable unusedOwnership = FolderOwnership.keep(path)) {
                 return apply(folder, plan(folder)).code();
             }
         } catch (FileSystemException failed) {
@@ -186,7 +198,17 @@ public final class SetupCommand extends CliCommand {
                 : folder.withoutCertificate(before.inventory(), changed);
         List<String> warnings =
                 stored.isEmpty() ? List.of() : tokenWarnings(complete, changed, restored, present.removals());
-        return new SetupPlan(before, changed, running, toCertify, renewal, warnings);
+        boolean isOnlyRenewal = certificates.renewsIfDue()
+                && !pushes
+                && asked.nodes().equals(stored.nodes())
+                && Set.copyOf(asked.callers()).equals(Set.copyOf(stored.callers()))
+                && asked.allAliases().equals(stored.allAliases());
+        int presentRevision = isOnlyRenewal
+                ? before.followedBy(changed, folder.certificatesOf(changed))
+                        .inventory()
+                        .revision()
+                : stored.revision();
+        return new SetupPlan(before, changed, running, toCertify, renewal, warnings, isOnlyRenewal, presentRevision);
     }
 
     private void requireConsistentOptions(Inventory stored) {
@@ -235,14 +257,32 @@ public final class SetupCommand extends CliCommand {
         if (connects() && !isReadyToPush(folder, plan.before())) {
             return ExitStatus.PRECONDITION;
         }
+        Map<Path, String> replaced = plan.isOnlyRenewal() ? folder.saveCertificates(plan.toCertify()) : Map.of();
         issueCertificates(folder, plan);
         Instant expiry = expiryOf(folder, plan.changed().nodes()).orElseThrow();
         List<InventoryNode> recertified = folder.withNewCertificates(plan.changed());
         FolderRevision next = plan.before().followedBy(plan.changed(), folder.certificatesOf(plan.changed()));
         Inventory before = plan.before().inventory();
         Inventory after = next.inventory();
+        Optional<PushReport> checked =
+                plan.isOnlyRenewal() ? Optional.of(pushOf(folder, next).check(plan.running(), true)) : Optional.empty();
+        if (checked.filter(check -> check.isRefused() || plan.hasUnpushedChange(check))
+                .isPresent()) {
+            folder.restore(replaced);
+            return report(
+                    plan,
+                    new SetupReport(
+                            folder,
+                            before,
+                            before,
+                            List.of(),
+                            expiryOf(folder, before.nodes()).orElseThrow(),
+                            checked,
+                            false),
+                    new SetupSteps(folder, before, before, context.layout()));
+        }
         List<Path> written = folder.write(before, next);
-        Optional<PushReport> pushed = connects() ? Optional.of(push(folder, plan, next)) : Optional.empty();
+        Optional<PushReport> pushed = connects() ? Optional.of(push(folder, plan, next, checked)) : Optional.empty();
         if (pushed.filter(PushReport::isConfirmedByAll).isPresent()
                 && plan.running().equals(after.nodes())) {
             folder.writeInventory(after.withoutFormerTokens());
@@ -263,10 +303,11 @@ public final class SetupCommand extends CliCommand {
     }
 
     /** {@code --renew-if-due} alone pushes nothing on a day when all nodes have their certificates. */
-    private PushReport push(SetupFolder folder, SetupPlan plan, FolderRevision next)
+    private PushReport push(SetupFolder folder, SetupPlan plan, FolderRevision next, Optional<PushReport> earlierCheck)
             throws IOException, GeneralSecurityException {
         RevisionPush push = pushOf(folder, next);
-        PushReport checked = push.check(plan.running(), isForCertificates(plan));
+        PushReport checked =
+                earlierCheck.isPresent() ? earlierCheck.get() : push.check(plan.running(), isForCertificates(plan));
         return wantsPush(plan) || checked.hasNodeWithOldCertificate() ? push.install(checked) : checked;
     }
 
@@ -321,7 +362,14 @@ public final class SetupCommand extends CliCommand {
     }
 
     private ExitStatus report(SetupPlan plan, SetupReport report, SetupSteps steps) {
-        report.print(context, wantsPush(plan), steps.lines());
+        report.print(context, wantsPush(plan), certificates.renewsIfDue(), steps.lines());
+        if (report.pushed().filter(plan::hasUnpushedChange).isPresent()) {
+            context.printError(
+                    "Nothing was changed, because the folder has a change that no node has yet. --renew-if-due"
+                            + " only renews, and fails until that change is pushed. If it is right, run: "
+                            + steps.setup() + " --push");
+            return ExitStatus.PRECONDITION;
+        }
         changes.warnings(report.before(), report.after()).forEach(context::printError);
         plan.warnings().forEach(context::printError);
         report.pushed().flatMap(push -> push.error(steps.setup() + " --push")).ifPresent(context::printError);

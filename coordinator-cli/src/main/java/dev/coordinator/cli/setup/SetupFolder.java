@@ -87,6 +87,25 @@ final class SetupFolder {
         return TextFiles.read(pki.key(node.name()));
     }
 
+    /** Returns the certificates of these nodes by their files, for {@link #restore}. */
+    Map<Path, String> saveCertificates(List<InventoryNode> nodes) throws IOException {
+        Map<Path, String> saved = new LinkedHashMap<>();
+        for (InventoryNode node : nodes) {
+            saved.put(pki.certificate(node.name()), certificate(node));
+        }
+        return saved;
+    }
+
+    /** Takes back a renewal that has kept the keys. */
+    void restore(Map<Path, String> certificates) throws IOException {
+        for (Map.Entry<Path, String> each : certificates.entrySet()) {
+            DurableFiles.writeAtomically(
+                    DurableFiles.regularTarget(each.getKey()),
+                    each.getValue().getBytes(StandardCharsets.UTF_8),
+                    "rw-r--r--");
+        }
+    }
+
     private String certificate(InventoryNode node) throws IOException {
         return TextFiles.read(pki.certificate(node.name()));
     }

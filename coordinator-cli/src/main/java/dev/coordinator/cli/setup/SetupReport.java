@@ -26,8 +26,9 @@ record SetupReport(
         boolean isDryRun) {
 
     /** @param pushes whether the operator has asked for a push. Otherwise what the nodes have only checked is no change */
-    void print(CommandContext context, boolean pushes, List<String> steps) {
-        boolean changesNodes = pushed.filter(push -> push.hasNews() && (pushes || push.hasNodeWithOldCertificate()))
+    void print(CommandContext context, boolean pushes, boolean renewsItself, List<String> steps) {
+        boolean changesNodes = pushed.filter(push ->
+                        push.hasNews() && (isDryRun || !push.isCheck()) && (pushes || push.hasNodeWithOldCertificate()))
                 .isPresent();
         JsonObjectBuilder json = new JsonObjectBuilder()
                 .with("clusterId", after.clusterId())
@@ -42,7 +43,7 @@ record SetupReport(
                 .with("dryRun", isDryRun);
         pushed.ifPresent(report -> json.with("nodes", report.json()));
         context.printResult(json.build(), () -> {
-            context.printWrapped(isDryRun ? summaryOfDryRun() : summary());
+            context.printWrapped(isDryRun ? summaryOfDryRun() : summary(renewsItself));
             if (isDryRun) {
                 context.print(written.stream().map(file -> "  " + file).toList());
             }
@@ -56,11 +57,14 @@ record SetupReport(
                 + (written.isEmpty() ? "All files are up to date." : "These files would be written:");
     }
 
-    private String summary() {
+    private String summary(boolean renewsItself) {
         return (written.isEmpty()
                         ? "Nothing has changed in "
                         : "Wrote " + Formats.count(written.size(), "file") + " to ")
-                + folder.path() + ". The cluster has " + size() + ". Renew the certificates with --renew before "
+                + folder.path() + ". The cluster has " + size()
+                + (renewsItself
+                        ? ". The certificates are valid until "
+                        : ". Renew the certificates with --renew before ")
                 + expiry.atOffset(ZoneOffset.UTC).toLocalDate() + "."
                 + (before.isEmpty()
                         ? " Keep this folder secret, and never copy the CA's key, " + folder.caKey() + ", to a node."

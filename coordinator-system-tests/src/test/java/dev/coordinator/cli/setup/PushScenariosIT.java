@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.setup.FolderCopy.SetupResult;
 import dev.coordinator.cli.setup.Inventory.InventoryNode;
+import dev.coordinator.common.text.NodeFile;
 import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pushes and daily renewals, on the simulated nodes of {@link RevocationSearchIT}. */
 @Tag("operations")
@@ -163,18 +166,17 @@ final class PushScenariosIT {
     @Test
     void aDailyRenewalActsOnlyWhenItIsDueAndUntilAllNodesHaveTheirCertificates() {
         time.advance(Duration.ofDays(19));
-        setup(prod, "--app=prepared");
         assertSetup(0, "Nothing has changed", "--renew-if-due");
         assertThat(node(1).running().orElseThrow().access().inForce().revision())
                 .isOne();
 
         time.advance(Duration.ofDays(2));
         cluster.machines().forEach(machine -> machine.isCutOff = true);
-        assertSetup(4, "No node has confirmed revision 3", "--renew-if-due");
+        assertSetup(4, "No node has confirmed revision 2", "--renew-if-due");
 
         time.advance(Duration.ofDays(1));
         cluster.machines().forEach(machine -> machine.isCutOff = false);
-        assertSetup(0, "n3  confirmed: added prepared, new certificate until 2026-04-22", "--renew-if-due");
+        assertSetup(0, "n3  confirmed: new certificate until 2026-04-22", "--renew-if-due");
         assertSetup(0, "n3  would accept it: no caller or certificate changes", "--renew-if-due");
     }
 
@@ -191,5 +193,50 @@ final class PushScenariosIT {
         time.advance(Duration.ofDays(3000));
 
         assertSetup(5, "Replace it with --replace-ca prepare", "--renew-if-due");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--remove=orders --app=orders",
+                "--app=prepared",
+                "--alias=n2=lb.example",
+                "--renew --days=30",
+                "--replace-ca=prepare"
+            })
+    void aDailyRenewalNeverDeliversWhatAnOperatorHasOnlyPrepared(String change) throws IOException {
+        setup(prod, change.split(" "));
+        Map<String, NodeFile> prepared = prod.nodeFiles();
+
+        assertSetup(5, "a change that no node has yet", "--renew-if-due");
+        time.advance(Duration.ofDays(21));
+        assertSetup(5, "a change that no node has yet", "--renew-if-due");
+
+        assertThat(prod.nodeFiles()).isEqualTo(prepared);
+        assertThat(node(1).running().orElseThrow().access().inForce().revision())
+                .isOne();
+        assertSetup(0, "Nothing has changed", "--push");
+        assertSetup(0, "confirmed: new certificate", "--renew-if-due");
+    }
+
+    @Test
+    void aDailyRenewalContinuesWhileOneNodeLacksAChangeThatWasPushed() {
+        node(3).isCutOff = true;
+        assertSetup(4, "Not all nodes", "--app=billing", "--push");
+        node(3).isCutOff = false;
+        time.advance(Duration.ofDays(21));
+
+        assertSetup(0, "n1  confirmed: new certificate", "--renew-if-due");
+    }
+
+    @Test
+    void aRenewalThatTheNodesRefuseDoesNotStayInTheFolder() throws IOException {
+        setup(prod.copy(), "--app=billing", "--push");
+        time.advance(Duration.ofDays(21));
+
+        assertSetup(5, "refused", "--renew-if-due");
+
+        assertSetup(0, "Nothing has changed");
+        assertThat(prod.inventory().revision()).isOne();
     }
 }
