@@ -92,6 +92,10 @@ public final class Coordctl {
         int execute(String... arguments) {
             try {
                 return configured().execute(arguments);
+            } catch (OutOfMemoryError e) {
+                commandContext.printError(
+                        "Java has run out of memory (" + e.getMessage() + "). Raise -Xmx in COORDCTL_JAVA_OPTS.");
+                return ExitStatus.FAILED.code();
             } finally {
                 commandContext.finished();
             }

@@ -10,6 +10,7 @@ import dev.coordinator.v1.CordonResponse;
 import dev.coordinator.v1.DeletePoolRequest;
 import dev.coordinator.v1.DeletePoolResponse;
 import dev.coordinator.v1.GetPoolResponse;
+import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Outlook;
 import dev.coordinator.v1.PauseRequest;
 import dev.coordinator.v1.PauseResponse;
@@ -18,6 +19,7 @@ import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolState;
 import dev.coordinator.v1.ResumeResponse;
 import dev.coordinator.v1.UncordonResponse;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -154,6 +156,30 @@ class OperationsTest {
         golden.check(0, cli.typing("orders").run("pool", "delete", "orders"));
         golden.check(0, cli.typing("").run("pool", "delete", "orders", "--yes"));
         assertThat(node.requests(DeletePoolRequest.class)).hasSize(2);
+    }
+
+    @Test
+    void thePoolsOfAPrefixAreDeletedAfterAPreview() {
+        node.answers(
+                PoolOperationsServiceGrpc.getDeletePoolMethod(), question -> DeletePoolResponse.getDefaultInstance());
+        node.answers(PoolServiceGrpc.getListPoolsMethod(), question -> {
+            ListPoolsResponse.Builder page = ListPoolsResponse.newBuilder();
+            (question.getPageToken().isEmpty() ? List.of("task-1", "task-2") : List.of("web"))
+                    .forEach(name -> page.addPoolsBuilder().setName(question.getPrefix() + name));
+            return page.setNextPageToken(question.getPageToken().isEmpty() ? "more" : "")
+                    .build();
+        });
+
+        golden.check(0, cli.run("pool", "delete", "--prefix", "orders/", "--dry-run", "--yes"));
+        golden.check(1, cli.run("pool", "delete", "--prefix", "orders/"));
+        golden.check(2, cli.run("pool", "delete", "--prefix=", "--yes"));
+        golden.check(2, cli.run("pool", "delete", "orders", "--dry-run", "--yes"));
+        assertThat(node.requests(DeletePoolRequest.class)).isEmpty();
+
+        golden.check(0, cli.typing("orders/").run("pool", "delete", "--prefix", "orders/"));
+        assertThat(node.requests(DeletePoolRequest.class))
+                .map(DeletePoolRequest::getPool)
+                .containsExactlyInAnyOrder("orders/task-1", "orders/task-2", "orders/web");
     }
 
     @Test

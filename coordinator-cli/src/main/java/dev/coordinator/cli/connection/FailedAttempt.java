@@ -128,6 +128,9 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
         if (isOtherProtocol()) {
             return new FailureReason(ReasonKind.WRONG_ADDRESS, "not a coordinator's gRPC port");
         }
+        if (ErrorDetails.of(failure).reason().equals("REVOCATIONS_UNKNOWN")) {
+            return new FailureReason(ReasonKind.NOT_ADDED, describeStatus());
+        }
         return new FailureReason(isDenied() ? ReasonKind.DENIED : ReasonKind.OTHER, describeStatus());
     }
 

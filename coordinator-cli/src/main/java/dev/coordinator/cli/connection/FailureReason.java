@@ -21,6 +21,8 @@ public record FailureReason(ReasonKind kind, String text) {
         TLS,
         /** The node doesn't accept the caller's credentials. */
         DENIED,
+        /** The node accepts no token, because it waits to be added to its cluster. */
+        NOT_ADDED,
         OTHER
     }
 }

@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Check of the age of the last backup. It is silent in a cluster that has never saved one. */
+/** Check of the age of the last backup. It is silent in a cluster that has neither a backup nor a caller for them. */
 final class BackupChecks {
 
     private BackupChecks() {}
@@ -15,6 +15,14 @@ final class BackupChecks {
     static Stream<Finding> age(InspectionData data) {
         List<StatusResponse> nodes =
                 data.respondingMembers().filter(StatusResponse::hasLastBackup).toList();
+        if (nodes.isEmpty()
+                && data.respondingMembers().anyMatch(node -> node.getAccess().getExpectsBackups())) {
+            return Stream.of(Finding.warning(
+                    Finding.CLUSTER,
+                    "no backup is recorded, although the access rules have a caller for backups",
+                    "on the machine that saves them: systemctl start coordctl-backup@NAME; after a restore, give it"
+                            + " the new connection file first"));
+        }
         long maxAge = nodes.stream()
                 .mapToLong(node -> node.getLastBackup().getMaxAgeMs())
                 .max()

@@ -49,6 +49,7 @@ public record DoctorReport(List<CheckFinding> entries) {
             new DoctorCheck("certificates", ofAllNodes(HostChecks::expiry)),
             new DoctorCheck("access", AccessChecks::sameRules),
             new DoctorCheck("backup", BackupChecks::age),
+            new DoctorCheck("largest-caller", BudgetChecks::largestCaller),
             new DoctorCheck("pools-readable", PoolChecks::readability));
 
     /** A finding with the name of its check. */

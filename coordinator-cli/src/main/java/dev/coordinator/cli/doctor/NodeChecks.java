@@ -71,7 +71,10 @@ final class NodeChecks {
 
     /** Such a failure shows that the network works. */
     private static boolean isAboutCredentials(ReasonKind kind) {
-        return kind == ReasonKind.CERTIFICATE_EXPIRED || kind == ReasonKind.TLS || kind == ReasonKind.DENIED;
+        return kind == ReasonKind.CERTIFICATE_EXPIRED
+                || kind == ReasonKind.TLS
+                || kind == ReasonKind.DENIED
+                || kind == ReasonKind.NOT_ADDED;
     }
 
     private static String remedy(ReasonKind kind) {
@@ -86,6 +89,8 @@ final class NodeChecks {
             case TLS ->
                 "check --ca, --cert and --key; on the node's machine run: openssl x509 -text on its certificate";
             case DENIED -> "check the connection file, the token, or --cert and --key; see docs/operate/access.md";
+            case NOT_ADDED ->
+                "add it with `coordctl cluster add`, or with `coordctl cluster replace` if it has lost its data";
             case OTHER -> "check the machine and the firewall; on the machine run: systemctl status coordinator-server";
         };
     }

@@ -51,7 +51,7 @@ final class PatientClient {
                                 .toList()));
     }
 
-    private static <A> Optional<A> unlessMissing(Supplier<A> request) {
+    static <A> Optional<A> unlessMissing(Supplier<A> request) {
         try {
             return Optional.of(request.get());
         } catch (StatusRuntimeException rejection) {

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.pool;
 
+import com.google.protobuf.util.Timestamps;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.ReadOptions;
@@ -122,7 +123,12 @@ public final class HistoryCommand extends CliCommand {
                 .toList();
         List<Change> changes =
                 inRange.subList(latest == null ? 0 : Math.max(0, inRange.size() - latest), inRange.size());
-        if (!since.isEmpty()) {
+        long forgotten = response.getForgottenUntilMs();
+        if (forgotten > 0 && !Instant.ofEpochMilli(forgotten).isBefore(from)) {
+            context.printNotice(
+                    "coordctl: The history up to " + Formats.timestamp(Timestamps.fromMillis(forgotten), context.zone())
+                            + " is missing, because the cluster's state was too large.");
+        } else if (!since.isEmpty()) {
             completeSince(response.getChangesList())
                     .filter(change -> isSince(change, from))
                     .ifPresent(change -> context.printNotice("coordctl: The history before "

@@ -134,6 +134,24 @@ class DoctorChecksTest {
     }
 
     @Test
+    void aCallerForBackupsWithoutAnyBackupIsAWarning() {
+        StatusResponse.Builder node = status("n1");
+        node.getAccessBuilder().setExpectsBackups(true);
+        later = nodes(node, status("n2"), status("n3"));
+
+        assertFindings("warning backup cluster");
+    }
+
+    @Test
+    void anyNodeCanNameTheCallerThatHasFilledTheBudget() {
+        StatusResponse.Builder node = status("n3");
+        node.getMemoryBuilder().setBudgetBytes(1_000).setLargestCaller("orders").setLargestShareBytes(880);
+        later = nodes(status("n1"), status("n2"), node);
+
+        assertFindings("warning largest-caller cluster");
+    }
+
+    @Test
     void eachSiteHasItsVerdict() {
         StatusResponse.Builder named = status("n1");
         named.getNodesBuilder(0).setSite("fra");

@@ -1,6 +1,9 @@
-package dev.coordinator.cli.operation;
+package dev.coordinator.cli.fleet;
 
+import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.command.RequesterOptions;
+import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.text.Formats;
@@ -12,8 +15,11 @@ import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 @Command(
         name = "delete",
@@ -25,26 +31,59 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "  coordctl pool delete orders",
+            "  coordctl pool delete --prefix orders/task- --dry-run",
         })
-public final class PoolDeleteCommand extends PoolOperation {
+public final class PoolDeleteCommand extends CliCommand {
+
+    @Parameters(paramLabel = "POOL", arity = "0..1", description = "The pool.")
+    private @Nullable String name;
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "TEXT",
+            description = "In place of POOL: all pools whose names start with this, after a preview.")
+    private @Nullable String prefix;
+
+    @Option(names = "--dry-run", description = "With --prefix: show the preview, but delete nothing.")
+    private boolean isDryRun;
+
+    @Mixin
+    private final RequesterOptions requester = new RequesterOptions();
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
     @Override
     public Integer call() {
+        if (name != null && prefix == null && !isDryRun) {
+            return deleteOne(name);
+        }
+        if (name != null || prefix == null) {
+            throw new UsageException("Give either POOL, or --prefix with an optional --dry-run.");
+        }
+        if (prefix.isEmpty()) {
+            throw new UsageException("--prefix must not be empty, because that would delete all pools.");
+        }
+        return new PrefixDeletion(context, prefix)
+                .run(isDryRun, yes, this::request)
+                .code();
+    }
+
+    private DeletePoolRequest request(String pool) {
+        return DeletePoolRequest.newBuilder()
+                .setPool(pool)
+                .setRequestedBy(requester.requestedBy(context))
+                .setComment(requester.comment())
+                .build();
+    }
+
+    private int deleteOne(String pool) {
         DeletePoolResponse response;
         try (ClusterClient cluster = context.clusterClient()) {
             if (!yes && !context.confirm(warning(PoolQueries.fetch(cluster, pool)), pool)) {
                 return ExitStatus.FAILED.code();
             }
-            response = cluster.writeOnce(
-                    PoolOperationsServiceGrpc.getDeletePoolMethod(),
-                    DeletePoolRequest.newBuilder()
-                            .setPool(pool)
-                            .setRequestedBy(requester.requestedBy(context))
-                            .setComment(requester.comment())
-                            .build());
+            response = cluster.writeOnce(PoolOperationsServiceGrpc.getDeletePoolMethod(), request(pool));
         }
         Outlook outlook = response.getOutlook();
         context.printResult(
@@ -60,7 +99,7 @@ public final class PoolDeleteCommand extends PoolOperation {
 
     private List<String> warning(Pool current) {
         List<String> lines = new ArrayList<>();
-        lines.add("This deletes " + pool + " with "
+        lines.add("This deletes " + current.getName() + " with "
                 + Formats.count(Integer.toUnsignedLong(current.getInstances()), "instance") + " ("
                 + current.getLive()
                 + " live), its settings, its checkpoints and its history.");
