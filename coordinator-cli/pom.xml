@@ -278,6 +278,7 @@
                 <argument>${project.basedir}/src/main/c/build</argument>
                 <argument>${project.build.outputDirectory}/dev/coordinator/cli/guard</argument>
                 <argument>${guards.release}</argument>
+                <argument>${project.build.directory}</argument>
               </arguments>
             </configuration>
           </execution>

@@ -237,7 +237,7 @@
                 <data>
                   <type>directory</type>
                   <src>${project.build.directory}/package</src>
-                  <excludes>usr/share/coordinator/bin/*</excludes>
+                  <excludes>usr/share/coordinator/bin/*,usr/share/coordinator/lib/primary-guard-*</excludes>
                   <mapper>
                     <type>perm</type>
                     <filemode>644</filemode>
@@ -247,7 +247,7 @@
                 <data>
                   <type>directory</type>
                   <src>${project.build.directory}/package</src>
-                  <includes>usr/share/coordinator/bin/*</includes>
+                  <includes>usr/share/coordinator/bin/*,usr/share/coordinator/lib/primary-guard-*</includes>
                   <mapper>
                     <type>perm</type>
                     <filemode>755</filemode>
@@ -286,7 +286,7 @@
                 <data>
                   <type>directory</type>
                   <src>${project.build.directory}/package-host</src>
-                  <excludes>usr/share/coordinator/bin/*</excludes>
+                  <excludes>usr/share/coordinator/bin/*,usr/share/coordinator/lib/primary-guard-*</excludes>
                   <mapper>
                     <type>perm</type>
                     <filemode>644</filemode>
@@ -296,7 +296,7 @@
                 <data>
                   <type>directory</type>
                   <src>${project.build.directory}/package-host</src>
-                  <includes>usr/share/coordinator/bin/*</includes>
+                  <includes>usr/share/coordinator/bin/*,usr/share/coordinator/lib/primary-guard-*</includes>
                   <mapper>
                     <type>perm</type>
                     <filemode>755</filemode>
@@ -359,6 +359,12 @@
                     <rule>
                       <when>
                         <prefix>/usr/share/coordinator/bin/</prefix>
+                      </when>
+                      <mode>0755</mode>
+                    </rule>
+                    <rule>
+                      <when>
+                        <prefix>/usr/share/coordinator/lib/primary-guard-</prefix>
                       </when>
                       <mode>0755</mode>
                     </rule>

@@ -169,6 +169,10 @@
                 <mode>755</mode>
               </permission>
               <permission>
+                <file>/opt/coordinator/lib/primary-guard-*</file>
+                <mode>755</mode>
+              </permission>
+              <permission>
                 <!-- A new volume gets these permissions. -->
                 <file>/var/lib/coordinator</file>
                 <mode>777</mode>

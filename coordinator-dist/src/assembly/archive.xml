@@ -85,6 +85,15 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
+      <directory>../coordinator-cli/target</directory>
+      <outputDirectory>lib</outputDirectory>
+      <includes>
+        <include>primary-guard-*</include>
+      </includes>
+      <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
       <directory>../coordinator-cli/target/man</directory>
       <outputDirectory>share/man/man1</outputDirectory>
       <fileMode>0644</fileMode>

@@ -135,25 +135,29 @@ static bool may_be_left_by_su(const struct process *orphan, ticks now) {
 
 /* ---- The rule ---- */
 
-/* Decides about a child of the guard. Its descendants share its role. */
-static bool is_daemon(struct family *family, const struct process *orphan, ticks now) {
+/* Decides about a child of the guard. Its descendants share its role. Returns why it is work, or NULL for a daemon. */
+static const char *why_work(struct family *family, const struct process *orphan, ticks now) {
     if (family->declaration == DECLARED_STOP || orphan->id == family->first_process) {
-        return false;
+        return "it belongs to the program";
     }
     if (was_let_go(family, orphan)) {
-        return true;
+        return NULL;
     }
     if (orphan->started <= family->parents_killed_at) {
-        return false;
+        return "a signal may have killed its parent";
     }
     if (family->declaration == DECLARED_KEEP) {
-        return true;
+        return NULL;
     }
     enum session_kind kind = kind_of(family, orphan->session);
-    if (kind == SESSION_WORK || (kind == SESSION_ATTACHED && family->has_failed)) {
-        return false;
+    if (kind == SESSION_WORK) {
+        return "its parent has waited for it, or has run beside it for a minute";
     }
-    return orphan->id == orphan->session || !family->can_use_su || !may_be_left_by_su(orphan, now);
+    if (kind == SESSION_ATTACHED && family->has_failed) {
+        return "it has run beside its parent, and the command has then failed or was stopped";
+    }
+    bool is_left_by_su = orphan->id != orphan->session && family->can_use_su && may_be_left_by_su(orphan, now);
+    return is_left_by_su ? "su may have left it in the background" : NULL;
 }
 
 static void let_go(struct family *family, const struct process_table *table, const struct process *daemon) {
@@ -169,8 +173,7 @@ static void let_go(struct family *family, const struct process_table *table, con
 }
 
 /* Returns ROLE_NONE for a stranger, and while the process on which the role depends has none. */
-static enum role role_of(struct family *family, const struct process_table *table, const struct process *process,
-                         ticks now) {
+static enum role role_of(struct family *family, const struct process_table *table, struct process *process, ticks now) {
     if (process->parent != family->guard) {
         const struct process *parent = table_find(table, process->parent);
         return parent != NULL ? parent->role : ROLE_NONE;
@@ -181,7 +184,8 @@ static enum role role_of(struct family *family, const struct process_table *tabl
     if (follows_leader) {
         return leader->role;
     }
-    if (!is_daemon(family, process, now)) {
+    process->why_work = why_work(family, process, now);
+    if (process->why_work != NULL) {
         return ROLE_WORK;
     }
     let_go(family, table, process);

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/prctl.h>
 #include <unistd.h>
 
 #include "channel.h"
@@ -22,15 +23,13 @@ static int fail(const char *action) {
     return STATUS_FAILED;
 }
 
-/* The guard's folder may have "coordctl" in its name. `pkill -f coordctl` must not match the guard. */
-static void remove_folder_from_command_line(char *path) {
-    const char *slash = strrchr(path, '/');
-    if (slash != NULL) {
-        size_t whole = strlen(path);
-        size_t name = strlen(slash + 1);
-        memmove(path, slash + 1, name);
-        memset(path + name, '\0', whole - name);
-    }
+/* The guard's path may be that of a descriptor, or have "coordctl" in it. `pkill -f coordctl` must not match the guard. */
+static void take_own_name(char *path) {
+    static const char NAME[] = "primary-guard";
+    size_t room = strlen(path);
+    memset(path, '\0', room);
+    memcpy(path, NAME, room < sizeof NAME ? room : sizeof NAME);
+    prctl(PR_SET_NAME, NAME, 0L, 0L, 0L);
 }
 
 /* Signals for coordctl, for its terminal or for all processes of a service must not end the guard before the program. */
@@ -63,7 +62,7 @@ static int run_inner_process(pid_t coordctl, int lock) {
 }
 
 static int run_outer_process(pid_t inner, int lock) {
-    release_standard_streams();
+    release_standard_input();
     return await_inner_process(inner) ? STATUS_DONE : finish(kill_inherited_program(), lock);
 }
 
@@ -80,7 +79,7 @@ static int run_backstop(const char *request_file) {
 /* With other arguments than `--backstop FILE`, it only checks that it can work on this host. */
 int main(int count, char **arguments) {
     if (count > 0) {
-        remove_folder_from_command_line(arguments[0]);
+        take_own_name(arguments[0]);
     }
     shield_from_signals();
     if (!supervision_prepare()) {

@@ -1,5 +1,6 @@
 #include "orders.h"
 
+#include <limits.h>
 #include <poll.h>
 #include <sys/signalfd.h>
 #include <unistd.h>
@@ -51,9 +52,11 @@ static bool obey(struct orders *orders, const struct command *command) {
         orders->deadlines = (struct deadlines){.stop_at = 0, .kill_at = given.kill_at};
         return true;
     }
-    if (command_is(command, "signal") && parse_signal(command->value, &number)) {
+    int64_t signal_and_member[2] = {0, 0};
+    if (command_is(command, "signal") && parse_numbers(command->value, INT_MAX, signal_and_member, 2) > 0 &&
+        signal_and_member[0] > 0 && signal_and_member[0] < NSIG) {
         if (orders->on_signal != NULL) {
-            orders->on_signal(number);
+            orders->on_signal((int)signal_and_member[0], (pid_t)signal_and_member[1]);
         }
         return true;
     }

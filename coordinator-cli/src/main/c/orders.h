@@ -16,8 +16,8 @@ struct orders {
     bool is_connected;
     /* The caller sets this when the stop has begun. No renewal can end it. */
     bool is_stopping;
-    /* Receives the signals that coordctl passes on; may be NULL. */
-    void (*on_signal)(int number);
+    /* Receives the signals that coordctl passes on to one member of the program's group, or with 0 to all; may be NULL. */
+    void (*on_signal)(int number, pid_t member);
     /* Receives the signals that any process sends to the guard itself, if coordctl handles them; may be NULL. */
     void (*on_signal_for_guard)(int number, pid_t sender);
 };

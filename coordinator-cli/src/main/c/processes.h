@@ -28,6 +28,8 @@ struct process {
     bool is_alive;
     char name[NAME_BYTES];
     enum role role;
+    /* For a child of the guard that is work: the reason, for people. Otherwise NULL. */
+    const char *why_work;
 };
 
 /* Sorted by id. */

@@ -29,12 +29,24 @@ static void restore_limit_of_open_files(const struct request *request) {
     }
 }
 
+/* Only the owner of a pipe can open it again, as `>/dev/stderr` does. */
+static void give_pipes_to(uid_t user) {
+    for (int stream = STDIN_FILENO; stream <= STDERR_FILENO; stream++) {
+        struct stat file;
+        if (fstat(stream, &file) == 0 && S_ISFIFO(file.st_mode)) {
+            int most_programs_run_without_it = fchown(stream, user, (gid_t)-1);
+            (void)most_programs_run_without_it;
+        }
+    }
+}
+
 static void change_user(const struct request *request) {
     if (request->id_count == 0) {
         return;
     }
     uid_t user = (uid_t)request->ids[0];
     gid_t group = (gid_t)request->ids[1];
+    give_pipes_to(user);
     size_t count = request->id_count - 2;
     gid_t *groups = calloc(count + 1, sizeof *groups);
     for (size_t i = 0; groups != NULL && i < count; i++) {
@@ -139,10 +151,10 @@ _Noreturn void become_program(const struct request *request) {
     execute(request);
 }
 
-void release_standard_streams(void) {
-    int nothing = open("/dev/null", O_RDWR | O_CLOEXEC);
-    for (int stream = STDIN_FILENO; nothing >= 0 && stream <= STDERR_FILENO; stream++) {
-        dup2(nothing, stream);
+void release_standard_input(void) {
+    int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
+    if (nothing > STDIN_FILENO) {
+        dup2(nothing, STDIN_FILENO);
+        close(nothing);
     }
-    close(nothing);
 }

@@ -7,7 +7,8 @@
 /* Turns this process, a child of the guard, into the program. If that fails, it reports why, and exits as a shell would. */
 _Noreturn void become_program(const struct request *request);
 
-/* Closes the guard's copies of the program's standard streams, so that their readers see their end with the program. */
-void release_standard_streams(void);
+/* A writer must notice that the program has closed its input. The outputs stay, for a program that writes to those of its
+ * parent. */
+void release_standard_input(void);
 
 #endif

@@ -48,7 +48,7 @@ static bool parse_number(const char *text, int64_t max, int64_t *number) {
     return parse_numbers(text, max, number, 1) == 1;
 }
 
-bool parse_signal(const char *text, int *number) {
+static bool parse_signal(const char *text, int *number) {
     int64_t parsed = 0;
     if (!parse_number(text, MAX_SIGNAL, &parsed) || parsed == 0) {
         return false;

@@ -59,8 +59,6 @@ struct request {
 /* Waits for the whole request. Fails if it is invalid, or if coordctl dies first. */
 bool request_read(struct request *request);
 
-bool parse_signal(const char *text, int *number);
-
 /* Parses "STOP_AT KILL_AT". */
 bool parse_deadlines(const char *text, struct deadlines *deadlines);
 

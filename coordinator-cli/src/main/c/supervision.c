@@ -75,6 +75,19 @@ static void report_daemon(const struct process *daemon) {
     }
 }
 
+/* The user may have meant such a process to stay. */
+static void report_detached_work(void) {
+    int count = 0;
+    for (size_t i = 0; family.declaration == UNDECLARED && i < table.count && count < MAX_REPORTED_DAEMONS; i++) {
+        const struct process *process = &table.items[i];
+        if (process->why_work != NULL && process->id != family.first_process &&
+            process->session != family.sessions[0].id) {
+            count++;
+            report("detached %d (%s), because %s", (int)process->id, process->name, process->why_work);
+        }
+    }
+}
+
 /* Lets coordctl and its next incarnation find the work if both processes of the guard are killed. */
 static void report_sessions(void) {
     static char reported[SESSIONS_BYTES];
@@ -204,10 +217,15 @@ static void signal_work(int number) {
     }
 }
 
-static void signal_first_process(int number) {
-    if (family.first_process != 0) {
-        kill(-family.first_process, number);
+static void signal_first_group(int number, pid_t member) {
+    if (family.first_process != 0 && (member == 0 || getpgid(member) == family.first_process)) {
+        kill(member == 0 ? -family.first_process : member, number);
     }
+}
+
+/* /bin/kill may be gone before its signal is read. Signals that would end coordctl need a known sender. */
+static bool may_be_from_program(int number, pid_t sender) {
+    return (number == SIGUSR1 || number == SIGUSR2) && sender > 0 && kill(sender, 0) != 0 && errno == ESRCH;
 }
 
 /* With `kill $PPID`, a program means coordctl. An orphan means the parent that it has lost. Any other sender, such as
@@ -215,13 +233,14 @@ static void signal_first_process(int number) {
 static void pass_signal_to_coordctl(int number, pid_t sender) {
     pid_t program = family.first_process;
     if (coordctl_process > 0 && orders.is_connected && program != 0 &&
-        (sender == program || process_descends_from(sender, program))) {
+        (sender == program || process_descends_from(sender, program) || may_be_from_program(number, sender))) {
         kill(coordctl_process, number);
     }
 }
 
 static void begin_stop(ticks now) {
     outcome.stopped = family.first_process != 0 ? "program" : "leftovers";
+    report_detached_work();
     family.has_failed = true;
     enter(STOPPING);
     if (now < orders.deadlines.kill_at) {
@@ -307,7 +326,7 @@ bool supervision_prepare(void) {
 struct outcome supervise(const struct request *request, pid_t coordctl) {
     coordctl_process = coordctl;
     orders = orders_of(request);
-    orders.on_signal = signal_first_process;
+    orders.on_signal = signal_first_group;
     orders.on_signal_for_guard = pass_signal_to_coordctl;
     report("guard %d", (int)family.guard);
     orders_update(&orders); /* If the guard has started slowly, later deadlines are waiting. */
@@ -320,7 +339,7 @@ struct outcome supervise(const struct request *request, pid_t coordctl) {
         return outcome;
     }
     report("started %d", (int)first);
-    release_standard_streams();
+    release_standard_input();
     first_group = first;
     family.declaration = request->declaration;
     family.can_use_su = geteuid() == 0 && request->id_count == 0;

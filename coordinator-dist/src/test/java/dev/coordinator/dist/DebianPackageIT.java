@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.dist.Unpacked.Ended;
 import dev.coordinator.testing.InstalledTools;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -83,7 +84,14 @@ final class DebianPackageIT {
                         "coordctl-service@.service");
         assertThat(root.resolve("DEBIAN/conffiles")).hasContent("/" + NEEDRESTART);
         assertThat(root.resolve("usr/share/coordinator/host-units")).isNotEmptyFile();
-        assertThat(root.resolve("usr/share/coordinator/lib").toFile().list()).containsExactly("coordctl.jar");
+        assertThat(root.resolve("usr/share/coordinator/lib").toFile().list())
+                .filteredOn(name -> !name.startsWith("primary-guard-"))
+                .containsExactly("coordctl.jar");
+        assertThat(root.resolve("usr/share/coordinator/lib")
+                        .toFile()
+                        .listFiles((folder, name) -> name.startsWith("primary-guard-")))
+                .isNotEmpty()
+                .allMatch(File::canExecute);
         assertThat(root.resolve("usr/bin").toFile().list()).containsExactly("coordctl");
         assertThat(product.run(root.resolve("usr/bin/coordctl").toString(), "--version")
                         .status())

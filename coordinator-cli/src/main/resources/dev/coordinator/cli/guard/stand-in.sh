@@ -76,7 +76,7 @@ start_program() {
   first=$!
   sessions[first]=0
   report started "$first"
-  exec </dev/null >/dev/null 2>&1
+  exec </dev/null 2>/dev/null
 }
 
 # Sets `groups` to the process groups of the program's live processes, and adds the sessions that these have started.
@@ -121,6 +121,10 @@ signal_work() { # SIGNAL
   [[ -n $status || -n ${groups[first]:-} ]] || kill "-$1" "$first"
 }
 
+signal_first_group() { # "SIGNAL [MEMBER]"
+  if [[ $1 == *' '* ]]; then kill "-${1% *}" "${1#* }"; else kill "-$1" -- "-$first"; fi
+}
+
 obey_commands() { # SECONDS to wait for the first
   local timeout=$1 result
   ((is_connected)) || { sleep "$timeout"; return; }
@@ -128,7 +132,7 @@ obey_commands() { # SECONDS to wait for the first
     case $word in
       until) ((is_stopping || !stop_at)) || stop_at=${value% *} kill_at=${value#* } ;;
       stop) stop_at=0 kill_at=${value#* } && { ((is_stopping)) || stop_signal=${value% *}; } ;;
-      signal) [[ -n $status ]] || kill "-$value" -- "-$first" ;;
+      signal) [[ -n $status ]] || signal_first_group "$value" ;;
     esac
     timeout=0.001
   done

@@ -11,6 +11,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -75,27 +79,82 @@ final class StartChecksIT {
     }
 
     @Test
-    void aRunThatCannotStartHasFailedAndItsHostWaitsForTheProgram() throws Exception {
+    void aJobKeepsItsScheduleWhileAllHostsHaveADoubtAndThenMovesToOneWithout() throws Exception {
+        Process c = cron("c", "tell-monitor start; echo saved in $COORDINATOR_EPOCH; tell-monitor end");
+        awaitLog("c", "tell-monitor is not found in PATH");
+        awaitLog("c", "saved in");
+        Process d = cron("d", "tell-monitor start; echo saved in $COORDINATOR_EPOCH; tell-monitor end");
+        awaitOutput("may fail to start on c, d", "pool", "cron/jobs/report", "-o", "json");
+        long before = Math.max(longestSeries("c"), longestSeries("d"));
+        await("further runs in one epoch").until(() -> Math.max(longestSeries("c"), longestSeries("d")) >= before + 3);
+        cluster.run("pool", "cron/jobs/report", "-o", "json");
+        assertThat(cluster.output()).doesNotContain("start-failed", "start-impossible");
+
+        Process e = cron("e", "echo saved");
+
+        awaitLog("e", "report: saved");
+        List.of(c, d, e).forEach(Process::destroy);
+    }
+
+    @Test
+    void aLivenessCommandThatIsMissingIsReportedAndStopsNothing() throws Exception {
+        Process run = cluster.start(
+                "f.log",
+                "run",
+                "--pool=web",
+                "--id=f",
+                "--state-dir=" + cluster.state(),
+                "--liveness-command=/missing/probe",
+                "--liveness-start-period=0s",
+                "--liveness-interval=100ms",
+                "--liveness-failures=1",
+                "--",
+                "sleep",
+                "600");
+
+        awaitOutput("its liveness check has no effect", "pool", "web", "-o", "json");
+
+        assertThat(cluster.file("f.log")).content().doesNotContain("Stopping");
+        run.destroy();
+    }
+
+    @Test
+    void aProgramThatExitsWith127HasStarted() throws Exception {
+        assertThat(cluster.start(
+                                "g.log",
+                                "run",
+                                "--pool=script",
+                                "--id=g",
+                                "--state-dir=" + cluster.state(),
+                                "--",
+                                "sh",
+                                "-c",
+                                "exit 127")
+                        .waitFor())
+                .isEqualTo(127);
+
+        assertThat(cluster.run("pool", "script", "-o", "json")).isZero();
+        assertThat(cluster.output()).doesNotContain("\"start-");
+    }
+
+    private static Process cron(String id, String line) throws IOException {
         Path crontab = Files.writeString(
-                cluster.file("jobs"), """
-                PATH=%s
-                # name: report
-                * * * * * * report
-                """.formatted(cluster.file("report").getParent()));
-        Process cron = cluster.start(
-                "c.log", "cron", "--seconds", "--id=c", "--state-dir=" + cluster.state(), crontab.toString());
+                Files.createDirectory(cluster.file(id)).resolve("jobs"),
+                "PATH=/usr/bin:/bin\n# name: report\n* * * * * * " + line + "\n");
+        return cluster.start(
+                id + ".log", "cron", "--seconds", "--id=" + id, "--state-dir=" + cluster.state(), crontab.toString());
+    }
 
-        awaitOutput("not started: report is not found in PATH", "jobs", "show", "cron/jobs/report", "-o", "json");
-        awaitOutput("start its program: report is not found in PATH", "instances", "cron/jobs/report", "-o", "json");
-        awaitOutput("start-impossible", "pool", "cron/jobs/report", "-o", "json");
-
-        program("report", "echo done");
-
-        awaitLog("c", "report: done");
-        await("the end of the finding")
-                .until(() -> cluster.run("pool", "cron/jobs/report", "-o", "json") == 0
-                        && !cluster.output().contains("\"start-"));
-        cron.destroy();
+    /** The most runs that this host has done in one epoch. */
+    private static long longestSeries(String id) throws IOException {
+        return Pattern.compile("saved in \\d+")
+                .matcher(Files.readString(cluster.file(id + ".log")))
+                .results()
+                .collect(Collectors.groupingBy(MatchResult::group, Collectors.counting()))
+                .values()
+                .stream()
+                .max(Long::compare)
+                .orElse(0L);
     }
 
     /** The program appears complete, because a host may start it at once. */

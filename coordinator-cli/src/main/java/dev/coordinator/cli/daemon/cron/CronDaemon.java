@@ -5,6 +5,7 @@ import com.google.common.collect.Streams;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
+import dev.coordinator.cli.daemon.linux.Signals;
 import dev.coordinator.cli.daemon.run.JobHost;
 import dev.coordinator.cli.daemon.run.RunLog;
 import dev.coordinator.cli.daemon.run.SupervisedJob;
@@ -87,7 +88,7 @@ final class CronDaemon {
 
     /** Returns the exit status, after all jobs have ended. */
     int run(Path stateRoot) throws InterruptedException {
-        JobHost.handleSignals(signals::add);
+        Signals.handle(Optional.empty(), signals::add, context.time());
         try (JobHost host = JobHost.open(context, stateRoot, member, log::report)) {
             host.reportStandIn(log::alert);
             try {
@@ -132,7 +133,7 @@ final class CronDaemon {
             if (ENDING_SIGNALS.contains(signal)
                     || (isHangup && context.layout().columns().isPresent())) {
                 finishJobs();
-                return JobHost.exitStatusOf(signal);
+                return Signals.status(signal);
             }
             readsAtOnce |= isHangup;
         }

@@ -75,6 +75,12 @@ public final class DaemonReport {
         remember(daemon);
     }
 
+    /** @param processAndReason as the guard reports them */
+    public void addStopped(String processAndReason) {
+        alerts.accept("Stopping the detached process " + SanitizedText.of(processAndReason)
+                + ". If it is a daemon that should stay, declare --daemons=keep, or in a crontab '# daemons: keep'.");
+    }
+
     private synchronized void remember(LeftDaemon daemon) {
         update(Stream.concat(daemons.stream(), Stream.of(daemon)));
     }

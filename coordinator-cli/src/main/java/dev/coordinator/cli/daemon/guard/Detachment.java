@@ -1,14 +1,14 @@
 package dev.coordinator.cli.daemon.guard;
 
 import java.io.ByteArrayOutputStream;
-import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
 /**
@@ -56,45 +56,23 @@ public record Detachment(
         }
     }
 
-    /** Starts to pass input and output. The latch opens when the output has ended. The guard must be waiting for its request. */
-    CountDownLatch connect(Process process) {
+    /** Starts to pass input and output. The guard must be waiting for its request. */
+    List<OutputPipe> connect(Process process) {
         if (isSilent()) {
-            return new CountDownLatch(0);
+            return List.of();
         }
-        CountDownLatch ended = new CountDownLatch(errors.isPresent() ? 2 : 1);
         if (!input.isEmpty()) {
             startThread("job-input", () -> writeInput(process.getOutputStream()));
         }
-        follow(reopen(process, 1, process.getInputStream()), ended);
-        errors.ifPresent(receiver -> new Detachment("", receiver.andThen(output), inheritsVariables)
-                .follow(reopen(process, 2, process.getErrorStream()), ended));
-        return ended;
+        List<OutputPipe> pipes = new ArrayList<>(List.of(follow(OutputPipe.of(process, 1, process.getInputStream()))));
+        errors.ifPresent(receiver -> pipes.add(new Detachment("", receiver.andThen(output), inheritsVariables)
+                .follow(OutputPipe.of(process, 2, process.getErrorStream()))));
+        return pipes;
     }
 
-    private void follow(InputStream pipe, CountDownLatch ended) {
-        startThread("job-output", () -> {
-            readLines(pipe);
-            ended.countDown();
-        });
-    }
-
-    /**
-     * Opens the pipe again. Java closes its own end when the guard exits, so a daemon would be killed by its next line of
-     * output.
-     */
-    private static InputStream reopen(Process process, int descriptor, InputStream ofJava) {
-        InputStream own;
-        try {
-            own = new FileInputStream(GuardPipes.descriptor(process, descriptor).toFile());
-        } catch (IOException endedOrHidden) {
-            return ofJava;
-        }
-        try {
-            ofJava.close();
-        } catch (IOException e) {
-            return own; // Java reads at most what is in the pipe when the process exits.
-        }
-        return own;
+    private OutputPipe follow(OutputPipe pipe) {
+        startThread("job-output", () -> pipe.readWith(this::readLines));
+        return pipe;
     }
 
     private void writeInput(OutputStream stream) {

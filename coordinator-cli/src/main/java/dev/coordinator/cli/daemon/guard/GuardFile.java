@@ -1,150 +1,144 @@
 package dev.coordinator.cli.daemon.guard;
 
+import com.google.common.collect.Iterables;
 import com.google.common.hash.Hashing;
 import dev.coordinator.cli.daemon.state.StateRoots;
-import dev.coordinator.common.io.ProcessUser;
 import dev.coordinator.common.io.ShortCommand;
-import dev.coordinator.common.io.ShortCommand.CommandOutcome;
 import dev.coordinator.time.Time;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 
 /**
- * File of the native guard, unpacked from the jar into a folder that no other user can change. Each build has its own
- * folder, so an upgrade leaves the guard of a running coordctl alone.
+ * File of the native guard. A release installs it beside the jar. Without that file, as with the single file of coordctl,
+ * the guard is unpacked from the jar. It stays open, so an upgrade leaves the guard of a running coordctl alone.
  */
 final class GuardFile implements ProgramGuard.NativeGuard {
 
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(30);
+    private static final FileAttribute<?> OWNER_ONLY =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
-    private static final int WRITABLE_BY_OTHERS = 0b000_010_010;
-    private static final int STICKY = 0b1_000_000_000;
+    @FunctionalInterface
+    private interface GuardPlace {
+        OpenGuard open() throws IOException;
+    }
 
     private final byte[] content;
-    private final List<StateRoots.RootCandidate> candidates;
+    private final GuardPlace installed;
+    private final List<GuardPlace> unpacked;
     private final Time time;
-    private Path file;
+    private Optional<OpenGuard> current = Optional.empty();
 
-    /** Of the file when its content was last known to be right. Any change of the file changes its ctime. */
-    private Map<String, Object> inode;
-
-    private GuardFile(byte[] content, List<StateRoots.RootCandidate> candidates, Time time) throws IOException {
+    private GuardFile(byte[] content, Path jar, List<StateRoots.RootCandidate> roots, Time time) {
         this.content = content;
-        this.candidates = candidates;
+        // The owner of the jar could replace coordctl itself.
+        this.installed = () -> OpenGuard.open(
+                jar.resolveSibling(ProgramGuard.NAME + "-" + RunResources.MACHINE),
+                (int) Files.getAttribute(jar, "unix:uid"),
+                content);
+        this.unpacked = roots.stream()
+                .<GuardPlace>map(root -> () -> unpackInto(root.create()))
+                .toList();
         this.time = time;
-        this.file = unpackAnywhere();
-        this.inode = inodeOf(file);
     }
 
     /**
-     * Unpacks the guard into the state directory, or else into a temporary one.
+     * Finds the guard beside the jar, or unpacks it into the state directory or a temporary one.
      *
      * @throws IOException if it runs in none of them. The message is the end of a sentence
      */
-    static GuardFile install(Path stateRoot, StateRoots roots, Time time) throws IOException {
+    static GuardFile find(Path jar, Path stateRoot, StateRoots roots, Time time) throws IOException {
         byte[] content = RunResources.GUARD.orElseThrow(
                 () -> new IOException("this build of coordctl has no guard for " + RunResources.MACHINE));
-        return new GuardFile(content, roots.candidatesFrom(stateRoot), time);
+        GuardFile guard = new GuardFile(content, jar, roots.candidatesFrom(stateRoot), time);
+        Path unused = guard.file();
+        return guard;
     }
 
     @Override
     public synchronized Path file() throws IOException {
-        if (!isUnchanged()) {
-            file = unpackAnywhere();
-            inode = inodeOf(file);
-        }
-        return file;
+        Optional<Path> command = current.flatMap(OpenGuard::command);
+        return command.isPresent() ? command.get() : openFirstThatRuns();
     }
 
-    private boolean isUnchanged() {
-        try {
-            requirePrivate(file);
-            return Files.isExecutable(file) && inodeOf(file).equals(inode);
-        } catch (IOException missingOrForeign) {
-            return false;
-        }
-    }
-
-    private static Map<String, Object> inodeOf(Path file) throws IOException {
-        return Files.readAttributes(file, "unix:dev,ino,mode,size,ctime");
-    }
-
-    private Path unpackAnywhere() throws IOException {
+    /** An upgrade replaces the installed file, so that comes last. */
+    @Override
+    public synchronized Path lastingFile() throws IOException {
         List<String> failures = new ArrayList<>();
-        for (StateRoots.RootCandidate root : candidates) {
-            try {
-                Path unpacked = unpackInto(root.create());
-                requireWorking(unpacked);
-                return unpacked;
+        for (GuardPlace place : Iterables.concat(unpacked, List.of(installed))) {
+            try (OpenGuard guard = place.open()) {
+                return guard.safeName()
+                        .filter(Files::isExecutable)
+                        .orElseThrow(() -> new IOException(guard + " is not private and executable"));
             } catch (IOException e) {
                 failures.add(e.getMessage());
             }
         }
-        throw new IOException("the guard runs in no private folder: " + String.join("; ", failures));
+        throw new IOException("the backstop has no guard: " + String.join("; ", failures));
     }
 
-    private Path unpackInto(Path root) throws IOException {
-        String build = Hashing.farmHashFingerprint64().hashBytes(content).toString();
-        Path folder = root.toRealPath().resolve("guard-" + build);
-        requirePrivate(Objects.requireNonNull(folder.getParent()));
-        Files.createDirectories(
-                folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        requirePrivate(folder);
-        Path target = folder.resolve(ProgramGuard.NAME);
-        if (!isIntact(target)) {
-            Path next = Files.createTempFile(folder, null, null);
+    private Path openFirstThatRuns() throws IOException {
+        List<String> failures = new ArrayList<>();
+        for (GuardPlace place : Iterables.concat(List.of(installed), unpacked)) {
             try {
-                Files.write(next, content);
-                Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("r-x------"));
-                Files.move(next, target, StandardCopyOption.ATOMIC_MOVE);
-            } finally {
-                Files.deleteIfExists(next);
+                return use(place.open());
+            } catch (IOException e) {
+                failures.add(e.getMessage());
             }
         }
-        return target;
-    }
-
-    private boolean isIntact(Path candidate) {
-        try {
-            requirePrivate(candidate);
-            return Files.isExecutable(candidate)
-                    && Files.size(candidate) == content.length
-                    && Arrays.equals(Files.readAllBytes(candidate), content);
-        } catch (IOException missingOrForeign) {
-            return false;
-        }
-    }
-
-    /** Whoever can replace the guard runs code as the user of coordctl. In a sticky folder, such as /tmp, only the owner can. */
-    private static void requirePrivate(Path path) throws IOException {
-        int self = ProcessUser.effectiveId();
-        for (Path part = path; part != null; part = part.getParent()) {
-            int owner = (int) Files.getAttribute(part, "unix:uid", LinkOption.NOFOLLOW_LINKS);
-            int mode = (int) Files.getAttribute(part, "unix:mode", LinkOption.NOFOLLOW_LINKS);
-            if ((owner != self && owner != 0) || ((mode & WRITABLE_BY_OTHERS) != 0 && (mode & STICKY) == 0)) {
-                throw new IOException("other users can change " + part);
-            }
-        }
+        throw new IOException("the guard runs nowhere: " + String.join("; ", failures));
     }
 
     /** The folder may be mounted with noexec, and a sandbox may lack a system call. */
-    private void requireWorking(Path guard) throws IOException {
-        if (!Files.isExecutable(guard)) {
-            throw new IOException(guard.getParent() + " allows no programs");
+    private Path use(OpenGuard guard) throws IOException {
+        try {
+            Path command = guard.command().orElseThrow(() -> new IOException(guard + " may not be executed"));
+            ShortCommand.CommandOutcome check =
+                    ShortCommand.run(new ProcessBuilder(command.toString(), "--check"), CHECK_TIMEOUT, time);
+            if (check.status() != 0) {
+                throw new IOException((guard + " exits with " + check.status() + " " + check.errors()).strip());
+            }
+            current = Optional.of(
+                    guard); // Another thread may be about to run the former one, so the collector closes that.
+            return command;
+        } catch (IOException e) {
+            guard.close();
+            throw e;
         }
-        CommandOutcome check = ShortCommand.run(new ProcessBuilder(guard.toString(), "--check"), CHECK_TIMEOUT, time);
-        if (check.status() != 0) {
-            throw new IOException((guard + " exits with " + check.status() + " " + check.errors()).strip());
+    }
+
+    private OpenGuard unpackInto(Path root) throws IOException {
+        Path folder = root.resolve("guard-" + Hashing.farmHashFingerprint64().hashBytes(content));
+        Path file = folder.resolve(ProgramGuard.NAME);
+        try {
+            return OpenGuard.open(file, 0, content);
+        } catch (IOException missingOrChanged) {
+            Path next = Files.createDirectories(folder, OWNER_ONLY)
+                    .resolve(UUID.randomUUID().toString());
+            try {
+                // This follows no link that another user has placed.
+                try (OutputStream out = Channels.newOutputStream(Files.newByteChannel(
+                        next, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OWNER_ONLY))) {
+                    out.write(content);
+                }
+                Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                Files.deleteIfExists(next);
+            }
+            return OpenGuard.open(file, 0, content);
         }
     }
 }

@@ -40,8 +40,14 @@ public final class GuardedProcess {
      * Receivers of events. They run on the thread that reads the reports.
      *
      * @param onChange runs when the program has started, exited or ended, or has other sessions
+     * @param onDetachedWork receives each detached process that is stopped, with the reason
      */
-    public record Listeners(Runnable onChange, Consumer<LeftDaemon> onDaemon) {}
+    public record Listeners(Runnable onChange, Consumer<LeftDaemon> onDaemon, Consumer<String> onDetachedWork) {
+
+        Listeners(Runnable onChange, Consumer<LeftDaemon> onDaemon) {
+            this(onChange, onDaemon, text -> {});
+        }
+    }
 
     private final Process guard;
     private final ProcessSpec spec;
@@ -60,7 +66,7 @@ public final class GuardedProcess {
 
     private int timesFoundStopped;
     private Optional<String> guardFailure = Optional.empty();
-    private volatile Optional<CountDownLatch> output = Optional.empty();
+    private volatile List<OutputPipe> output = List.of();
 
     /**
      * Starts a guard, which waits for {@link #begin}.
@@ -131,7 +137,9 @@ public final class GuardedProcess {
     private void follow(GuardRequest request) {
         boolean hasSeenEnd = false;
         try (GuardPipes opened = GuardPipes.open(guard, time)) {
-            output = spec.detachment().map(detachment -> detachment.connect(guard));
+            output = spec.detachment()
+                    .map(detachment -> detachment.connect(guard))
+                    .orElse(List.of());
             opened.send(request.complete());
             sendStart(opened);
             hasSeenEnd = readReports(opened);
@@ -158,7 +166,12 @@ public final class GuardedProcess {
             List<String> words = Splitter.on(' ').limit(2).splitToList(line.get());
             String value = words.size() > 1 ? words.get(1) : "";
             if (words.get(0).equals("daemon")) {
+                output.forEach(OutputPipe::keepReadable);
                 listeners.onDaemon().accept(LeftDaemon.parse(value));
+                continue;
+            }
+            if (words.get(0).equals("detached")) {
+                listeners.onDetachedWork().accept(value);
                 continue;
             }
             note(words.get(0), value);
@@ -232,9 +245,14 @@ public final class GuardedProcess {
         return hundredths == 0 ? 0 : Math.max(0, hundredths - uptimeClock.offset());
     }
 
-    /** Sends a signal to the process group of the first process. */
-    public synchronized void signal(String name) {
-        send("signal " + Signals.number(name));
+    /** Passes a signal on to a program that has started. */
+    public synchronized void signal(String name, SignalScope scope) {
+        int number = Signals.number(name);
+        state.firstSession()
+                .flatMap(first -> scope.receivers(first.id(), number))
+                .ifPresentOrElse(
+                        receivers -> receivers.forEach(id -> send("signal " + number + " " + id)),
+                        () -> send("signal " + number));
     }
 
     /**
@@ -323,7 +341,11 @@ public final class GuardedProcess {
 
     /** Waits a moment for the last lines of a program that has ended. A daemon may keep the pipe open. */
     public void awaitLastOutput() {
-        output.ifPresent(ended -> time.awaitUninterruptibly(LAST_OUTPUT_TIMEOUT, ended::await));
+        for (OutputPipe pipe : output) {
+            if (!time.awaitUninterruptibly(LAST_OUTPUT_TIMEOUT, pipe::awaitEnd)) {
+                pipe.keepReadable();
+            }
+        }
     }
 
     public synchronized boolean hasStarted() {

@@ -116,7 +116,7 @@ public final class GuardedService {
         Path next = backstopRequest.resolveSibling("next");
         Files.write(next, request(List.of(), stopTime).forBackstop());
         Files.move(next, backstopRequest, StandardCopyOption.ATOMIC_MOVE);
-        Files.move(Files.createSymbolicLink(next, guard.nativeFile()), backstopGuard, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(Files.createSymbolicLink(next, guard.backstopFile()), backstopGuard, StandardCopyOption.ATOMIC_MOVE);
         return request(
                 new TreeMap<>(variables)
                         .entrySet().stream()

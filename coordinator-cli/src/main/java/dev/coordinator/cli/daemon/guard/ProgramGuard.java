@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The guard that this host uses: the native program from the jar, or else its shell stand-in. {@code src/main/c/README.md}
+ * The guard that this host uses: the native program, or else its shell stand-in. {@code src/main/c/README.md}
  * describes both. Safe for use by any thread.
  *
  * <p>The command line of neither contains "coordctl": if {@code pkill -f coordctl} kills coordctl, the guard survives and
@@ -30,10 +30,17 @@ public final class ProgramGuard {
     private static final List<SystemTool> TOOLS_OF_STAND_IN =
             List.of(SystemTool.BASH, SystemTool.SETSID, SystemTool.FLOCK);
 
-    /** Provider of the native guard's file, which a cleaner of temporary files may remove at any time. */
+    /** Provider of the native guard's file. */
     @FunctionalInterface
     interface NativeGuard {
+
+        /** For a start by this process, now. */
         Path file() throws IOException;
+
+        /** For a start after this process has ended. */
+        default Path lastingFile() throws IOException {
+            return file();
+        }
     }
 
     private final Optional<NativeGuard> nativeGuard;
@@ -53,7 +60,7 @@ public final class ProgramGuard {
     }
 
     /**
-     * Unpacks and tries the native guard, and falls back to the stand-in.
+     * Finds and tries the native guard, and falls back to the stand-in.
      *
      * @throws RunRejectedException if neither can run
      */
@@ -66,7 +73,7 @@ public final class ProgramGuard {
             if (choice.equals("shell")) {
                 throw new IOException("the property " + CHOICE + " asks for it");
             }
-            return of(GuardFile.install(stateRoot, roots, time));
+            return of(GuardFile.find(Path.of(System.getProperty("java.class.path", "")), stateRoot, roots, time));
         } catch (IOException e) {
             HostInfo.requireTools(TOOLS_OF_STAND_IN);
             return standIn(String.valueOf(e.getMessage()));
@@ -84,10 +91,10 @@ public final class ProgramGuard {
     }
 
     /** @throws IOException if this host uses the stand-in */
-    Path nativeFile() throws IOException {
+    Path backstopFile() throws IOException {
         return nativeGuard
                 .orElseThrow(() -> new IOException("a service needs the native guard, but " + reasonForStandIn))
-                .file();
+                .lastingFile();
     }
 
     /** A command that does nothing, and exits with 0 if this guard could start now. */

@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.install;
 
 import dev.coordinator.cli.daemon.service.ManagedService;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 
 /**
@@ -17,19 +18,26 @@ record HostUnit(UnitKind kind, String name) {
 
     /** The units in {@code deploy/systemd}. */
     enum UnitKind {
-        SERVICE("service", "root", "RUN_OPTIONS"),
-        PROGRAM("run", "coordinator-run", "RUN_OPTIONS"),
-        CRONTAB("cron", "root", "CRON_OPTIONS"),
-        AGENT("agent", "coordinator-agent", "AGENT_OPTIONS");
+        SERVICE("service", "root", "RUN_OPTIONS", Duration.ofMinutes(2)),
+        PROGRAM("run", "coordinator-run", "RUN_OPTIONS", Duration.ofSeconds(30)),
+        CRONTAB("cron", "root", "CRON_OPTIONS", Duration.ofSeconds(630)),
+        AGENT("agent", "coordinator-agent", "AGENT_OPTIONS", Duration.ZERO);
 
         private final String word;
         private final String user;
         private final String optionsVariable;
+        private final Duration stopTimeout;
 
-        UnitKind(String word, String user, String optionsVariable) {
+        UnitKind(String word, String user, String optionsVariable, Duration stopTimeout) {
+            this.stopTimeout = stopTimeout;
             this.word = word;
             this.user = user;
             this.optionsVariable = optionsVariable;
+        }
+
+        /** Its {@code TimeoutStopSec=}, which fits the default options; zero if no option affects its stop. */
+        Duration stopTimeout() {
+            return stopTimeout;
         }
 
         String user() {
@@ -98,5 +106,10 @@ record HostUnit(UnitKind kind, String name) {
     /** Has the user of a program, if that isn't the usual one. */
     String userFile() {
         return "/etc/systemd/system/" + unit() + ".d/user.conf";
+    }
+
+    /** Has a longer time to stop. Its name sorts before that of the operator's {@code override.conf}, which therefore wins. */
+    String timeoutFile() {
+        return "/etc/systemd/system/" + unit() + ".d/coordctl-timeout.conf";
     }
 }

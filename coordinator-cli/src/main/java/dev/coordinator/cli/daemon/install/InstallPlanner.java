@@ -41,6 +41,7 @@ final class InstallPlanner {
         boolean unitsChange = writeTemplate(unit.kind(), loaded, shipped);
         unitsChange |= writeUser(wanted);
         boolean needsRestart = unitsChange;
+        unitsChange |= writeStopTimeout(wanted);
         needsRestart |= plan.write(
                 unit.connectionFile(), bytes(wanted.connection()), HostPlan.OWNER_ONLY, otherThanRoot(wanted.user()));
         // The options may contain passwords. Only systemd reads them.
@@ -92,6 +93,7 @@ final class InstallPlanner {
         plan.remove(unit.settingsFile());
         plan.remove(unit.connectionFile());
         boolean unitsChange = plan.remove(unit.userFile());
+        unitsChange |= plan.remove(unit.timeoutFile());
         if (service.isPresent() && plan.read(service.get().gate().ruleFile()).isPresent()) {
             requireOwnGate(service.get());
             plan.add("Check that " + service.get().subject() + " has stopped", () -> requireStopped(service.get()));
@@ -199,6 +201,15 @@ final class InstallPlanner {
         return wanted.user().equals(unit.kind().user())
                 ? plan.remove(unit.userFile())
                 : plan.write(unit.userFile(), UnitSettings.HEADER + "[Service]\nUser=" + wanted.user() + "\n");
+    }
+
+    /** Otherwise systemd would kill a program that is still within its time to stop, and the lease would stay. */
+    private boolean writeStopTimeout(Installation wanted) throws IOException {
+        HostUnit unit = wanted.unit();
+        long seconds = unit.kind().stopTimeout().plus(wanted.extraStopTime()).toSeconds();
+        return wanted.extraStopTime().isZero()
+                ? plan.remove(unit.timeoutFile())
+                : plan.write(unit.timeoutFile(), UnitSettings.HEADER + "[Service]\nTimeoutStopSec=" + seconds + "s\n");
     }
 
     /** A running unit notices a change of its crontab. */

@@ -3,6 +3,7 @@ package dev.coordinator.cli.daemon.install;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.ServicePlan;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -12,6 +13,7 @@ import java.util.Optional;
  * @param user runs the unit
  * @param member empty for the agent
  * @param crontab a file or a folder
+ * @param extraStopTime how much longer a stop may take than with the default options
  */
 record Installation(
         HostUnit unit,
@@ -20,7 +22,8 @@ record Installation(
         String user,
         Optional<PoolMember> member,
         Optional<InspectedService> service,
-        Optional<Path> crontab) {
+        Optional<Path> crontab,
+        Duration extraStopTime) {
 
     record PoolMember(String pool, String id) {}
 

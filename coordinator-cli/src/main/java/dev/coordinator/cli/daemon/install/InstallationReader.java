@@ -1,10 +1,12 @@
 package dev.coordinator.cli.daemon.install;
 
 import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.DurationConverter;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.daemon.agent.AgentCommand;
 import dev.coordinator.cli.daemon.cron.CronCommand;
+import dev.coordinator.cli.daemon.guard.StopTimeBudget;
 import dev.coordinator.cli.daemon.install.HostUnit.UnitKind;
 import dev.coordinator.cli.daemon.install.Installation.InspectedService;
 import dev.coordinator.cli.daemon.install.Installation.PoolMember;
@@ -17,6 +19,7 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -196,7 +199,17 @@ final class InstallationReader {
                 request.user().orElse(unit.kind().user()),
                 member,
                 service,
-                request.work().crontab());
+                request.work().crontab(),
+                beyondDefault(arguments, "--stop-timeout").plus(beyondDefault(arguments, "--hook-timeout")));
+    }
+
+    /** Both timeouts have the same default. */
+    private static Duration beyondDefault(DaemonArguments arguments, String timeout) {
+        return arguments
+                .value(timeout)
+                .map(text -> new DurationConverter().convert(text).minus(StopTimeBudget.DEFAULT))
+                .filter(extra -> !extra.isNegative())
+                .orElse(Duration.ZERO);
     }
 
     /** Fails if the cluster doesn't respond, or doesn't know the token. */

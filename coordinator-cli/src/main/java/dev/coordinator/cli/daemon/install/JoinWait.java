@@ -27,7 +27,12 @@ final class JoinWait {
     private static final Duration STEADY = Duration.ofSeconds(3);
 
     /** @param role "primary", "standby", or empty if the unit has none */
-    record JoinOutcome(String role, boolean isWorking, String text) {}
+    record JoinOutcome(String role, boolean isWorking, boolean hasFailed, String text) {
+
+        JoinOutcome(String role, boolean isWorking, String text) {
+            this(role, isWorking, false, text);
+        }
+    }
 
     private final CommandContext context;
     private final HostCommands commands;
@@ -55,7 +60,7 @@ final class JoinWait {
                     latest = now;
                     since = time.nanoTime();
                 }
-                if (time.since(since).compareTo(STEADY) >= 0 && latest.isWorking()) {
+                if (latest.hasFailed() || (time.since(since).compareTo(STEADY) >= 0 && latest.isWorking())) {
                     break;
                 }
                 time.sleep(PAUSE);
@@ -96,7 +101,10 @@ final class JoinWait {
                     "", true, "This host has joined the jobs of " + member.pool() + ". See: coordctl jobs");
         }
         if (!instance.get().getElectable()) {
-            return pending("is unelectable (" + instance.get().getUnelectableReason() + ")");
+            JoinOutcome unelectable =
+                    pending("is unelectable (" + instance.get().getUnelectableReason() + ")");
+            // A service may still be stopping, and then recovers.
+            return new JoinOutcome("", false, installed.service().isEmpty(), unelectable.text());
         }
         String primary = PoolQueries.fetch(cluster, member.pool()).getPrimary().getInstanceId();
         if (primary.isEmpty()) {

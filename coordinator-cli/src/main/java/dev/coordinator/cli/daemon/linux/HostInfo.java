@@ -2,6 +2,8 @@ package dev.coordinator.cli.daemon.linux;
 
 import dev.coordinator.cli.command.ExitStatus;
 import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -13,6 +15,11 @@ public final class HostInfo {
 
     private static final int NOT_FOUND = 127;
     private static final int NOT_EXECUTABLE = 126;
+
+    private static final String AMBIENT = "CapAmb:";
+
+    /** CAP_DAC_OVERRIDE and CAP_DAC_READ_SEARCH. */
+    private static final long DAC_CAPABILITIES = 0b110;
 
     private HostInfo() {}
 
@@ -44,16 +51,38 @@ public final class HostInfo {
         if (files.isEmpty()) {
             throw new RunRejectedException(NOT_FOUND, "The program '" + program + "' was not found.");
         }
-        if (files.stream().noneMatch(Files::isExecutable)) {
+        if (files.stream().noneMatch(HostInfo::mayExecute)) {
             throw new RunRejectedException(NOT_EXECUTABLE, files.get(0) + " is not executable.");
+        }
+    }
+
+    /** Where a program is looked for, given the value of {@code PATH}. An empty one means the current folder, and a missing one the system's. */
+    public static String searchPath(String variable) {
+        return variable.isEmpty() ? ":/bin:/usr/bin" : variable;
+    }
+
+    /** Whether a child may execute the file or enter the folder, as far as that is known. Java's own test ignores capabilities. */
+    public static boolean mayExecute(Path path) {
+        return Files.isExecutable(path) || passesOnFileCapability();
+    }
+
+    private static boolean passesOnFileCapability() {
+        try {
+            return Files.readAllLines(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1).stream()
+                    .filter(line -> line.startsWith(AMBIENT))
+                    .anyMatch(line -> (Long.parseUnsignedLong(
+                                            line.substring(AMBIENT.length()).strip(), 16)
+                                    & DAC_CAPABILITIES)
+                            != 0);
+        } catch (IOException unknown) {
+            return false;
         }
     }
 
     private static Stream<Path> findOnPath(String program, String path) {
         return program.contains("/")
-                ? Stream.of(Path.of(program)).filter(Files::exists)
+                ? Stream.of(Path.of(program))
                 : Arrays.stream(path.split(File.pathSeparator, -1))
-                        .map(directory -> Path.of(directory).resolve(program))
-                        .filter(Files::exists);
+                        .map(directory -> Path.of(directory).resolve(program));
     }
 }

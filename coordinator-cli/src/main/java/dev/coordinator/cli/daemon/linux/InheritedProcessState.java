@@ -18,6 +18,9 @@ import java.util.stream.IntStream;
  */
 public final class InheritedProcessState {
 
+    /** Set by the units of {@code deploy/systemd}. */
+    public static final String UNIT_VARIABLE = "COORDCTL_SHIPPED_UNIT";
+
     private static final String LOCALE = "LC_ALL";
     private static final List<String> JAVA_VARIABLES =
             List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
@@ -30,7 +33,7 @@ public final class InheritedProcessState {
 
     private InheritedProcessState() {}
 
-    /** Restores the variables that the launch script has changed for Java, and removes one that only fits coordctl. */
+    /** Restores the variables that the launch script has changed for Java, and removes those that only fit coordctl. */
     public static void restoreEnvironment(Map<String, String> environment) {
         for (String name : JAVA_VARIABLES) {
             String original = environment.remove(ORIGINAL_PREFIX + name);
@@ -39,6 +42,7 @@ public final class InheritedProcessState {
             }
         }
         restoreLocale(environment);
+        environment.remove(UNIT_VARIABLE);
         // With the id of coordctl, a program would not use the watchdog of its unit: see ProgramNotifications.
         environment.remove("WATCHDOG_PID", Long.toString(ProcessHandle.current().pid()));
     }

@@ -108,7 +108,7 @@ public final class ProcessTable {
         return processes;
     }
 
-    Optional<ProcessStat> find(long id) {
+    public Optional<ProcessStat> find(long id) {
         return Optional.ofNullable(byId.get(id));
     }
 

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.linux;
 
+import dev.coordinator.time.Time;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -7,9 +8,13 @@ import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
@@ -20,6 +25,11 @@ import java.util.function.Consumer;
  * <p>Uses {@code sun.misc.Signal} by reflection: every JDK has it, but compilers warn about it.
  */
 public final class Signals {
+
+    /** The signals that end coordctl, and that programs know as a request to stop. */
+    public static final Set<String> ENDING = Set.of("TERM", "INT", "QUIT");
+
+    private static final Duration ECHO_TIME = Duration.ofSeconds(1);
 
     private static final List<String> NAMES = List.of("TERM", "INT", "HUP", "USR1", "USR2");
     private static final String QUIT = "QUIT";
@@ -34,7 +44,8 @@ public final class Signals {
      *
      * @param stopSignal asks the program to stop
      */
-    public static void handle(Optional<String> stopSignal, Consumer<String> handler) {
+    public static void handle(Optional<String> stopSignal, Consumer<String> receiver, Time time) {
+        Consumer<String> handler = withoutEchoes(receiver, time);
         if (!InheritedProcessState.ignoresSignal(number(QUIT))) {
             InheritedProcessState.quitReports().ifPresent(reports -> followQuits(reports, handler));
         }
@@ -56,6 +67,17 @@ public final class Signals {
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("this Java does not support signal handlers", e);
         }
+    }
+
+    /** {@code timeout} signals its child and then its group. That must not count as a second request to stop, which kills. */
+    static Consumer<String> withoutEchoes(Consumer<String> receiver, Time time) {
+        Map<String, Long> firstNanos = new ConcurrentHashMap<>();
+        return name -> {
+            Long first = ENDING.contains(name) ? firstNanos.putIfAbsent(name, time.nanoTime()) : null;
+            if (first == null || time.since(first).compareTo(ECHO_TIME) >= 0) {
+                receiver.accept(name);
+            }
+        };
     }
 
     private static void followQuits(Path reports, Consumer<String> handler) {

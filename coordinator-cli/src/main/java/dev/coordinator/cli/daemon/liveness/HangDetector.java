@@ -1,7 +1,9 @@
 package dev.coordinator.cli.daemon.liveness;
 
+import dev.coordinator.cli.daemon.startcheck.StartNeed;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Registration;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** Detector of a program that runs but no longer works. */
@@ -14,6 +16,11 @@ public interface HangDetector {
      * @param onHang receives the reason, on another thread. A call may still arrive just after the close
      */
     Registration watch(Epoch epoch, Consumer<String> onHang);
+
+    /** What it needs in order to work, so that the start check reports a lack of it. */
+    default List<StartNeed> needs() {
+        return List.of();
+    }
 
     /** Wait that returns the reason of a hang. */
     @FunctionalInterface

@@ -10,21 +10,21 @@ import org.jspecify.annotations.Nullable;
 /** Watch over one start of the program by all its {@link HangDetector}s. Safe for use by any thread. */
 public final class HangWatch implements AutoCloseable {
 
-    private final AtomicReference<@Nullable ProgramHang> hang = new AtomicReference<>();
+    private final AtomicReference<@Nullable ProgramFailure> hang = new AtomicReference<>();
     private final List<Registration> registrations;
 
     /** @param onHang runs when there is a {@link #hang} */
     public HangWatch(List<HangDetector> detectors, Epoch epoch, Runnable onHang) {
         registrations = detectors.stream()
                 .map(detector -> detector.watch(epoch, reason -> {
-                    hang.compareAndSet(null, new ProgramHang(reason));
+                    hang.compareAndSet(null, new ProgramFailure(reason));
                     onHang.run();
                 }))
                 .toList();
     }
 
     /** The first hang that was detected. */
-    public Optional<ProgramHang> hang() {
+    public Optional<ProgramFailure> hang() {
         return Optional.ofNullable(hang.get());
     }
 
@@ -32,22 +32,5 @@ public final class HangWatch implements AutoCloseable {
     @Override
     public void close() {
         registrations.forEach(Registration::close);
-    }
-
-    /** Failure of a program that hangs. The pool's history shows its text. */
-    public static final class ProgramHang extends Exception {
-
-        private static final long serialVersionUID = 1;
-
-        private ProgramHang(String reason) {
-            super(reason, null, false, false);
-        }
-
-        /** Without the name of this class. */
-        @Override
-        @SuppressWarnings("OverrideThrowableToString")
-        public String toString() {
-            return String.valueOf(getMessage());
-        }
     }
 }

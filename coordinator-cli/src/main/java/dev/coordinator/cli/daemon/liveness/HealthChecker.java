@@ -6,6 +6,7 @@ import dev.coordinator.client.Membership;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -34,7 +35,8 @@ public final class HealthChecker {
             int failuresNeeded,
             Consumer<String> reporter,
             Time time) {
-        this.command = new CommandProbe(guard, command, time);
+        // A health command that is missing has failed: it may be on the file system that it is meant to check.
+        this.command = new CommandProbe(guard, command, Set.of(), time);
         this.interval = interval;
         this.timeout = timeout;
         this.health = new HealthState(failuresNeeded);
@@ -50,7 +52,7 @@ public final class HealthChecker {
      */
     public boolean awaitFirstSuccess(Predicate<Duration> ends) throws InterruptedException {
         boolean reported = false;
-        while (!health.update(runCommand())) {
+        while (!check()) {
             if (!reported) {
                 reporter.accept(
                         "The health command " + latestResult + "; the instance joins the pool when it succeeds.");
@@ -70,7 +72,7 @@ public final class HealthChecker {
                     try {
                         while (true) {
                             time.sleep(interval);
-                            if (health.update(runCommand())) {
+                            if (check()) {
                                 report(membership);
                             }
                         }
@@ -93,10 +95,16 @@ public final class HealthChecker {
         }
     }
 
-    private boolean runCommand() throws InterruptedException {
-        Optional<String> failure = command.failure(timeout);
-        latestResult = failure.orElse("");
-        return failure.isEmpty();
+    /** Runs the command, and returns whether that has changed the health. */
+    private boolean check() throws InterruptedException {
+        try {
+            Optional<String> failure = command.failure(timeout);
+            latestResult = failure.orElse("");
+            return health.update(failure.isEmpty());
+        } catch (NoVerdictException e) { // The start check reports a host that can't start a process.
+            latestResult = String.valueOf(e.getMessage());
+            return false;
+        }
     }
 
     /**

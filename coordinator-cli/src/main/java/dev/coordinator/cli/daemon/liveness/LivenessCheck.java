@@ -1,15 +1,17 @@
 package dev.coordinator.cli.daemon.liveness;
 
+import dev.coordinator.cli.daemon.startcheck.StartNeed;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Registration;
 import dev.coordinator.time.Time;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Liveness check: probes the program periodically while it runs, and so only on the primary. */
-final class LivenessCheck implements HangDetector {
+final class LivenessCheck implements HangDetector, StartNeed {
 
     /**
      * When to probe, and when to give up.
@@ -25,6 +27,9 @@ final class LivenessCheck implements HangDetector {
     private final LivenessTiming timing;
     private final Consumer<String> reporter;
     private final Time time;
+
+    /** Why the latest probe had no verdict; empty if it had one. */
+    private volatile Optional<String> defect = Optional.empty();
 
     /** @param subject names the probe in messages: "the command" */
     LivenessCheck(
@@ -44,7 +49,30 @@ final class LivenessCheck implements HangDetector {
     public Registration watch(Epoch epoch, Consumer<String> onHang) {
         long startNanos = time.nanoTime();
         return HangDetector.awaitOnThread(
-                "coordctl-liveness", () -> awaitHang(probes.apply(epoch), startNanos), onHang);
+                "coordctl-liveness",
+                () -> {
+                    try {
+                        return awaitHang(probes.apply(epoch), startNanos);
+                    } finally {
+                        defect = Optional.empty(); // A standby could not notice the repair.
+                    }
+                },
+                onHang);
+    }
+
+    @Override
+    public List<StartNeed> needs() {
+        return List.of(this);
+    }
+
+    @Override
+    public Optional<String> obstacle() {
+        return defect;
+    }
+
+    @Override
+    public String subject() {
+        return subject;
     }
 
     /** Probes until too many attempts in a row have failed, and returns the reason. */
@@ -54,7 +82,14 @@ final class LivenessCheck implements HangDetector {
         while (true) {
             time.sleep(timing.interval());
             boolean isStarting = !hasSucceeded && time.since(startNanos).compareTo(timing.startPeriod()) < 0;
-            Optional<String> failure = probe.failure(timing.timeout()).map(text -> subject + " " + text);
+            Optional<String> failure;
+            try {
+                failure = probe.failure(timing.timeout()).map(text -> subject + " " + text);
+                defect = Optional.empty();
+            } catch (NoVerdictException e) {
+                defect = Optional.of("its liveness check has no effect, because " + subject + " " + e.getMessage());
+                continue;
+            }
             if (failure.isEmpty()) {
                 if (failures > 0) {
                     reporter.accept("The liveness check succeeds again.");

@@ -110,7 +110,8 @@ public final class LivenessOptions {
         if (command != null) {
             ProcessSpec line = ProcessSpec.shellCommand(requireCommand(command), environment);
             subject = "the command";
-            probes = epoch -> new CommandProbe(guard, line.with("COORDINATOR_EPOCH", epoch.toString()), time);
+            probes = epoch -> new CommandProbe(
+                    guard, line.with("COORDINATOR_EPOCH", epoch.toString()), CommandProbe.NOT_RUN, time);
         } else if (url != null) {
             URI parsed = parseUrl(url);
             subject = "the request to " + parsed.getRawAuthority(); // The rest may contain a secret.

@@ -13,7 +13,7 @@ interface Probe {
      *
      * @return why it has failed, as the rest of a sentence about the probe: "exited with 1"; empty after a success
      */
-    Optional<String> failure(Duration timeout) throws InterruptedException;
+    Optional<String> failure(Duration timeout) throws InterruptedException, NoVerdictException;
 
     /** The failure of an attempt that was cut off. */
     static Optional<String> timedOut(Duration timeout) {

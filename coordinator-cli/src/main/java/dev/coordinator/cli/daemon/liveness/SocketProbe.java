@@ -2,24 +2,26 @@ package dev.coordinator.cli.daemon.liveness;
 
 import com.google.common.io.ByteStreams;
 import com.google.common.net.HostAndPort;
+import com.google.common.net.InetAddresses;
 import dev.coordinator.time.Time;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.Writer;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,7 +35,7 @@ import javax.net.ssl.SSLContext;
 final class SocketProbe implements Probe {
 
     private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.\\d (\\d{3})( .*)?");
-    private static final int MAX_RESPONSE_BYTES = 65_536;
+    private static final int MAX_HEADER_BYTES = 65_536;
 
     private final HostAndPort address;
     private final Optional<URI> url;
@@ -62,41 +64,69 @@ final class SocketProbe implements Probe {
 
     /** The attempt has a thread of its own, because nothing can interrupt the lookup of a name. */
     @Override
-    public Optional<String> failure(Duration timeout) throws InterruptedException {
-        Socket socket = new Socket(Proxy.NO_PROXY);
+    public Optional<String> failure(Duration timeout) throws InterruptedException, NoVerdictException {
         CompletableFuture<Optional<String>> result = new CompletableFuture<>();
+        CompletableFuture<Void> timeIsUp = new CompletableFuture<>();
+        AtomicBoolean isResolved = new AtomicBoolean(InetAddresses.isInetAddress(address.getHost()));
         Future<?> timer = time.schedule(timeout, () -> {
             result.complete(Probe.timedOut(timeout));
-            close(socket);
+            timeIsUp.complete(null);
         });
         Thread thread = new Thread(
                 () -> {
-                    attempt(socket, result::complete);
+                    try {
+                        List<InetAddress> hosts = List.of(InetAddress.getAllByName(address.getHost()));
+                        isResolved.set(true);
+                        attempt(connect(hosts, address.getPort(), timeout, timeIsUp), result::complete);
+                    } catch (IOException | GeneralSecurityException e) {
+                        result.complete(Optional.of("failed: " + e.getMessage()));
+                    }
                     timer.cancel(false);
                 },
                 "coordctl-probe");
         thread.setDaemon(true);
         thread.start();
         try {
-            return result.get();
+            Optional<String> failure = result.get();
+            if (!isResolved.get()) {
+                throw new NoVerdictException("can't be made: the host is unknown");
+            }
+            return failure;
         } catch (ExecutionException e) {
             throw new IllegalStateException("the result is never an exception", e);
         }
     }
 
+    /** Tries each address in turn: a server on "localhost" may listen only on ::1. The socket is closed when the time is up. */
+    static Socket connect(List<InetAddress> hosts, int port, Duration timeout, CompletableFuture<Void> timeIsUp)
+            throws IOException {
+        for (int i = 0; ; i++) {
+            boolean isLast = i == hosts.size() - 1;
+            Socket socket = new Socket(Proxy.NO_PROXY);
+            CompletableFuture<Void> unused = timeIsUp.thenRun(() -> close(socket));
+            try {
+                socket.connect(
+                        new InetSocketAddress(hosts.get(i), port),
+                        isLast ? 0 : (int) (timeout.toMillis() / hosts.size()));
+                return socket;
+            } catch (IOException e) {
+                close(socket);
+                if (isLast) {
+                    throw e;
+                }
+            }
+        }
+    }
+
     /** @param result only its first call counts */
-    private void attempt(Socket socket, Consumer<Optional<String>> result) {
+    private void attempt(Socket socket, Consumer<Optional<String>> result)
+            throws IOException, GeneralSecurityException {
         try (socket) {
-            socket.connect(new InetSocketAddress(address.getHost(), address.getPort()));
             if (url.isPresent()) {
                 request(usesTls(url.get()) ? withTls(socket) : socket, url.get(), result);
             } else {
                 result.accept(Optional.empty());
             }
-        } catch (UnknownHostException e) {
-            result.accept(Optional.of("failed: the host is unknown"));
-        } catch (IOException | GeneralSecurityException e) {
-            result.accept(Optional.of("failed: " + e.getMessage()));
         }
     }
 
@@ -113,10 +143,10 @@ final class SocketProbe implements Probe {
                 + "\r\nUser-Agent: coordctl-liveness\r\nAccept: */*\r\nConnection: close\r\n\r\n";
         socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
         BufferedReader response = new BufferedReader(new InputStreamReader(
-                ByteStreams.limit(socket.getInputStream(), MAX_RESPONSE_BYTES), StandardCharsets.ISO_8859_1));
+                ByteStreams.limit(socket.getInputStream(), MAX_HEADER_BYTES), StandardCharsets.ISO_8859_1));
         int status = finalStatus(response);
         result.accept(status < 400 ? Optional.empty() : Optional.of("got the status " + status));
-        response.transferTo(Writer.nullWriter()); // Otherwise the program would log a broken connection.
+        ByteStreams.exhaust(socket.getInputStream()); // Otherwise the program would log a broken connection.
     }
 
     /** Skips interim responses, such as 103 Early Hints. */

@@ -7,19 +7,15 @@ import dev.coordinator.cli.daemon.guard.ProgramGuard;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget;
 import dev.coordinator.cli.daemon.linux.HostInfo;
 import dev.coordinator.cli.daemon.linux.RunRejectedException;
-import dev.coordinator.cli.daemon.linux.Signals;
 import dev.coordinator.cli.daemon.run.SupervisedJob.JobSpec;
 import dev.coordinator.cli.daemon.startcheck.ProcessNeed;
 import dev.coordinator.cli.daemon.startcheck.StartChecker;
 import dev.coordinator.cli.daemon.state.StateDirectory;
 import dev.coordinator.cli.daemon.state.StateRoots;
 import dev.coordinator.client.Coordinator;
-import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Incarnation;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
-import dev.coordinator.client.PrimaryListener;
-import dev.coordinator.client.StandbyReason;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -78,16 +74,6 @@ public final class JobHost implements AutoCloseable {
     /** Pools that the instance has joined from this state directory before. It creates no file. */
     public static List<String> earlierPools(Path root, Member member) {
         return StateDirectory.poolsOf(root, member.instanceId());
-    }
-
-    /** Passes the name of each signal to the handler, in place of Java's own handlers. */
-    public static void handleSignals(Consumer<String> handler) {
-        Signals.handle(Optional.empty(), handler);
-    }
-
-    /** Exit status for a process that this signal has ended. */
-    public static int exitStatusOf(String signal) {
-        return Signals.status(signal);
     }
 
     /** Creates a job, which the caller starts. Its stop timeout is reduced if its lease turns out to be too short. */
@@ -180,15 +166,5 @@ public final class JobHost implements AutoCloseable {
                 startChecker) {
             coordinator.close();
         }
-    }
-
-    /** The primary of the hosts' pool has no work. */
-    private static final class IdleListener implements PrimaryListener {
-
-        @Override
-        public void onPrimary(Epoch epoch) {}
-
-        @Override
-        public void onStandby(StandbyReason reason) {}
     }
 }

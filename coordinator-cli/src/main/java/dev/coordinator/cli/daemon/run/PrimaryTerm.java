@@ -4,22 +4,24 @@ import dev.coordinator.cli.daemon.guard.DaemonReport;
 import dev.coordinator.cli.daemon.guard.DisguisedWork;
 import dev.coordinator.cli.daemon.guard.GuardedProcess;
 import dev.coordinator.cli.daemon.guard.ProcessSpec;
+import dev.coordinator.cli.daemon.guard.SignalScope;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.StopDeadlines;
 import dev.coordinator.cli.daemon.guard.SurvivorReport;
 import dev.coordinator.cli.daemon.guard.UptimeClock;
 import dev.coordinator.cli.daemon.liveness.HangWatch;
-import dev.coordinator.cli.daemon.liveness.HangWatch.ProgramHang;
+import dev.coordinator.cli.daemon.liveness.ProgramFailure;
 import dev.coordinator.cli.daemon.run.RunExecution.RunConfig;
 import dev.coordinator.client.Epoch;
+import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
+import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -39,7 +41,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     /** How long a run is tried whose process the host can't start. Meanwhile it is shown as running. */
     private static final Duration RUN_START_TIMEOUT = Duration.ofSeconds(15);
 
-    /** Longest wait for the cause of a failed start, and for the cluster to receive it. */
+    /** Longest wait for the cluster to receive a failed start. */
     private static final Duration START_REPORT_TIMEOUT = Duration.ofSeconds(5);
 
     /** What all terms of an incarnation share. */
@@ -67,12 +69,13 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     private final ProgramFiles files;
     private boolean hasBegun;
     private boolean hasReleased;
+    private boolean mustReportFailure;
 
     /** Present while the program runs. */
     private Optional<HangWatch> hangWatch = Optional.empty();
 
-    /** Present if the program is stopped because it hangs. */
-    private Optional<ProgramHang> hang = Optional.empty();
+    /** Present if the lease is to be released because the program has failed. */
+    private Optional<ProgramFailure> failure = Optional.empty();
 
     /** Reason for the end of the program; empty while it may run. */
     private Optional<StopReason> stopReason = Optional.empty();
@@ -153,17 +156,19 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         String ended = runConfig.job().isPresent() ? "The schedule has stopped" : "The program has ended";
         reporter.accept(ended + ", epoch " + epoch + ": " + reason + ".");
         runConfig.onStandby().ifPresent(hook -> runOnStandbyHook(hook.forLease(epoch.toString(), reason)));
-        hang.ifPresent(failure -> {
+        failure.ifPresent(cause -> {
             hasReleased = true;
-            membership.releaseAfterFailure(epoch, failure);
+            membership.releaseAfterFailure(epoch, cause);
         });
+        if (stopReason.equals(Optional.of(StopReason.RUN_FAILED))) {
+            hasReleased = true;
+            membership.release();
+        }
         if (runConfig.readiness().endTerm() || isUnguarded()) {
             reporter.accept("This host could not start the program, or its guard was killed; handing the lease over.");
             hasReleased = true;
             membership.release();
-            if (isLast) { // The request to leave the pool carries no report.
-                awaitBriefly(runConfig.readiness()::isDelivered);
-            }
+            mustReportFailure = isLast;
         }
     }
 
@@ -199,17 +204,29 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
                     + delay.map(wait -> "; restarting it in " + wait.toMillis() + "ms.")
                             .orElse("."));
             if (delay.isEmpty()) {
-                // For example, a library is missing. The pool must not look as if all had left in order.
-                if (isStatusOfFailedStart(status) && startFailure().isEmpty()) {
-                    runConfig.readiness().failed("the program has exited with " + status);
-                }
                 stopReason = Optional.of(StopReason.PROGRAM_ENDED);
-                return OptionalInt.of(status);
+                return OptionalInt.of(runConfig
+                        .surroundings()
+                        .unit()
+                        .map(unit -> unit.noteExit(status, ranFor))
+                        .orElse(status));
             }
             if (mustStopWithin(delay.get())) {
                 return OptionalInt.empty();
             }
             cause = "RESTARTED";
+        }
+    }
+
+    @Override
+    public void handOverIfInDoubt() {
+        Optional<String> doubt = runConfig.readiness().doubt();
+        if (doubt.isPresent()
+                && stopReason.isEmpty()
+                && !membership.status().nextInLine().isEmpty()
+                && !JobChannel.of(membership).requests().requests().getNoStandbyWithoutDoubt()) {
+            alerts.accept("Handing the job over, because its run has failed, and " + doubt.get() + ".");
+            stopFor(StopReason.RUN_FAILED);
         }
     }
 
@@ -243,7 +260,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
             ProcessSpec program, ActiveRun run, Consumer<Boolean> onBackgroundEnd) {
         Optional<GuardedProcess> process = keepTrying(
                 () -> processes.runCommand(disguisedWork.inspect(program), run, onBackgroundEnd), RUN_START_TIMEOUT);
-        process.ifPresent(this::noteStart); // It may wait, and the work in the background may end meanwhile.
+        process.ifPresent(this::noteStart);
         startFailure().ifPresent(reason -> stopFor(StopReason.UNGUARDED));
         return process.map(
                 ended -> new ScheduledProgram.Exit(ended.exitStatus(), ended.wasCutOff(), backgroundOf(ended)));
@@ -254,29 +271,25 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         return runConfig.readiness().failure();
     }
 
+    /** Only the guard knows that a start has failed. Any program may exit with 126 or 127. */
     private void noteStart(GuardedProcess ended) {
-        startFailureOf(ended).ifPresentOrElse(runConfig.readiness()::failed, runConfig.readiness()::succeeded);
+        ended.startFailure().ifPresentOrElse(runConfig.readiness()::failed, runConfig.readiness()::succeeded);
     }
 
     /**
-     * The guard knows whether it could run the program. But that may be a shell, which exits with 126 or 127 if it
-     * can't run the command. So may any program, so these statuses count only with a visible cause.
+     * Waits until the cluster knows of a failed start, if coordctl is about to exit: the request to leave the pool carries no reason. Call it when
+     * the term has ended, because the release waits for that.
      */
-    private Optional<String> startFailureOf(GuardedProcess ended) {
-        if (ended.startFailure().isPresent()) {
-            return ended.startFailure();
-        }
-        if (ended.wasCutOff() || !isStatusOfFailedStart(ended.exitStatus())) {
-            return Optional.empty();
-        }
-        CompletableFuture<Optional<String>> obstacle = runConfig.readiness().findObstacle();
-        awaitBriefly(obstacle::isDone);
-        return obstacle.getNow(Optional.empty());
-    }
-
-    private void awaitBriefly(BooleanSupplier isDone) {
+    void awaitLastReport() {
         long start = time.nanoTime();
-        await(() -> isDone.getAsBoolean() || time.since(start).compareTo(START_REPORT_TIMEOUT) >= 0);
+        await(() -> !mustReportFailure
+                || (runConfig.readiness().isDelivered()
+                        && membership
+                                .primary()
+                                .filter(known -> known.epoch().equals(epoch))
+                                .isEmpty()
+                        && membership.status().role() == MemberRole.UNELECTABLE)
+                || time.since(start).compareTo(START_REPORT_TIMEOUT) >= 0);
     }
 
     private ScheduledProgram.Leftovers backgroundOf(GuardedProcess ended) {
@@ -364,6 +377,11 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     }
 
     @Override
+    public SignalScope signalScope() {
+        return runConfig.surroundings().signalScope();
+    }
+
+    @Override
     public void pause(Duration longest) {
         supervisor.pause(longest);
     }
@@ -402,9 +420,9 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     /** A program that is being stopped needn't respond, so any reason to stop ends the watch. */
     private void stopIfHung(HangWatch watch) {
         if (stopReason.isEmpty() && watch.hang().isPresent()) {
-            hang = watch.hang();
+            failure = watch.hang();
             stopFor(StopReason.LIVENESS_FAILED);
-            alerts.accept("Stopping the program, because " + hang.orElseThrow() + ".");
+            alerts.accept("Stopping the program, because " + failure.orElseThrow() + ".");
         }
         if (stopReason.isPresent()) {
             watch.close();
@@ -435,10 +453,6 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         } else if (process.exitStatus() != 0) {
             reporter.accept("The on-standby hook exited with " + process.exitStatus() + ".");
         }
-    }
-
-    private static boolean isStatusOfFailedStart(int status) {
-        return status == 126 || status == 127;
     }
 
     @FunctionalInterface

@@ -5,6 +5,7 @@ import dev.coordinator.cli.daemon.guard.Daemons;
 import dev.coordinator.cli.daemon.guard.DaemonsOption;
 import dev.coordinator.cli.daemon.guard.ProcessSpec;
 import dev.coordinator.cli.daemon.guard.ProgramGuard;
+import dev.coordinator.cli.daemon.guard.SignalScope;
 import dev.coordinator.cli.daemon.liveness.HealthChecker;
 import dev.coordinator.time.Time;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -83,6 +85,16 @@ final class ProgramOptions {
                     + "count is reset after the program has run for a minute. Default: ${DEFAULT-VALUE}.")
     private int restartLimit;
 
+    @Option(
+            names = "--signal-scope",
+            order = 15,
+            paramLabel = "auto|first|group",
+            converter = SignalScopeConverter.class,
+            description =
+                    "Which processes receive HUP, USR1 and USR2. first: only the program itself. group: its process "
+                            + "group. auto (default): that group, without the workers that the signal would kill.")
+    private SignalScope signalScope = SignalScope.AUTO;
+
     @Mixin
     private final DaemonsOption daemons = new DaemonsOption();
 
@@ -146,6 +158,10 @@ final class ProgramOptions {
             description = "Time limit of each of these two commands. Default: ${DEFAULT-VALUE}.")
     private Duration hookTimeout = Duration.ZERO;
 
+    SignalScope signalScope() {
+        return signalScope;
+    }
+
     boolean input() {
         return input;
     }
@@ -164,7 +180,11 @@ final class ProgramOptions {
 
     /** Whether an option is given that only fits a process that coordctl starts itself. */
     boolean describesProcess() {
-        return input || stopSignal != null || restartsProgram() || daemons() != Daemons.UNDECLARED;
+        return input
+                || signalScope != SignalScope.AUTO
+                || stopSignal != null
+                || restartsProgram()
+                || daemons() != Daemons.UNDECLARED;
     }
 
     boolean restartsProgram() {
@@ -239,6 +259,18 @@ final class ProgramOptions {
                 }
             }
             throw new TypeConversionException("'" + value + "' is not one of never, on-failure, always");
+        }
+    }
+
+    /** Converter for the values of {@code --signal-scope}. */
+    static final class SignalScopeConverter implements ITypeConverter<SignalScope> {
+
+        @Override
+        public SignalScope convert(String value) {
+            return Stream.of(SignalScope.values())
+                    .filter(scope -> scope.name().equalsIgnoreCase(value))
+                    .findFirst()
+                    .orElseThrow(() -> new TypeConversionException("'" + value + "' is not one of auto, first, group"));
         }
     }
 }

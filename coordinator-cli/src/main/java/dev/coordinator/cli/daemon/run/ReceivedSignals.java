@@ -10,9 +10,7 @@ import java.util.Set;
 /** The signals that a {@link Supervisor} has received, under its monitor. Some end it, and the others are for the program. */
 final class ReceivedSignals {
 
-    private static final Set<String> USUAL_ENDING = Set.of("TERM", "INT", "QUIT");
-
-    private final Set<String> endingNames = new HashSet<>(USUAL_ENDING);
+    private final Set<String> endingNames = new HashSet<>(Signals.ENDING);
     private final Deque<String> forProgram = new ArrayDeque<>();
     private Optional<String> ending = Optional.empty();
     private boolean killsNow;
@@ -50,7 +48,7 @@ final class ReceivedSignals {
 
     /** The signal that is ending coordctl, if it is one that programs know. */
     Optional<String> usualEnding() {
-        return ending.filter(USUAL_ENDING::contains);
+        return ending.filter(Signals.ENDING::contains);
     }
 
     /** Exit status as if the signal had ended this process. */

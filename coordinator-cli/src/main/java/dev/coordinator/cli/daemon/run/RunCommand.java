@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.run;
 
 import com.google.common.base.Suppliers;
 import dev.coordinator.cli.command.CliCommand;
+import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.TzVariable;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.guard.DelegatedWork;
@@ -11,6 +12,7 @@ import dev.coordinator.cli.daemon.guard.ProgramGuard;
 import dev.coordinator.cli.daemon.guard.ServiceStopTime;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget;
 import dev.coordinator.cli.daemon.linux.HostInfo;
+import dev.coordinator.cli.daemon.linux.InheritedProcessState;
 import dev.coordinator.cli.daemon.linux.RunRejectedException;
 import dev.coordinator.cli.daemon.liveness.HangDetector;
 import dev.coordinator.cli.daemon.liveness.HealthChecker;
@@ -143,7 +145,11 @@ public final class RunCommand extends CliCommand {
 
     private Optional<GuardedService> service = Optional.empty();
 
+    private Optional<UnitRestarts> restarts = Optional.empty();
     private Optional<Time> scheduleTime = Optional.empty();
+
+    /** Whether the program or service was not there at the latest look. */
+    private boolean lacksWork;
 
     /** Replaces the time of the schedule only, so that a test can give it a wrong wall clock. */
     void setScheduleTime(Time time) {
@@ -158,11 +164,52 @@ public final class RunCommand extends CliCommand {
                 checker) {
             return run();
         } catch (RunRejectedException rejected) {
-            context.printError(String.valueOf(rejected.getMessage()));
-            return rejected.status();
+            return fail(rejected, rejected.status());
+        } catch (UsageException wrong) {
+            if (!isShippedUnit()) {
+                throw wrong;
+            }
+            return fail(wrong, ExitStatus.USAGE.code());
         } finally {
             unit.ifPresent(UnitNotifier::close);
         }
+    }
+
+    private int fail(RuntimeException failure, int status) throws InterruptedException {
+        String reason = String.valueOf(failure.getMessage());
+        context.printError(reason);
+        if (!isShippedUnit()) {
+            return status;
+        }
+        return new FailedUnit(context, () -> lacksWork && isWorkAvailable())
+                .stay(() -> memberOptions.member(pool, instance), () -> stateOptions.root(context), reason, status);
+    }
+
+    private boolean isShippedUnit() {
+        return !context.environmentVariable(InheritedProcessState.UNIT_VARIABLE).isEmpty();
+    }
+
+    private boolean isWorkAvailable() {
+        try {
+            requireWork(new SystemCommands(context.time()));
+            return true;
+        } catch (RunRejectedException | UsageException stillMissing) {
+            return false;
+        }
+    }
+
+    private void requireWork(HostCommands commands) {
+        lacksWork = true;
+        service = namedService(commands).map(named -> GuardedService.of(named, commands, context));
+        HostInfo.requireTools();
+        if (service.isEmpty()) {
+            HostInfo.requireProgram(command.get(0), searchPath());
+        }
+        lacksWork = false;
+    }
+
+    private String searchPath() {
+        return HostInfo.searchPath(context.environmentVariable("PATH"));
     }
 
     /** Rejects the options that a run would reject. It starts nothing, and creates no file. */
@@ -187,8 +234,8 @@ public final class RunCommand extends CliCommand {
                 && (options.describesProcess()
                         || scheduleOptions.job(context::zone).isPresent()
                         || !resource.isEmpty())) {
-            throw new UsageException("--schedule, --sign-for, --restart, --stop-signal, --daemons and --stdin are for a"
-                    + " program. They can't be used with a service or container.");
+            throw new UsageException("--schedule, --sign-for, --restart, --stop-signal, --signal-scope, --daemons and"
+                    + " --stdin are for a program. They can't be used with a service or container.");
         }
         return named;
     }
@@ -196,16 +243,13 @@ public final class RunCommand extends CliCommand {
     private int run() throws InterruptedException {
         Member member = memberOptions.member(pool, instance);
         HostCommands commands = new SystemCommands(context.time());
-        service = namedService(commands).map(named -> GuardedService.of(named, commands, context));
-        HostInfo.requireTools();
-        if (service.isEmpty()) {
-            HostInfo.requireProgram(command.get(0), context.environmentVariable("PATH"));
-        }
+        requireWork(commands);
         Optional<JobDefinition> job = job();
         Member announced = job.map(definition -> JobAnnouncement.addTo(member, List.of(definition)))
                 .orElse(member);
         Supplier<StopTimeBudget> budget = Suppliers.memoize(this::budget);
         Path wanted = stateOptions.root(context);
+        restarts = isShippedUnit() ? Optional.of(UnitRestarts.begin(wanted)) : Optional.empty();
         if (!SurroundingUnit.ofThisProcess(context::environmentVariable, commands)
                 .isNotifiedByAnotherProcess()) {
             unit = UnitNotifier.open(context::environmentVariable, wanted, log.get()::alert, context.time());
@@ -268,13 +312,14 @@ public final class RunCommand extends CliCommand {
                         each -> ProcessSpec.of(each, ProcessSpec.instanceEnvironment(pool, instance, Optional.empty())))
                 .orElseGet(() -> new ProcessSpec(command, environment, options.stopSignal(), options.input())
                         .withDaemons(options.daemons()));
+        List<HangDetector> detectors = hangDetectors(environment, guard);
         return new RunConfig(
                 program,
                 options.onPrimary(environment),
                 options.onStandby(environment),
                 options.hookTimeout(),
                 options.restarts(RandomGenerator.getDefault()),
-                hangDetectors(environment, guard),
+                detectors,
                 job.map(definition -> new ScheduledProgram(
                         new ScheduledProgram.JobVersion(
                                 definition, program, RunSettings.withTimeLimit(scheduleOptions.timeLimit())),
@@ -284,14 +329,14 @@ public final class RunCommand extends CliCommand {
                 new StartReadiness(
                         startChecker.get(),
                         new ProcessNeed(guard),
-                        startNeeds(),
-                        options.onPrimary(environment).isPresent(),
+                        startNeeds(detectors),
+                        job.isPresent() || options.onPrimary(environment).isPresent(),
                         log.get()::alert,
                         context.time()),
                 budget.get(),
                 guard,
                 Path.of(""),
-                context.layout().columns().isPresent());
+                new RunSurroundings(context.layout().columns().isPresent(), options.signalScope(), restarts));
     }
 
     private List<HangDetector> hangDetectors(Map<String, String> environment, Supplier<ProgramGuard> guard) {
@@ -302,13 +347,13 @@ public final class RunCommand extends CliCommand {
         return detectors;
     }
 
-    private List<StartNeed> startNeeds() {
+    private List<StartNeed> startNeeds(List<HangDetector> detectors) {
         List<StartNeed> needs =
                 new ArrayList<>(service.map(ServiceNeed::new).stream().toList());
         command.stream()
                 .findFirst()
-                .ifPresent(program ->
-                        needs.add(new ProgramNeed(program, context.environmentVariable("PATH"), FileAccess.OWN)));
+                .ifPresent(program -> needs.add(new ProgramNeed(program, searchPath(), FileAccess.OWN)));
+        detectors.forEach(detector -> needs.addAll(detector.needs()));
         return needs;
     }
 

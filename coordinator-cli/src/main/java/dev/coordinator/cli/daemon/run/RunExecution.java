@@ -84,10 +84,13 @@ final class RunExecution {
      */
     int execute(RunConfig runConfig, Optional<UnitNotifier> unit, Consumer<String> alerts) throws InterruptedException {
         Supervisor supervisor = new Supervisor(runConfig, reporter, alerts, time);
-        Signals.handle(runConfig.program().stopSignal(), signal -> {
-            supervisor.onSignal(signal);
-            unit.ifPresent(supervisor.isEnding() ? UnitNotifier::stopping : UnitNotifier::reloaded);
-        });
+        Signals.handle(
+                runConfig.program().stopSignal(),
+                signal -> {
+                    supervisor.onSignal(signal);
+                    unit.ifPresent(supervisor.isEnding() ? UnitNotifier::stopping : UnitNotifier::reloaded);
+                },
+                time);
         ProgramGuard guard = runConfig.guard().get();
         unit.ifPresent(notifier -> notifier.start(() -> supervisor.isEnding() ? "Stopping" : role()));
         if (!mayBegin(supervisor, runConfig)) {
@@ -338,7 +341,6 @@ final class RunExecution {
      * @param hangDetectors watch a program that runs all the time
      * @param job starts the program at its due times; empty: the program runs all the time
      * @param guard chosen at its first use, because wrong options must be rejected before any file is created
-     * @param stopsOnHangup whether HUP ends the incarnation, as on a terminal; otherwise it is passed to the program
      */
     record RunConfig(
             ProcessSpec program,
@@ -352,7 +354,7 @@ final class RunExecution {
             StopTimeBudget budget,
             Supplier<ProgramGuard> guard,
             Path programLock,
-            boolean stopsOnHangup) {
+            RunSurroundings surroundings) {
 
         RunConfig withProgramLock(Path lock) {
             return new RunConfig(
@@ -367,7 +369,7 @@ final class RunExecution {
                     budget,
                     guard,
                     lock,
-                    stopsOnHangup);
+                    surroundings);
         }
     }
 }

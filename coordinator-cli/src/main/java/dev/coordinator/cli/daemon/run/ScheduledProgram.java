@@ -67,6 +67,9 @@ final class ScheduledProgram {
         /** Why this host has failed to start the latest command; empty if it has not. */
         Optional<String> startFailure();
 
+        /** Ends the term if this host has a doubt and a standby has none. Call it after a run has failed. */
+        void handOverIfInDoubt();
+
         /** Waits until the runs in the background have stopped. Call it when this instance no longer continues. */
         void awaitEndOfBackground();
 
@@ -275,6 +278,10 @@ final class ScheduledProgram {
                             ? recordNoStart(run, term.startFailure(), membership, epoch)
                             : recordEnd(run, exit.get(), term.startFailure(), membership, epoch),
                     term);
+            // A handover would cut off the work in the background.
+            if (exit.filter(ended -> ended.status() != 0 && !ended.wasCutOff()).isPresent() && background.isEmpty()) {
+                term.handOverIfInDoubt();
+            }
             return exit.isEmpty()
                     ? OptionalInt.empty()
                     : OptionalInt.of(exit.get().status());

@@ -93,13 +93,13 @@ public final class SupervisedJob {
                         host.startChecker(),
                         host.processNeed(),
                         spec.needs(),
-                        false,
+                        true,
                         alerts,
                         host.context().time()),
                 budget,
                 host::guard,
                 StateDirectory.programLock(root, member.pool(), member.instanceId()),
-                false);
+                RunSurroundings.PLAIN);
         this.supervisor =
                 new Supervisor(runConfig, reporter, alerts, host.context().time());
         supervisor.onEvent(() -> host.threads().wake(steps));

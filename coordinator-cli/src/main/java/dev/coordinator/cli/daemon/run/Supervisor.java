@@ -58,7 +58,8 @@ final class Supervisor implements PrimaryListener {
         this.alerts = alerts;
         this.runConfig = runConfig;
         this.time = time;
-        this.signals = new ReceivedSignals(runConfig.program().stopSignal(), runConfig.stopsOnHangup());
+        this.signals = new ReceivedSignals(
+                runConfig.program().stopSignal(), runConfig.surroundings().stopsOnHangup());
         this.termContext = new PrimaryTerm.TermContext(
                 runConfig, signals, new DisguisedWork(reporter, time), new UptimeClock(time), reporter, alerts, time);
         this.reporter = reporter;
@@ -242,6 +243,7 @@ final class Supervisor implements PrimaryListener {
             leaseDurations = new LeaseDurationEstimate();
             wake();
         }
+        term.awaitLastReport();
     }
 
     /**

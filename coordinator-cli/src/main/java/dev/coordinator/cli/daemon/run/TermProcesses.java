@@ -9,6 +9,7 @@ import dev.coordinator.cli.daemon.guard.GuardedProcess;
 import dev.coordinator.cli.daemon.guard.ProcessSpec;
 import dev.coordinator.cli.daemon.guard.ProgramGuard;
 import dev.coordinator.cli.daemon.guard.ProgramRecords;
+import dev.coordinator.cli.daemon.guard.SignalScope;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.StopDeadlines;
 import dev.coordinator.cli.daemon.guard.SurvivorReport;
@@ -69,6 +70,8 @@ final class TermProcesses {
 
         /** Takes the next signal to pass on to the program. */
         Optional<String> nextSignal();
+
+        SignalScope signalScope();
 
         /** Waits, or less if there is an event. */
         void pause(Duration longest);
@@ -181,8 +184,8 @@ final class TermProcesses {
         GuardRequest request = spec.service().isPresent()
                 ? spec.service().get().prepare(guard, spec.environment(), term.stopTime())
                 : new GuardRequest(spec, term.stopTime());
-        GuardedProcess.Listeners listeners =
-                new GuardedProcess.Listeners(term::wake, daemon -> daemons.add(daemon, spec.daemons()));
+        GuardedProcess.Listeners listeners = new GuardedProcess.Listeners(
+                term::wake, daemon -> daemons.add(daemon, spec.daemons()), daemons::addStopped);
         GuardedProcess process = new GuardedProcess(guard, spec, term.currentDeadlines(), listeners, uptimeClock, time);
         try {
             records.add(process, request);
@@ -229,7 +232,7 @@ final class TermProcesses {
     private void forwardSignals(GuardedProcess process) {
         if (process.hasStarted()) {
             for (Optional<String> signal = term.nextSignal(); signal.isPresent(); signal = term.nextSignal()) {
-                process.signal(signal.get());
+                process.signal(signal.get(), term.signalScope());
             }
         }
     }

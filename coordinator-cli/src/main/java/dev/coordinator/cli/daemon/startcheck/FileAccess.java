@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.startcheck;
 
+import dev.coordinator.cli.daemon.linux.HostInfo;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -44,7 +45,7 @@ public record FileAccess(Optional<String> otherUid) {
                 return Optional.of(wrongType);
             }
             if (otherUid.isEmpty()) {
-                return Files.isExecutable(path) ? Optional.empty() : Optional.of(forbidden);
+                return HostInfo.mayExecute(path) ? Optional.empty() : Optional.of(forbidden);
             }
             return mayExecute(path, otherUid.get())
                     ? Optional.empty()

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 
 /**
  * The need to start the guard, without which no program starts. A host loses that ability at a limit of processes or
- * memory, for example, or if no folder can hold the guard's file any more.
+ * memory, for example.
  */
 public record ProcessNeed(Supplier<ProgramGuard> guard) implements StartNeed {
 

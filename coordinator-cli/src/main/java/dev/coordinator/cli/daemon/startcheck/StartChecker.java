@@ -8,10 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
 
 /**
  * Periodic check whether this host could start its programs. One checker serves all jobs of a process, on a thread of
@@ -41,12 +38,10 @@ public final class StartChecker implements AutoCloseable {
         void checked(Optional<String> obstacle, long begunNanos);
     }
 
-    private record Question(List<StartNeed> needs, CompletableFuture<Optional<String>> answer) {}
-
     private final Time time;
     private final Thread thread = new Thread(this::checkUntilClosed, "start-check");
     private final Set<CheckedProgram> programs = ConcurrentHashMap.newKeySet();
-    private final BlockingQueue<Question> questions = new LinkedBlockingQueue<>();
+
     private volatile boolean distrustsResults;
 
     // Only for the thread of the checker.
@@ -70,13 +65,6 @@ public final class StartChecker implements AutoCloseable {
         return () -> programs.remove(program);
     }
 
-    /** Checks these needs without waiting for the next round. Call {@link #watch} first. */
-    CompletableFuture<Optional<String>> checkNow(List<StartNeed> needs) {
-        Question question = new Question(needs, new CompletableFuture<>());
-        questions.add(question);
-        return question.answer();
-    }
-
     /** Lets the next round check the costly needs too. */
     void distrustResults() {
         distrustsResults = true;
@@ -86,7 +74,7 @@ public final class StartChecker implements AutoCloseable {
         try (inspector) {
             while (true) {
                 checkAll();
-                answerQuestionsFor(PAUSE.plus(PAUSE_PER_NEED.multipliedBy(results.size())));
+                time.sleep(PAUSE.plus(PAUSE_PER_NEED.multipliedBy(results.size())));
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
@@ -102,29 +90,16 @@ public final class StartChecker implements AutoCloseable {
         }
         results.keySet().removeIf(need -> !need.isCostly());
         for (CheckedProgram program : programs) {
-            program.checked(firstObstacle(program.needs(), results), begun);
-            answerQuestionsFor(Duration.ZERO);
+            program.checked(firstObstacle(program.needs()), begun);
         }
     }
 
-    private void answerQuestionsFor(Duration duration) throws InterruptedException {
-        long start = time.nanoTime();
-        Optional<Question> next = Optional.ofNullable(questions.poll());
-        while (next.isPresent() || time.since(start).compareTo(duration) < 0) {
-            if (next.isPresent()) {
-                next.get().answer().complete(firstObstacle(next.get().needs(), new HashMap<>()));
-            }
-            Duration remaining = duration.minus(time.since(start));
-            next = remaining.isNegative() || remaining.isZero() ? Optional.empty() : time.poll(questions, remaining);
-        }
-    }
-
-    private Optional<String> firstObstacle(List<StartNeed> needs, Map<StartNeed, Optional<String>> known)
-            throws InterruptedException {
+    private Optional<String> firstObstacle(List<StartNeed> needs) throws InterruptedException {
         for (StartNeed need : needs) {
-            Optional<String> obstacle =
-                    known.containsKey(need) ? known.getOrDefault(need, Optional.empty()) : inspector.obstacleOf(need);
-            known.put(need, obstacle);
+            Optional<String> obstacle = results.containsKey(need)
+                    ? results.getOrDefault(need, Optional.empty())
+                    : inspector.obstacleOf(need);
+            results.put(need, obstacle);
             if (obstacle.isPresent()) {
                 return obstacle;
             }

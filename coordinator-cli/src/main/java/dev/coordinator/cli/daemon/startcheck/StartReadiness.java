@@ -11,7 +11,7 @@ import dev.coordinator.v1.HostProblemKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -21,15 +21,16 @@ import java.util.stream.Stream;
  *
  * <p>A <i>doubt</i> is an obstacle that the periodic check has found. It is only reported. A <i>failure</i> is a start
  * that was tried in vain. If it still stands when the term as primary ends, the instance is unelectable until the check
- * has seen its cause disappear. If the check can't see the cause, the instance tries again after a growing delay.
+ * has seen its cause disappear. The check may be wrong, so the instance also tries again after a growing delay, unless that
+ * could take a running program from another host.
  */
 public final class StartReadiness implements StartChecker.CheckedProgram {
 
     static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(5);
     static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(5);
 
-    /** How long a failure whose cause is unknown remains a doubt, unless the instance tries again. */
-    static final Duration UNEXPLAINED_DURATION = Duration.ofHours(1);
+    /** How long a failure is still reported when the instance is electable again, unless it tries again. */
+    static final Duration REPORT_DURATION = Duration.ofHours(1);
 
     private static final CharMatcher DIGITS = CharMatcher.inRange('0', '9');
 
@@ -38,46 +39,55 @@ public final class StartReadiness implements StartChecker.CheckedProgram {
 
     private final StartChecker checker;
     private final ProcessNeed processNeed;
-    private final boolean hasHook;
+    private final boolean alwaysRetries;
     private final Consumer<String> alerts;
     private final Time time;
 
     private List<StartNeed> needs;
     private JobChannel channel = new JobChannel(report -> {});
     private ElectionVeto veto = reason -> {};
+    private BooleanSupplier hasOtherPrimary = () -> false;
     private Optional<String> doubt = Optional.empty();
     private Optional<FailedStart> failure = Optional.empty();
-    private Optional<FailedStart> unexplained = Optional.empty();
+    private Optional<FailedStart> earlierFailure = Optional.empty();
     private boolean isUnelectable;
     private int failedTerms;
 
-    /** @param hasHook whether a hook runs before the program. It may provide what a standby lacks */
+    /** @param alwaysRetries for a job, and if a hook runs before the program and may provide what a standby lacks */
     public StartReadiness(
             StartChecker checker,
             ProcessNeed processNeed,
             List<StartNeed> needs,
-            boolean hasHook,
+            boolean alwaysRetries,
             Consumer<String> alerts,
             Time time) {
         this.checker = checker;
         this.processNeed = processNeed;
         this.needs = needs;
-        this.hasHook = hasHook;
+        this.alwaysRetries = alwaysRetries;
         this.alerts = alerts;
         this.time = time;
     }
 
     /** Checks periodically and reports through this membership, until the registration is closed. */
     public Registration reportTo(Membership membership) {
-        reportTo(JobChannel.of(membership), ElectionVeto.of(membership));
+        reportTo(
+                JobChannel.of(membership),
+                ElectionVeto.of(membership),
+                () -> membership
+                        .primary()
+                        .filter(primary ->
+                                !primary.instanceId().equals(membership.member().instanceId()))
+                        .isPresent());
         Registration checks = checker.watch(this);
         return () -> {
             checks.close();
-            reportTo(new JobChannel(report -> {}), reason -> {});
+            reportTo(new JobChannel(report -> {}), reason -> {}, () -> false);
         };
     }
 
-    public synchronized void reportTo(JobChannel newChannel, ElectionVeto newVeto) {
+    public synchronized void reportTo(JobChannel newChannel, ElectionVeto newVeto, BooleanSupplier otherPrimary) {
+        hasOtherPrimary = otherPrimary;
         channel = newChannel;
         veto = newVeto;
         publish();
@@ -97,14 +107,14 @@ public final class StartReadiness implements StartChecker.CheckedProgram {
         return Stream.concat(Stream.of(processNeed), needs.stream()).toList();
     }
 
-    /** Looks for the reason why a process that was started could not become the program. */
-    public synchronized CompletableFuture<Optional<String>> findObstacle() {
-        return checker.checkNow(needs);
+    /** The obstacle that the check has found. */
+    public synchronized Optional<String> doubt() {
+        return doubt;
     }
 
     /** Notes that the instance is about to find out whether it can start. */
     public synchronized void beginTerm() {
-        unexplained = Optional.empty();
+        earlierFailure = earlierFailure.filter(last -> doubt.isPresent());
         publish();
     }
 
@@ -118,7 +128,7 @@ public final class StartReadiness implements StartChecker.CheckedProgram {
     /** Notes that the program was started. */
     public synchronized void succeeded() {
         failedTerms = 0;
-        unexplained = Optional.empty();
+        earlierFailure = Optional.empty();
         withdrawFailure();
         publish();
     }
@@ -153,8 +163,14 @@ public final class StartReadiness implements StartChecker.CheckedProgram {
         }
         noteDoubt(obstacle.map(SanitizedText::of));
         failure.ifPresent(standing -> reconsider(standing, obstacle.isPresent()));
-        unexplained = unexplained.filter(last -> time.since(last.nanos()).compareTo(UNEXPLAINED_DURATION) < 0);
+        earlierFailure = earlierFailure.filter(last -> isStillReported(last, obstacle.isPresent()));
         publish();
+    }
+
+    /** While its cause stands, the failure of a program keeps a failback away from this host. */
+    private boolean isStillReported(FailedStart last, boolean hasObstacle) {
+        boolean isRecent = time.since(last.nanos()).compareTo(REPORT_DURATION) < 0;
+        return last.isExplained() ? hasObstacle && (isRecent || !alwaysRetries) : isRecent;
     }
 
     /** A reason may contain the id of a process, and another id is no news. */
@@ -173,8 +189,8 @@ public final class StartReadiness implements StartChecker.CheckedProgram {
         boolean isRetryDue = time.since(standing.nanos()).compareTo(retryDelay()) >= 0;
         if (!hasObstacle && standing.isExplained()) {
             withdrawFailure();
-        } else if (isRetryDue && (!hasObstacle || hasHook)) {
-            unexplained = Optional.of(standing).filter(last -> isUnelectable);
+        } else if (isRetryDue && (!hasObstacle || alwaysRetries || !hasOtherPrimary.getAsBoolean())) {
+            earlierFailure = Optional.of(standing).filter(last -> isUnelectable);
             withdrawFailure();
         } else if (hasObstacle) {
             failure = Optional.of(new FailedStart(standing.reason(), standing.nanos(), true));
@@ -196,12 +212,16 @@ public final class StartReadiness implements StartChecker.CheckedProgram {
     }
 
     private void publish() {
+        // Otherwise each new attempt would end the alert.
+        Optional<String> shownFailure = failure.or(
+                        () -> earlierFailure.filter(last -> last.isExplained() && doubt.isPresent()))
+                .map(FailedStart::reason);
         Optional<String> shownDoubt = doubt.or(
-                        () -> unexplained.map(last -> "its last start has failed: " + last.reason()))
-                .filter(text -> failure.isEmpty());
+                        () -> earlierFailure.map(last -> "its last start has failed: " + last.reason()))
+                .filter(text -> shownFailure.isEmpty());
         channel.setProblems(
                 HostProblemKind.HOST_PROBLEM_KIND_START_FAILED,
-                failure().stream().toList());
+                shownFailure.stream().toList());
         channel.setProblems(
                 HostProblemKind.HOST_PROBLEM_KIND_START_DOUBTED,
                 shownDoubt.stream().toList());

@@ -259,15 +259,16 @@ public record ProcessGroupRecord(
         }
     }
 
-    /** Whether the first process of this PID namespace is this process, or exits with it. */
-    private static boolean endsNamespace() throws IOException {
+    /** Whether the first process of this PID namespace is this process, or is known to exit with it. */
+    private static boolean endsNamespace() {
         long self = ProcessHandle.current().pid();
         if (self == 1) {
             return true;
         }
         return ProcessStat.of(self).filter(entry -> entry.parent() == 1).isPresent()
                 && (Boolean.getBoolean("coordctl.first")
-                        || MINIMAL_INITS.contains(
-                                Files.readString(directory(1).resolve("comm")).strip()));
+                        || ProcessStat.of(1)
+                                .filter(init -> MINIMAL_INITS.contains(init.name()))
+                                .isPresent());
     }
 }

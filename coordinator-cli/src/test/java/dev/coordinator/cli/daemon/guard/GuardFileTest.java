@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,48 +25,93 @@ final class GuardFileTest {
     private Path state;
 
     @TempDir
-    private Path temporary;
+    private Path lib;
+
+    private Path installed;
 
     @BeforeEach
-    void requireGuard() {
+    void install() throws IOException {
         InstalledTools.require("cc");
+        Files.createFile(lib.resolve("coordctl.jar"));
+        installed = Files.write(lib.resolve("primary-guard-" + RunResources.MACHINE), RunResources.GUARD.orElseThrow());
+        setMode(installed, "rwxr-xr-x");
     }
 
     @Test
-    void aGuardThatWasRemovedOrChangedIsUnpackedAgain() throws IOException {
-        GuardFile guard = GuardFile.install(state, new StateRoots(List.of()), Time.system());
-        Path file = guard.file();
-        byte[] original = Files.readAllBytes(file);
-
-        Files.delete(file);
-        assertThat(guard.file()).hasBinaryContent(original);
-
-        Files.delete(file);
-        Files.write(file, new byte[original.length]);
-        assertThat(file.toFile().setExecutable(true)).isTrue();
-        assertThat(guard.file()).hasBinaryContent(original);
+    void theInstalledGuardNeedsNoWritableFolder() throws IOException {
+        assertThat(find(state).file()).isEqualTo(installed.toRealPath());
+        assertThat(state).isEmptyDirectory();
     }
 
     @Test
-    void theStartCheckFindsAGuardThatCanNoLongerBeUnpacked() throws IOException {
-        ProgramGuard guard = ProgramGuard.of(GuardFile.install(state, new StateRoots(List.of()), Time.system()));
+    void anUpgradeLeavesTheGuardAndTheBackstopOfARunningCoordctlAlone() throws Exception {
+        GuardFile guard = find(state);
+        Path backstop = guard.lastingFile();
+
+        replace(installed);
+
+        assertRunsPrograms(guard);
+        assertThat(backstop).hasBinaryContent(RunResources.GUARD.orElseThrow());
+    }
+
+    @Test
+    void inAFolderThatOthersCanChangeTheCheckedFileRunsWhateverTakesItsName() throws Exception {
+        Files.delete(installed);
+        GuardFile guard = find(state);
+        Path unpacked = guard.file();
+
+        setMode(state, "rwxrwxrwx");
+        assertThat(guard.file()).startsWithRaw(Path.of("/proc"));
+        replace(unpacked);
+
+        assertRunsPrograms(guard);
+        assertRunsPrograms(find(state));
+        assertThatThrownBy(guard::lastingFile).hasMessageContaining("is not private");
+    }
+
+    @Test
+    void aGuardThatOthersCanWriteIsNotUsed() throws IOException {
+        GuardFile guard = find(state);
+        setMode(installed, "rwxrwxr-x");
+
+        assertThat(guard.file()).startsWith(state);
+    }
+
+    @Test
+    void aGuardOfAnotherBuildIsNotUsed() throws IOException {
+        replace(installed);
+
+        assertThat(find(state).file()).startsWith(state);
+    }
+
+    @Test
+    void theStartCheckFindsAGuardThatRunsNowhere() throws IOException {
+        ProgramGuard guard = ProgramGuard.of(find(Path.of("/dev/null")));
         ProcessNeed need = new ProcessNeed(() -> guard);
         assertThat(need.obstacle()).isEmpty();
 
-        Files.setPosixFilePermissions(state, PosixFilePermissions.fromString("rwxrwxrwx"));
+        setMode(installed, "rw-r--r--");
 
-        assertThat(need.obstacle().orElseThrow()).contains("the guard runs in no private folder");
+        assertThat(need.obstacle().orElseThrow()).contains("the guard runs nowhere", "may not be executed");
     }
 
-    @Test
-    void noGuardRunsFromAFolderThatOtherUsersCanChange() throws IOException {
-        Files.setPosixFilePermissions(state, PosixFilePermissions.fromString("rwxrwxrwx"));
-        Path root = Files.createDirectory(state.resolve("private"));
+    private GuardFile find(Path root) throws IOException {
+        return GuardFile.find(lib.resolve("coordctl.jar"), root, new StateRoots(List.of()), Time.system());
+    }
 
-        assertThat(GuardFile.install(root, new StateRoots(List.of(temporary)), Time.system())
-                        .file())
-                .startsWith(temporary);
-        assertThatThrownBy(() -> GuardFile.install(root, new StateRoots(List.of()), Time.system()))
-                .hasMessageEndingWith("other users can change " + state.toRealPath());
+    private static void assertRunsPrograms(GuardFile guard) throws Exception {
+        ProcessSpec program = ProcessSpec.shellCommand("grep -qx primary-guard /proc/$PPID/comm", Map.of())
+                .detachedBy(Detachment.silent());
+        assertThat(TestGuards.awaitStatus(TestGuards.start(ProgramGuard.of(guard), program)))
+                .isZero();
+    }
+
+    private static void replace(Path guard) throws IOException {
+        Files.delete(guard);
+        setMode(Files.writeString(guard, "#!/bin/sh\n"), "rwxr-xr-x");
+    }
+
+    private static void setMode(Path path, String mode) throws IOException {
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
     }
 }

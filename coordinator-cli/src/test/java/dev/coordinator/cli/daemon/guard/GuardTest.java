@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Guards and their programs, as real processes. {@code LeftoversIT} has the table of commands that leave processes behind. */
@@ -340,6 +341,21 @@ final class GuardTest {
             assertIsRejected(("argument " + "x".repeat(100_000) + "\0").repeat(90));
         }
 
+        @Test
+        void aDetachedProcessThatIsStoppedIsNamedWithTheReason() throws Exception {
+            GuardedProcess process = start(WITH_WORKER + "until [ -e end ]; do sleep 0.01; done; kill -s KILL $$");
+            long worker = awaitId("child");
+            Files.createFile(directory.resolve("end"));
+
+            assertLeftoverIsWork(process, worker);
+
+            assertThat(detachedWork)
+                    .singleElement()
+                    .asString()
+                    .startsWith(worker + " (")
+                    .endsWith("a signal may have killed its parent");
+        }
+
         private void assertIsRejected(String request) throws Exception {
             Process guard = guard().start(new ProcessBuilder());
             try (GuardPipes pipes = GuardPipes.open(guard, Time.system())) {
@@ -395,6 +411,7 @@ final class GuardTest {
 
         final UptimeClock clock = new UptimeClock(Time.system());
         final List<LeftDaemon> daemons = new CopyOnWriteArrayList<>();
+        final List<String> detachedWork = new CopyOnWriteArrayList<>();
         private final List<GuardedProcess> started = new ArrayList<>();
         private final List<ProcessHandle> seen = new ArrayList<>();
         private ProgramRecords records;
@@ -531,7 +548,7 @@ final class GuardTest {
             GuardedProcess process = start("trap 'exit 4' USR1; echo $$ >ready; sleep 600 & wait");
             awaitId("ready");
 
-            process.signal("USR1");
+            process.signal("USR1", SignalScope.AUTO);
 
             awaitExit(process);
             assertThat(process.exitStatus()).isEqualTo(4);
@@ -657,6 +674,42 @@ final class GuardTest {
             await("all lines").until(() -> errors.size() == 20);
         }
 
+        /** The child ends by the first signal that reaches it. The second one, from the test, has a higher number. */
+        @ParameterizedTest
+        @CsvSource({"python, AUTO, 15", "python, GROUP, 10", "shell, AUTO, 10", "shell, FIRST, 15"})
+        void aReloadSparesTheWorkerOfAServerButReachesTheChildOfAWrapper(String parent, SignalScope scope, int fatal)
+                throws Exception {
+            InstalledTools.require("python3");
+            Files.writeString(directory.resolve("python"), """
+    exec python3 -c '
+    import signal, subprocess, sys
+    signal.signal(signal.SIGUSR1, lambda *_: open("reloaded", "w"))
+    sys.exit(128 - subprocess.call(sys.argv[1:]))' "$@"
+    """);
+            Files.writeString(
+                    directory.resolve("shell"),
+                    "trap 'touch reloaded' USR1; \"$@\" & until [ -e reloaded ]; do sleep 0.01; done; wait $!");
+            GuardedProcess process = start("exec bash ./" + parent + " " + WORKER);
+            long child = awaitId("child");
+            await("the start").until(process::hasStarted);
+
+            process.signal("USR1", scope);
+            await("the reload").until(() -> Files.exists(directory.resolve("reloaded")));
+            ProcessHandle.of(child).ifPresent(ProcessHandle::destroy);
+
+            assertThat(awaitStatus(process)).isEqualTo(128 + fatal);
+        }
+
+        @Test
+        void aProgramCanWriteToTheOutputOfItsParent() throws Exception {
+            List<String> output = new CopyOnWriteArrayList<>();
+
+            start(script("until [ /proc/$PPID/fd/0 -ef /dev/null ]; do sleep 0.01; done; echo hello >/proc/$PPID/fd/1")
+                    .detachedBy(new Detachment("input", output::add, true)));
+
+            await("the output").until(() -> output.contains("hello"));
+        }
+
         private static ProcessSpec job(String line, List<String> output, Login login) {
             Detachment streams =
                     new Detachment("", output::add, login.otherUser().isEmpty());
@@ -691,7 +744,7 @@ final class GuardTest {
                     // The streams of this process belong to the test runner.
                     spec.detachment().isPresent() ? spec : spec.detachedBy(Detachment.silent()),
                     deadlines,
-                    new GuardedProcess.Listeners(() -> {}, daemons::add),
+                    new GuardedProcess.Listeners(() -> {}, daemons::add, detachedWork::add),
                     clock,
                     Time.system());
             started.add(process);

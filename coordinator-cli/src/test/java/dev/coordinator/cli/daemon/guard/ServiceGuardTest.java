@@ -47,7 +47,7 @@ final class ServiceGuardTest {
         this.folder = folder;
         this.cgroup = Files.createDirectory(folder.resolve("web.service"));
         this.lease = Files.createDirectory(folder.resolve("gate")).resolve("lease");
-        this.guardFile = TestGuards.nativeIn(folder).nativeFile();
+        this.guardFile = TestGuards.nativeIn(folder).backstopFile();
         Files.createFile(cgroup.resolve("cgroup.kill"));
         Files.createFile(folder.resolve("stops"));
         setPopulated(true);

@@ -30,7 +30,7 @@ public final class TestGuards {
         try {
             return ProgramGuard.of(
                     chosen.isEmpty()
-                            ? GuardFile.install(folder, new StateRoots(List.of()), Time.system())
+                            ? GuardFile.find(folder.resolve("no.jar"), folder, new StateRoots(List.of()), Time.system())
                             : () -> Path.of(chosen));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

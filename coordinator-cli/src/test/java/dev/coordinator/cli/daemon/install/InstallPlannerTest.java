@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -178,7 +179,8 @@ final class InstallPlannerTest {
                 "root",
                 Optional.of(new PoolMember(pool, "h1")),
                 Optional.of(new InspectedService(service, service.inspect())),
-                Optional.empty());
+                Optional.empty(),
+                Duration.ZERO);
     }
 
     private static Installation agent() {
@@ -189,7 +191,8 @@ final class InstallPlannerTest {
                 "coordinator-agent",
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Duration.ZERO);
     }
 
     private HostPlan plan(Installation wanted) throws IOException {

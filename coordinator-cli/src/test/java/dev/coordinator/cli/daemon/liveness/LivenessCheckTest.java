@@ -34,6 +34,11 @@ class LivenessCheckTest {
     }
 
     @Test
+    void aProbeThatCannotBeMadeDoesNotCount() {
+        assertHangsAtTheLastOf("+?????--?-");
+    }
+
+    @Test
     void onlyFailuresInARowCount() {
         assertHangsAtTheLastOf("+--+--+---");
     }
@@ -65,10 +70,13 @@ class LivenessCheckTest {
         }
     }
 
-    /** @param results a + for each success, and a - for each failure */
+    /** @param results a + for each success, a - for each failure, and a ? for each probe without a verdict */
     private Registration watch(String results) {
-        Probe probe = timeout ->
-                results.charAt(attempts.getAndIncrement()) == '+' ? Optional.empty() : Optional.of("exited with 1");
+        Probe probe = timeout -> switch (results.charAt(attempts.getAndIncrement())) {
+            case '+' -> Optional.empty();
+            case '-' -> Optional.of("exited with 1");
+            default -> throw new NoVerdictException("can't be run");
+        };
         LivenessTiming timing = new LivenessTiming(Duration.ofSeconds(45), INTERVAL, Duration.ofSeconds(5), 3);
         return new LivenessCheck("the command", epoch -> probe, timing, line -> {}, time)
                 .watch(new Epoch(7), hang::complete);

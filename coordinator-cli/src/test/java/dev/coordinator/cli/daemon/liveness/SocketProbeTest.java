@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.HostAndPort;
+import com.google.common.net.InetAddresses;
 import dev.coordinator.testing.ManualTime;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
@@ -62,6 +64,20 @@ class SocketProbeTest {
 
         assertThat(request).succeedsWithin(PATIENCE).isEqualTo(Optional.of("took longer than 5s"));
         assertThat(tcp.failure(TIMEOUT)).isEmpty();
+    }
+
+    @Test
+    void eachAddressOfANameIsTried() throws Exception {
+        List<InetAddress> hosts = List.of(InetAddresses.forString("127.0.0.2"), server.getInetAddress());
+
+        try (Socket socket = SocketProbe.connect(hosts, server.getLocalPort(), TIMEOUT, new CompletableFuture<>())) {
+            assertThat(socket.getInetAddress()).isEqualTo(server.getInetAddress());
+        }
+    }
+
+    @Test
+    void aLargePageIsReadToItsEnd() throws Exception {
+        assertThat(resultOf("HTTP/1.1 200 OK\r\n\r\n" + "x".repeat(16 << 20))).isEmpty();
     }
 
     @Test

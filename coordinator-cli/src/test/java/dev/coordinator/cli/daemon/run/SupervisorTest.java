@@ -282,7 +282,7 @@ class SupervisorTest {
                 budget,
                 () -> TestGuards.bestIn(directory),
                 lock(),
-                false);
+                RunSurroundings.PLAIN);
         return new Supervisor(runConfig, term::add, term::add, source);
     }
 

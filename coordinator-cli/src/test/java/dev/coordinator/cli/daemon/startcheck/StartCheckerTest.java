@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -68,24 +69,28 @@ final class StartCheckerTest {
 
         fileServer.complete(null);
 
-        await("the end of the doubt")
-                .until(() -> checker.checkNow(List.of(dead)).get().isEmpty());
+        await("the end of the doubt").until(() -> {
+            nextRound(pauseFor(2), 2);
+            return onServer.obstacle.isEmpty();
+        });
     }
 
     @Test
-    void checksThatHangOccupyFewThreads() {
-        watch();
-        time.awaitTimer(pauseFor(0));
-        for (int i = 0; i < NeedInspector.MAX_HANGING; i++) {
-            CompletableFuture<Optional<String>> answer = checker.checkNow(List.of(new Need(false, true)));
-            time.awaitTimer(NeedInspector.TIMEOUT);
-            time.advance(NeedInspector.TIMEOUT);
-            assertThat(answer.join()).isPresent();
-        }
-        Need another = new Need(false, true);
+    void checksThatHangOccupyFewThreads() throws Exception {
+        try (NeedInspector inspector = new NeedInspector(time)) {
+            for (int i = 0; i < NeedInspector.MAX_HANGING; i++) {
+                FutureTask<Optional<String>> answer =
+                        new FutureTask<>(() -> inspector.obstacleOf(new Need(false, true)));
+                new Thread(answer).start();
+                time.awaitTimer(NeedInspector.TIMEOUT);
+                time.advance(NeedInspector.TIMEOUT);
+                assertThat(answer.get()).isPresent();
+            }
+            Need another = new Need(false, true);
 
-        assertThat(checker.checkNow(List.of(another)).join()).isPresent();
-        assertThat(another.checks).hasValue(0);
+            assertThat(inspector.obstacleOf(another)).isPresent();
+            assertThat(another.checks).hasValue(0);
+        }
     }
 
     private void nextRound(Duration after, int needs) {

@@ -20,6 +20,7 @@ final class StartReadinessTest {
 
     private final ManualTime time = new ManualTime();
     private JobReport report = JobReport.getDefaultInstance();
+    private boolean hasOtherPrimary = true;
     private Optional<String> veto = Optional.empty();
     private StartReadiness readiness = readiness(false);
 
@@ -84,7 +85,7 @@ final class StartReadinessTest {
             assertThat(veto).isEmpty();
             assertThat(problems()).containsExactly("DOUBTED its last start has failed: no memory");
         }
-        checkAfter(StartReadiness.UNEXPLAINED_DURATION, NOTHING);
+        checkAfter(StartReadiness.REPORT_DURATION, NOTHING);
         assertThat(problems()).isEmpty();
     }
 
@@ -112,6 +113,22 @@ final class StartReadinessTest {
         assertThat(veto).isEmpty();
     }
 
+    @Test
+    void theLastHostTriesAgainWhateverTheCheckSaysAndItsFailureStaysVisible() {
+        hasOtherPrimary = false;
+        checkAfter(MOMENT, MISSING);
+        readiness.failed("no memory");
+        readiness.endTerm();
+
+        checkAfter(StartReadiness.FIRST_RETRY_DELAY, MISSING);
+        readiness.beginTerm();
+
+        assertThat(veto).isEmpty();
+        assertThat(problems()).containsExactly("FAILED no memory");
+        checkAfter(MOMENT, NOTHING);
+        assertThat(problems()).isEmpty();
+    }
+
     private StartReadiness readiness(boolean hasHook) {
         StartReadiness created = new StartReadiness(
                 new StartChecker(time),
@@ -120,7 +137,7 @@ final class StartReadinessTest {
                 hasHook,
                 text -> {},
                 time);
-        created.reportTo(new JobChannel(latest -> report = latest), reason -> veto = reason);
+        created.reportTo(new JobChannel(latest -> report = latest), reason -> veto = reason, () -> hasOtherPrimary);
         return created;
     }
 

@@ -1,0 +1,15 @@
+package dev.coordinator.cli.daemon.run;
+
+import dev.coordinator.cli.daemon.guard.SignalScope;
+import java.util.Optional;
+
+/**
+ * What started {@code coordctl run}, and what its signals mean.
+ *
+ * @param stopsOnHangup whether HUP ends the incarnation, as on a terminal; otherwise it is passed to the program
+ * @param unit present if it runs in a unit of {@code deploy/systemd}
+ */
+record RunSurroundings(boolean stopsOnHangup, SignalScope signalScope, Optional<UnitRestarts> unit) {
+
+    static final RunSurroundings PLAIN = new RunSurroundings(false, SignalScope.AUTO, Optional.empty());
+}

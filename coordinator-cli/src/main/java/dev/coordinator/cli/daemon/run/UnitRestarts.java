@@ -1,0 +1,68 @@
+package dev.coordinator.cli.daemon.run;
+
+import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.daemon.linux.RunRejectedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * The restarts of a unit of {@code deploy/systemd}, which starts a new coordctl after any exit but 13. A file in its state
+ * directory counts the crashes of the program, so that a crash loop slows down and is reported.
+ */
+final class UnitRestarts {
+
+    /** A program that fails within this time has crashed at its start. */
+    private static final Duration START_TIME = Duration.ofSeconds(5);
+
+    private static final int MAX_CRASHES_IN_A_ROW = 3;
+
+    private final Path file;
+    private final int earlierCrashes;
+
+    private UnitRestarts(Path file, int earlierCrashes) {
+        this.file = file;
+        this.earlierCrashes = earlierCrashes;
+    }
+
+    /** @throws RunRejectedException if this start is to be a pause. The next one tries the program again */
+    static UnitRestarts begin(Path stateRoot) {
+        Path file = stateRoot.resolve("crashes");
+        int crashes = take(file);
+        if (crashes >= MAX_CRASHES_IN_A_ROW) {
+            write(file, MAX_CRASHES_IN_A_ROW - 1);
+            throw new RunRejectedException(
+                    ExitStatus.FAILED,
+                    "The program keeps failing right after its start. The journal of its unit has its output.");
+        }
+        return new UnitRestarts(file, crashes);
+    }
+
+    /** Returns the exit status for coordctl. No status of the program may prevent the restart. */
+    int noteExit(int status, Duration ranFor) {
+        if (status != 0 && ranFor.compareTo(START_TIME) < 0) {
+            write(file, earlierCrashes + 1);
+        }
+        return status == ExitStatus.SUPERSEDED.code() ? ExitStatus.FAILED.code() : status;
+    }
+
+    /** A count that can't be removed would pause every start, so it is ignored. */
+    private static int take(Path file) {
+        try {
+            String count = Files.readString(file);
+            Files.delete(file);
+            return Integer.parseInt(count);
+        } catch (IOException | NumberFormatException none) {
+            return 0;
+        }
+    }
+
+    private static void write(Path file, int crashes) {
+        try {
+            Files.writeString(file, Integer.toString(crashes));
+        } catch (IOException e) {
+            // The unit then restarts without a pause.
+        }
+    }
+}
