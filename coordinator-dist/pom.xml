@@ -237,7 +237,7 @@
                 <data>
                   <type>directory</type>
                   <src>${project.build.directory}/package</src>
-                  <excludes>usr/share/coordinator/bin/*,usr/share/coordinator/lib/primary-guard-*</excludes>
+                  <excludes>usr/share/coordinator/bin/*,usr/share/coordinator/lib/guard-*/*</excludes>
                   <mapper>
                     <type>perm</type>
                     <filemode>644</filemode>
@@ -247,7 +247,7 @@
                 <data>
                   <type>directory</type>
                   <src>${project.build.directory}/package</src>
-                  <includes>usr/share/coordinator/bin/*,usr/share/coordinator/lib/primary-guard-*</includes>
+                  <includes>usr/share/coordinator/bin/*,usr/share/coordinator/lib/guard-*/*</includes>
                   <mapper>
                     <type>perm</type>
                     <filemode>755</filemode>
@@ -286,7 +286,7 @@
                 <data>
                   <type>directory</type>
                   <src>${project.build.directory}/package-host</src>
-                  <excludes>usr/share/coordinator/bin/*,usr/share/coordinator/lib/primary-guard-*</excludes>
+                  <excludes>usr/share/coordinator/bin/*,usr/share/coordinator/lib/guard-*/*</excludes>
                   <mapper>
                     <type>perm</type>
                     <filemode>644</filemode>
@@ -296,7 +296,7 @@
                 <data>
                   <type>directory</type>
                   <src>${project.build.directory}/package-host</src>
-                  <includes>usr/share/coordinator/bin/*,usr/share/coordinator/lib/primary-guard-*</includes>
+                  <includes>usr/share/coordinator/bin/*,usr/share/coordinator/lib/guard-*/*</includes>
                   <mapper>
                     <type>perm</type>
                     <filemode>755</filemode>
@@ -364,7 +364,7 @@
                     </rule>
                     <rule>
                       <when>
-                        <prefix>/usr/share/coordinator/lib/primary-guard-</prefix>
+                        <prefix>/usr/share/coordinator/lib/guard-</prefix>
                       </when>
                       <mode>0755</mode>
                     </rule>

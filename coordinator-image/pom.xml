@@ -169,7 +169,7 @@
                 <mode>755</mode>
               </permission>
               <permission>
-                <file>/opt/coordinator/lib/primary-guard-*</file>
+                <file>/opt/coordinator/lib/guard-*/*</file>
                 <mode>755</mode>
               </permission>
               <permission>

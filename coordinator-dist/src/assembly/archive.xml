@@ -88,7 +88,7 @@
       <directory>../coordinator-cli/target</directory>
       <outputDirectory>lib</outputDirectory>
       <includes>
-        <include>primary-guard-*</include>
+        <include>guard-*/**</include>
       </includes>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>

@@ -85,13 +85,13 @@ final class DebianPackageIT {
         assertThat(root.resolve("DEBIAN/conffiles")).hasContent("/" + NEEDRESTART);
         assertThat(root.resolve("usr/share/coordinator/host-units")).isNotEmptyFile();
         assertThat(root.resolve("usr/share/coordinator/lib").toFile().list())
-                .filteredOn(name -> !name.startsWith("primary-guard-"))
+                .filteredOn(name -> !name.startsWith("guard-"))
                 .containsExactly("coordctl.jar");
         assertThat(root.resolve("usr/share/coordinator/lib")
                         .toFile()
-                        .listFiles((folder, name) -> name.startsWith("primary-guard-")))
+                        .listFiles((folder, name) -> name.startsWith("guard-")))
                 .isNotEmpty()
-                .allMatch(File::canExecute);
+                .allMatch(folder -> new File(folder, "primary-guard").canExecute());
         assertThat(root.resolve("usr/bin").toFile().list()).containsExactly("coordctl");
         assertThat(product.run(root.resolve("usr/bin/coordctl").toString(), "--version")
                         .status())

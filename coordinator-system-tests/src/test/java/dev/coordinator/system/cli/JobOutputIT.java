@@ -52,10 +52,9 @@ final class JobOutputIT {
 
             ClusterFixture.signal(signal, cron.pid());
             cron.waitFor();
-        } finally {
             Files.createFile(home.resolve("go"));
-        }
 
-        await("its output").until(() -> Files.exists(home.resolve("printed")));
+            await("its output").until(() -> Files.exists(home.resolve("printed")));
+        }
     }
 }

@@ -21,7 +21,11 @@ public final class DaemonReport {
 
     private static final int MAX_NAMED = 4;
 
-    /** @param id 0 if {@code /proc} hides the process */
+    /**
+     * A daemon that the guard has let go.
+     *
+     * @param id 0 if {@code /proc} hides the process
+     */
     public record LeftDaemon(long id, long started, String name) {
 
         /** Parses the guard's report. */
@@ -75,7 +79,11 @@ public final class DaemonReport {
         remember(daemon);
     }
 
-    /** @param processAndReason as the guard reports them */
+    /**
+     * Logs a detached process that is stopped as work.
+     *
+     * @param processAndReason as the guard reports them
+     */
     public void addStopped(String processAndReason) {
         alerts.accept("Stopping the detached process " + SanitizedText.of(processAndReason)
                 + ". If it is a daemon that should stay, declare --daemons=keep, or in a crontab '# daemons: keep'.");

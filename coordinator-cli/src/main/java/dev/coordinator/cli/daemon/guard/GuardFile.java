@@ -46,7 +46,7 @@ final class GuardFile implements ProgramGuard.NativeGuard {
         this.content = content;
         // The owner of the jar could replace coordctl itself.
         this.installed = () -> OpenGuard.open(
-                jar.resolveSibling(ProgramGuard.NAME + "-" + RunResources.MACHINE),
+                jar.resolveSibling("guard-" + RunResources.MACHINE).resolve(ProgramGuard.NAME),
                 (int) Files.getAttribute(jar, "unix:uid"),
                 content);
         this.unpacked = roots.stream()

@@ -410,7 +410,11 @@ public final class GuardedProcess {
         return state.startFailure();
     }
 
-    /** @throws IOException if the guard has ended before the program could start, and was not asked to */
+    /**
+     * Checks that the guard itself has worked.
+     *
+     * @throws IOException if the guard has ended before the program could start, and was not asked to
+     */
     public synchronized void requireWorkingGuard() throws IOException {
         if (guardFailure.isPresent() && !hasStarted()) {
             throw new IOException(guardFailure.get());

@@ -54,7 +54,11 @@ public final class GuardedService {
         this.backstopRequest = runtime.resolve("request");
     }
 
-    /** @throws RunRejectedException if the service can't be made safe, or lacks its gate */
+    /**
+     * Inspects the service, for the unit in which coordctl runs.
+     *
+     * @throws RunRejectedException if the service can't be made safe, or lacks its gate
+     */
     public static GuardedService of(ManagedService service, HostCommands commands, CommandContext context) {
         String runtime = context.environmentVariable("RUNTIME_DIRECTORY");
         String socket = context.environmentVariable("NOTIFY_SOCKET");
@@ -94,7 +98,11 @@ public final class GuardedService {
         return plan;
     }
 
-    /** @throws IOException if the service isn't safe any more, or lacks its gate */
+    /**
+     * Inspects the service again.
+     *
+     * @throws IOException if the service isn't safe any more, or lacks its gate
+     */
     public void inspect() throws IOException {
         plan = service.inspect();
         service.requireGate();

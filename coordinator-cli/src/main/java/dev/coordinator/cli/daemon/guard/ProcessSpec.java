@@ -80,7 +80,11 @@ public record ProcessSpec(
                 Optional.empty());
     }
 
-    /** @param environment the variables for its gate */
+    /**
+     * A service or container.
+     *
+     * @param environment the variables for its gate
+     */
     public static ProcessSpec of(GuardedService service, Map<String, String> environment) {
         return new ProcessSpec(
                 List.of(),

@@ -28,7 +28,11 @@ public final class UptimeClock {
         this.time = time;
     }
 
-    /** @throws java.io.UncheckedIOException if the uptime can't be read */
+    /**
+     * Reads the clock.
+     *
+     * @throws java.io.UncheckedIOException if the uptime can't be read
+     */
     public synchronized long hundredths() {
         // Monotonic time is read before the uptime here, and after it below: so a pause between the two readings
         // does not look like a step back.

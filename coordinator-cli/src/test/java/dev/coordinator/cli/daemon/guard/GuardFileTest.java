@@ -33,7 +33,9 @@ final class GuardFileTest {
     void install() throws IOException {
         InstalledTools.require("cc");
         Files.createFile(lib.resolve("coordctl.jar"));
-        installed = Files.write(lib.resolve("primary-guard-" + RunResources.MACHINE), RunResources.GUARD.orElseThrow());
+        Path folder = Files.createDirectory(lib.resolve("guard-" + RunResources.MACHINE));
+        setMode(folder, "rwxr-xr-x");
+        installed = Files.write(folder.resolve("primary-guard"), RunResources.GUARD.orElseThrow());
         setMode(installed, "rwxr-xr-x");
     }
 

@@ -25,7 +25,11 @@ public final class CallerNames {
         return account;
     }
 
-    /** @param listed the principals of the access rules, which need not have called this node */
+    /**
+     * Returns the name of the caller with this account.
+     *
+     * @param listed the principals of the access rules, which need not have called this node
+     */
     public Optional<String> nameOf(int account, Collection<String> listed) {
         return Optional.ofNullable(byAccount.get(account))
                 .or(() -> listed.stream()
