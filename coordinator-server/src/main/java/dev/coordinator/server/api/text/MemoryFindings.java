@@ -29,7 +29,7 @@ public final class MemoryFindings {
     private static final int SMALLER_HEAP_PERCENT = 80;
 
     private static final String REFUSAL =
-            "; a caller that holds nine tenths of what the others leave gets no new pools or additional instances";
+            "; from about 90 % on, the cluster refuses new pools and additional instances";
     private static final String RAISE_HEAP = "raise -Xmx in COORDINATOR_JAVA_OPTS";
     private static final String GUIDE = "; see docs/operate/sizing.md";
 
