@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * Membership that runs a {@link MembershipStateMachine} on the event loop: passes it the time and the responses, and performs the
  * actions that it requests.
  */
-final class DefaultMembership implements Membership, ResponseHandler, JobChannel.Provider, ElectionVeto {
+final class DefaultMembership implements Membership, ResponseHandler, JobChannel.Provider, ElectionVeto.VetoProvider {
 
     /** Timers stop while the machine is suspended and the lease doesn't, so a holder reads the clock often. */
     private static final Duration MAX_HOLDER_SLEEP = Duration.ofSeconds(1);
@@ -78,7 +79,7 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
             new JobChannel(report -> updateReportedState(state -> state.withJobs(report)));
 
     private Optional<String> declaredUnelectable = Optional.empty();
-    private Optional<String> veto = Optional.empty();
+    private final Map<Object, String> vetoes = new LinkedHashMap<>();
 
     private volatile MembershipSnapshot snapshot = MembershipSnapshot.INITIAL;
     private volatile ReportedState reportedState;
@@ -497,13 +498,19 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
     }
 
     @Override
-    public synchronized void setVeto(Optional<String> reason) {
-        veto = reason;
+    public ElectionVeto newVeto() {
+        Object key = new Object();
+        return reason -> setVeto(key, reason);
+    }
+
+    private synchronized void setVeto(Object key, Optional<String> reason) {
+        reason.ifPresentOrElse(text -> vetoes.put(key, text), () -> vetoes.remove(key));
         reportElectability();
     }
 
     private void reportElectability() {
-        updateReportedState(state -> state.withUnelectableReason(declaredUnelectable.or(() -> veto)));
+        updateReportedState(state -> state.withUnelectableReason(
+                declaredUnelectable.or(() -> vetoes.values().stream().findFirst())));
     }
 
     @Override

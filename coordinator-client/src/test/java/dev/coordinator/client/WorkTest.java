@@ -69,17 +69,19 @@ final class WorkTest {
     }
 
     @Test
-    void vetoAndApplicationDoNotOverrideEachOther() {
+    void vetoesAndApplicationDoNotOverrideEachOther() {
         client.advanceUntil(billing::isPrimary);
-        ElectionVeto.of(billing).setVeto(Optional.of("no program"));
+        ElectionVeto veto = ElectionVeto.of(billing);
+        veto.setVeto(Optional.of("no program"));
+        ElectionVeto.of(billing).setVeto(Optional.empty());
         billing.electable();
         client.advanceUntil(() -> billing.status().role() == MemberRole.UNELECTABLE);
 
-        ElectionVeto.of(billing).setVeto(Optional.empty());
+        veto.setVeto(Optional.empty());
         client.advanceUntil(billing::isPrimary);
 
         billing.unelectable("the disk is full");
-        ElectionVeto.of(billing).setVeto(Optional.empty());
+        veto.setVeto(Optional.empty());
         client.advanceUntil(() -> billing.status().role() == MemberRole.UNELECTABLE);
     }
 

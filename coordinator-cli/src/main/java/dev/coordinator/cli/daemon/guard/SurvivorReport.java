@@ -21,11 +21,13 @@ import java.util.function.Consumer;
 public final class SurvivorReport {
 
     private final Membership membership;
+    private final ElectionVeto veto;
     private final Consumer<String> alerts;
     private final Map<GuardedProcess, String> reported = new LinkedHashMap<>();
 
     public SurvivorReport(Membership membership, Consumer<String> alerts) {
         this.membership = membership;
+        this.veto = ElectionVeto.of(membership);
         this.alerts = alerts;
     }
 
@@ -58,7 +60,7 @@ public final class SurvivorReport {
     private void addService(GuardedProcess program, String text) {
         reported.put(program, text);
         publish();
-        ElectionVeto.of(membership).setVeto(Optional.of(text));
+        veto.setVeto(Optional.of(text));
         alerts.accept("The lease is left to expire, because " + text + ".");
     }
 
@@ -66,7 +68,7 @@ public final class SurvivorReport {
     public void remove(GuardedProcess program) {
         if (reported.remove(program) != null) {
             publish();
-            program.service().ifPresent(service -> ElectionVeto.of(membership).setVeto(Optional.empty()));
+            program.service().ifPresent(service -> veto.setVeto(Optional.empty()));
             alerts.accept("The processes that could not be stopped have ended.");
         }
     }

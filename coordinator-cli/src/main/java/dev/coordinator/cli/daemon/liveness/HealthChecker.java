@@ -54,8 +54,8 @@ public final class HealthChecker {
         boolean reported = false;
         while (!check()) {
             if (!reported) {
-                reporter.accept(
-                        "The health command " + latestResult + "; the instance joins the pool when it succeeds.");
+                reporter.accept("The health command " + latestResult + "; the instance joins the pool when it succeeds."
+                        + " To check a program that runs only on the primary, use --liveness-command.");
                 reported = true;
             }
             if (ends.test(interval)) {
