@@ -123,7 +123,8 @@ public record ReportedJobs(List<ReportedJob> jobs, List<JobEvent> events, List<R
         START_FAILED(RulesVersion.V6),
         START_DOUBTED(RulesVersion.V6),
         DAEMON_STAYS(RulesVersion.V6),
-        GUARD_STAND_IN(RulesVersion.V6);
+        GUARD_STAND_IN(RulesVersion.V6),
+        RAN_ON_STANDBY(RulesVersion.V7);
 
         private final RulesVersion since;
 

@@ -401,6 +401,11 @@ public final class PoolFindings {
                         text,
                         "correct the line, and test the file: coordctl cron --check FILE"));
         checkStarts();
+        hostProblems(ProblemKind.RAN_ON_STANDBY)
+                .ifPresent(text -> warn(
+                        PoolCheck.RAN_ON_STANDBY,
+                        "work has run without the lease " + text,
+                        "check its data, and find what has started it; this finding ends after an hour"));
         hostProblems(ProblemKind.DAEMON_STAYS)
                 .ifPresent(text -> warn(
                         PoolCheck.DAEMON_STAYS,
@@ -535,6 +540,7 @@ public final class PoolFindings {
         DUAL_CLAIM(2, "dual-claim", "dual claim"),
         DUPLICATE_ID(3, "duplicate-id", "duplicate id"),
         PROCESS_SURVIVES(3, "process-survives", "process survives"),
+        RAN_ON_STANDBY(3, "ran-on-standby", "ran on a standby"),
         GRANTS_NOTHING(4, "primary", "no grants"),
         PRIMARY_AWAITED(5, "primary", "waiting for primary"),
         BOOTSTRAPPING(6, "primary", "bootstrapping"),

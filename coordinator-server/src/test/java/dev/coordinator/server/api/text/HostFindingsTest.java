@@ -183,4 +183,13 @@ final class HostFindingsTest {
     private PoolServiceGrpc.PoolServiceBlockingStub pools() {
         return PoolServiceGrpc.newBlockingStub(guarded.showing("admin"));
     }
+
+    @Test
+    void workOnAStandbyIsAWarning() {
+        guarded.node.log.finalizeUpgrade();
+
+        report("a", HostProblemKind.HOST_PROBLEM_KIND_RAN_ON_STANDBY);
+
+        assertThat(finding("ran-on-standby").getText()).isEqualTo("work has run without the lease on a: reason of a");
+    }
 }
