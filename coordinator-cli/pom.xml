@@ -105,6 +105,10 @@
         <directory>${maven.multiModuleProjectDirectory}/deploy/licences</directory>
         <targetPath>META-INF/licences</targetPath>
       </resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}/deploy/network</directory>
+        <targetPath>dev/coordinator/cli/guard</targetPath>
+      </resource>
       <!-- For `coordctl install` on a host without the package. -->
       <resource>
         <directory>${maven.multiModuleProjectDirectory}/deploy/systemd</directory>

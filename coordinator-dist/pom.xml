@@ -389,6 +389,7 @@
                       <name>(java-headless >= 1:17 or java-17-headless or java-21-headless or java-25-headless)</name>
                     </require>
                     <require>diffutils</require>
+                    <require>iproute</require>
                     <require>shadow-utils</require>
                     <require>util-linux</require>
                   </requires>
@@ -481,6 +482,7 @@
                     <require>
                       <name>(java-headless >= 1:17 or java-17-headless or java-21-headless or java-25-headless)</name>
                     </require>
+                    <require>iproute</require>
                     <require>shadow-utils</require>
                     <require>util-linux</require>
                   </requires>

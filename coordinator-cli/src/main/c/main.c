@@ -8,6 +8,7 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include "announcement.h"
 #include "channel.h"
 #include "program.h"
 #include "request.h"
@@ -76,10 +77,13 @@ static int run_backstop(const char *request_file) {
     return stop_unguarded_service(&request) ? STATUS_DONE : STATUS_FAILED;
 }
 
-/* With other arguments than `--backstop FILE`, it only checks that it can work on this host. */
+/* With other arguments than `--backstop FILE` or `--announce ADDRESS DEVICE`, it only checks that it can work on this host. */
 int main(int count, char **arguments) {
     if (count > 0) {
         take_own_name(arguments[0]);
+    }
+    if (count == 4 && strcmp(arguments[1], "--announce") == 0) {
+        return announce_address(arguments[2], arguments[3]) ? STATUS_DONE : fail("announce the address");
     }
     shield_from_signals();
     if (!supervision_prepare()) {

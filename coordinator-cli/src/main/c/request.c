@@ -131,13 +131,16 @@ static bool apply_to_service(struct service_request *service, const struct comma
         return set_folder(&service->gate, value);
     }
     if (command_is(command, "cgroup")) {
-        return cgroup_is_of_one_service(value) && set_folder(&service->cgroup, value);
+        return cgroup_is_of_one_service(value) && strlen(value) <= MAX_FOLDER_BYTES && append(&service->cgroups, value);
     }
     if (command_is(command, "first-stop")) {
         return append(&service->first_stop, value);
     }
     if (command_is(command, "unit-stop")) {
         return append(&service->unit_stop, value);
+    }
+    if (command_is(command, "last-stop")) {
+        return append(&service->last_stop, value);
     }
     if (command_is(command, "notify-socket")) {
         return set_once(&service->notify_socket, value);
@@ -150,7 +153,7 @@ static bool is_complete(const struct request *request) {
     if (service->gate == NULL) {
         return request->arguments.count > 0;
     }
-    return request->arguments.count == 0 && service->cgroup != NULL && service->unit_stop.count > 0;
+    return request->arguments.count == 0 && service->cgroups.count > 0 && service->unit_stop.count > 0;
 }
 
 static bool apply(struct request *request, const struct command *command) {

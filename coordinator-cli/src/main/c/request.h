@@ -25,12 +25,13 @@ struct deadlines {
     ticks kill_at;
 };
 
-/* A systemd service or a container, in place of a program. */
+/* A group of systemd services, containers and addresses, in place of a program. */
 struct service_request {
     char *gate;
-    char *cgroup;
+    struct texts cgroups;
     struct texts first_stop;
     struct texts unit_stop;
+    struct texts last_stop;
     char *notify_socket;
     int64_t main_process;
 };

@@ -33,11 +33,16 @@ struct stop {
     const struct service_request *service;
     pid_t first_command;
     pid_t unit_command;
+    pid_t last_command;
     ticks next_attempt;
+    ticks next_last_attempt;
     ticks last_populated;
     /* systemd has completed a stop that began behind the shut gate. So it starts nothing of the unit any more. */
     bool unit_has_stopped;
     bool has_killed;
+    /* The last command has begun when nothing was left that could undo its effect. */
+    bool last_command_is_final;
+    bool last_command_has_succeeded;
 };
 
 /* Returns the process, or 0. The guard never waits for it, because the daemon behind it may hang. */
@@ -68,6 +73,11 @@ static void reap_commands(struct stop *stop) {
             stop->unit_command = 0;
             stop->unit_has_stopped =
                 WIFEXITED(status) && (WEXITSTATUS(status) == 0 || WEXITSTATUS(status) == STATUS_UNIT_NOT_LOADED);
+            stop->next_last_attempt = 0;
+        }
+        if (child == stop->last_command) {
+            stop->last_command = 0;
+            stop->last_command_has_succeeded = stop->last_command_is_final && status == 0;
         }
     }
 }
@@ -81,19 +91,42 @@ static struct stop begin_stop(const struct service_request *service) {
     };
 }
 
-/* Takes the steps that are due. Returns whether the end is proven: the gate is shut, then systemd has stopped the unit,
- * and then the cgroup is empty. */
+static bool all_are_empty(const struct texts *cgroups) {
+    for (size_t i = 0; i < cgroups->count; i++) {
+        if (!cgroup_is_empty(cgroups->items[i])) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Removes what outlives the processes, such as an address. Call it while there is none. Returns whether that is done. */
+static bool continue_last_command(struct stop *stop, ticks now) {
+    bool is_done = stop->service->last_stop.count == 0 || stop->last_command_has_succeeded;
+    if (!is_done && stop->last_command == 0 && now >= stop->next_last_attempt) {
+        stop->last_command = start_command(&stop->service->last_stop);
+        stop->last_command_is_final = stop->unit_has_stopped;
+        stop->next_last_attempt = now + RETRY_PAUSE;
+    }
+    return is_done;
+}
+
+/* Takes the steps that are due. Returns whether the end is proven: the gate is shut, then systemd has stopped the units,
+ * then the cgroups are empty, and then the last command has succeeded. */
 static bool continue_stop(struct stop *stop, ticks kill_at) {
     const struct service_request *service = stop->service;
     reap_commands(stop);
     ticks now = clock_now();
-    bool is_empty = cgroup_is_empty(service->cgroup);
+    bool is_empty = all_are_empty(&service->cgroups);
     if (!is_empty) {
         stop->last_populated = now;
     }
     /* What a unit leaves behind, as with KillMode=process, receives no further request to stop. */
-    if (!is_empty && (now >= kill_at || stop->unit_has_stopped)) {
-        cgroup_kill(service->cgroup);
+    bool grace_has_ended = now >= kill_at || stop->unit_has_stopped;
+    if (!is_empty && grace_has_ended) {
+        for (size_t i = 0; i < service->cgroups.count; i++) {
+            cgroup_kill(service->cgroups.items[i]);
+        }
         stop->has_killed = true;
     }
     /* For a container, the first command asks its engine, which alone knows its stop signal. */
@@ -103,7 +136,7 @@ static bool continue_stop(struct stop *stop, ticks kill_at) {
         stop->unit_command = start_command(&service->unit_stop);
         stop->next_attempt = now + RETRY_PAUSE;
     }
-    return stop->unit_has_stopped && is_empty;
+    return is_empty && grace_has_ended && continue_last_command(stop, now) && stop->unit_has_stopped;
 }
 
 /* A command that ended late would stop the service of the next lease. */
@@ -113,6 +146,9 @@ static void end_commands(const struct stop *stop) {
     }
     if (stop->unit_command != 0) {
         kill(stop->unit_command, SIGKILL);
+    }
+    if (stop->last_command != 0) {
+        kill(stop->last_command, SIGKILL);
     }
 }
 

@@ -37,6 +37,7 @@ import dev.coordinator.cli.completion.CompleteCommand;
 import dev.coordinator.cli.completion.CompletionCommand;
 import dev.coordinator.cli.daemon.agent.AgentCommand;
 import dev.coordinator.cli.daemon.cron.CronCommand;
+import dev.coordinator.cli.daemon.install.ForceStartCommand;
 import dev.coordinator.cli.daemon.install.HostInstallCommand;
 import dev.coordinator.cli.daemon.install.HostUninstallCommand;
 import dev.coordinator.cli.daemon.run.RunCommand;
@@ -165,6 +166,7 @@ final class CommandRegistry {
         factories.put("join", JoinPoolCommand::new);
         factories.put("install", HostInstallCommand::new);
         factories.put("uninstall", HostUninstallCommand::new);
+        factories.put("force-start", ForceStartCommand::new);
         factories.put("run", () -> new CommandLine(new RunCommand()).setStopAtPositional(true));
         factories.put("cron", CronCommand::new);
         factories.put("agent", AgentCommand::new);

@@ -28,7 +28,7 @@ enum CommandTopic {
             "checkpoint",
             "apply",
             "export"),
-    HOST("Run work on one host at a time", "install", "uninstall", "run", "cron", "agent"),
+    HOST("Run work on one host at a time", "install", "uninstall", "force-start", "run", "cron", "agent"),
     CLUSTER("Set up and maintain the cluster", "setup", "cluster", "backup", "debug"),
     TOOL("About coordctl", "help", "version", "completion"),
     TRIAL("Trials and scripts", "join", "check-in", "leave", "bench"),

@@ -110,7 +110,13 @@ final class PrimaryMove {
                 return context.time().nanoTime() - endNanos < 0 ? ExitStatus.OK : ExitStatus.FAILED;
             }
             context.printUnlessJson(progress.summary(pool));
-            return progress.hasMovedToTarget() ? ExitStatus.OK : ExitStatus.FAILED;
+            if (!progress.hasMovedToTarget()) {
+                return ExitStatus.FAILED;
+            }
+            return before.getPrimary().containsLabels(ServiceLabels.STARTED_EPOCH)
+                    ? new ServiceStartWait(context, cluster, pool)
+                            .await(progress.primary(), progress.epoch(), cancellation)
+                    : ExitStatus.OK;
         } catch (ClusterUnavailableException unavailable) {
             printContinuationHint(progress);
             throw unavailable;
@@ -235,10 +241,19 @@ final class PrimaryMove {
 
         /** False if the requested instance was lost before it could take over, and the next one became primary. */
         boolean hasMovedToTarget() {
-            String primary = heldPool.map(pool -> pool.getPrimary().getInstanceId())
+            return hasMoved() && (target.isEmpty() || primary().equals(target));
+        }
+
+        String primary() {
+            return heldPool.map(pool -> pool.getPrimary().getInstanceId())
                     .or(() -> last.map(Change::getTo))
                     .orElse("");
-            return hasMoved() && (target.isEmpty() || primary.equals(target));
+        }
+
+        long epoch() {
+            return heldPool.map(pool -> pool.getPrimary().getEpoch())
+                    .or(() -> last.map(Change::getEpoch))
+                    .orElse(0L);
         }
 
         private boolean hasMoved() {

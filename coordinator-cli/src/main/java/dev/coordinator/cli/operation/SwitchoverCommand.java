@@ -52,7 +52,8 @@ import picocli.CommandLine.Option;
             "  coordctl switchover orders --cancel",
             "",
             "Exit status: 0 if the lease has moved; 1 if the primary stays, if an instance other than --to takes over,"
-                    + " or if no instance takes over in time. With --dry-run: 0 if the cluster would accept the"
+                    + " if no instance takes over in time, or if an installed service fails to start there."
+                    + " With --dry-run: 0 if the cluster would accept the"
                     + " request, otherwise the status of the rejection.",
         })
 public final class SwitchoverCommand extends PoolOperation {

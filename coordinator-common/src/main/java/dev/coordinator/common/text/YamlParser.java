@@ -27,7 +27,7 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /**
- * Parses YAML into a tree with the location of each value. The only class that uses the YAML library.
+ * Parses YAML into a tree with the location of each value.
  *
  * <p>Scalars stay text. The format of a key interprets them, so {@code 1e3} or {@code 0o17} have no surprising type.
  * Anchors and aliases are rejected: files of this size need none, and without them there are no loops. A comma at the

@@ -45,20 +45,23 @@ public final class GuardRequest {
      *
      * @param firstStop the command that stops a container, or the sockets of a service; may be empty
      * @param unitStop the command that lets systemd stop it
+     * @param lastStop the command that removes its addresses; may be empty
      * @param variables for its gate
      */
     public GuardRequest(
             ServicePlan service,
             List<String> firstStop,
             List<String> unitStop,
+            List<String> lastStop,
             String notifySocket,
             List<String> variables,
             Duration stopTime) {
         otherUser = Optional.empty();
         add("gate", service.gate().folder());
-        add("cgroup", service.cgroup().toString());
+        service.cgroups().forEach(cgroup -> add("cgroup", cgroup.toString()));
         firstStop.forEach(word -> add("first-stop", word));
         unitStop.forEach(word -> add("unit-stop", word));
+        lastStop.forEach(word -> add("last-stop", word));
         add("notify-socket", notifySocket);
         add("main-process", Long.toString(ProcessHandle.current().pid()));
         variables.forEach(variable -> add("variable", variable));

@@ -157,6 +157,7 @@ public final class GuardedProcess {
 
     private synchronized void sendStart(GuardPipes opened) {
         pipes = Optional.of(opened);
+        publishLeaseEnd();
         opened.send("start " + (wasAskedToStop ? "0 0" : deadlinesForGuard()));
     }
 
@@ -233,8 +234,13 @@ public final class GuardedProcess {
     public synchronized void extendDeadlines(StopDeadlines later) {
         if (later.killAt() >= deadlines.killAt() + MIN_EXTENSION) {
             deadlines = later;
+            publishLeaseEnd();
             send("until " + deadlinesForGuard());
         }
+    }
+
+    private void publishLeaseEnd() {
+        spec.service().ifPresent(service -> service.noteLeaseEnd(asUptime(deadlines.killAt())));
     }
 
     private String deadlinesForGuard() {

@@ -4,24 +4,28 @@ import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.linux.RunRejectedException;
+import dev.coordinator.cli.daemon.service.FloatingAddress;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.ServicePlan;
+import dev.coordinator.client.Epoch;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A systemd service or container in place of the program of {@code run}. Its guard owns the gate and the deadlines, and a
+ * A {@link ManagedService} in place of the program of {@code run}. Its guard owns the gate and the deadlines, and a
  * {@code ServiceWatch} starts and observes it. Safe for use by any thread.
  *
  * <p>Whenever no guard is known to have seen its end, the <i>backstop</i> stops it: the guard's program, started again. The
@@ -29,7 +33,6 @@ import java.util.stream.Stream;
  */
 public final class GuardedService {
 
-    private static final String RUNTIME_FOLDERS = "/run/coordctl-service/";
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private final ManagedService service;
@@ -37,12 +40,16 @@ public final class GuardedService {
     private final String notifySocket;
     private final Path backstopGuard;
     private final Path backstopRequest;
+    private final Path addressScript;
+    private final List<String> addresses;
 
     /** By the latest inspection. */
     private volatile ServicePlan plan;
 
     /** The plan that the latest guard has received. */
     private volatile ServicePlan guarded;
+
+    private volatile Optional<Epoch> startedEpoch = Optional.empty();
 
     GuardedService(ManagedService service, ServicePlan plan, String systemctl, String notifySocket, Path runtime) {
         this.service = service;
@@ -52,6 +59,10 @@ public final class GuardedService {
         this.notifySocket = notifySocket;
         this.backstopGuard = runtime.resolve(ProgramGuard.NAME);
         this.backstopRequest = runtime.resolve("request");
+        this.addressScript = runtime.resolve(FloatingAddress.SCRIPT);
+        this.addresses = service.members(FloatingAddress.class).stream()
+                .map(FloatingAddress::subject)
+                .toList();
     }
 
     /**
@@ -62,14 +73,15 @@ public final class GuardedService {
     public static GuardedService of(ManagedService service, HostCommands commands, CommandContext context) {
         String runtime = context.environmentVariable("RUNTIME_DIRECTORY");
         String socket = context.environmentVariable("NOTIFY_SOCKET");
-        if (!runtime.startsWith(RUNTIME_FOLDERS) || socket.isEmpty()) {
-            throw new UsageException("--unit and --container work only in the unit coordctl-service@, which stops the"
-                    + " service if coordctl is killed. Use: sudo coordctl install FILE "
-                    + String.join(" ", service.options()));
+        if (!runtime.startsWith(ManagedService.RUNTIME_FOLDERS) || socket.isEmpty()) {
+            throw new UsageException(
+                    "--unit, --container, --compose and --floating-ip work only in the unit coordctl-service@, which stops the"
+                            + " service if coordctl is killed. Use: sudo coordctl install FILE "
+                            + String.join(" ", service.options()));
         }
         try {
             ServicePlan plan = service.inspect();
-            service.requireGate();
+            service.requireGate(plan);
             return new GuardedService(
                     service, plan, commands.find("systemctl").orElseThrow(), socket, Path.of(runtime));
         } catch (IOException e) {
@@ -92,7 +104,7 @@ public final class GuardedService {
      */
     public ServicePlan requireGuarded() throws IOException {
         inspect();
-        if (!plan.cgroup().equals(guarded.cgroup())) {
+        if (!plan.cgroups().equals(guarded.cgroups())) {
             throw new IOException("its slice has changed");
         }
         return plan;
@@ -105,7 +117,7 @@ public final class GuardedService {
      */
     public void inspect() throws IOException {
         plan = service.inspect();
-        service.requireGate();
+        service.requireGate(plan);
     }
 
     public String subject() {
@@ -121,9 +133,11 @@ public final class GuardedService {
             throws IOException {
         guarded = plan;
         Files.createDirectories(Path.of(guarded.gate().folder()));
-        Path next = backstopRequest.resolveSibling("next");
-        Files.write(next, request(List.of(), stopTime).forBackstop());
-        Files.move(next, backstopRequest, StandardCopyOption.ATOMIC_MOVE);
+        if (!addresses.isEmpty()) {
+            replace(addressScript, RunResources.FLOATING_IP_SCRIPT.getBytes(StandardCharsets.UTF_8));
+        }
+        replace(backstopRequest, request(List.of(), stopTime).forBackstop());
+        Path next = backstopGuard.resolveSibling("next");
         Files.move(Files.createSymbolicLink(next, guard.backstopFile()), backstopGuard, StandardCopyOption.ATOMIC_MOVE);
         return request(
                 new TreeMap<>(variables)
@@ -133,18 +147,50 @@ public final class GuardedService {
                 stopTime);
     }
 
+    private static void replace(Path file, byte[] content) throws IOException {
+        Files.move(
+                Files.write(file.resolveSibling(file.getFileName() + ".next"), content),
+                file,
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Tells the addresses how long they may live, in hundredths of a second of {@code /proc/uptime}. */
+    void noteLeaseEnd(long uptime) {
+        try {
+            if (!addresses.isEmpty()) {
+                replace(addressScript.resolveSibling("lease-end"), (uptime + "\n").getBytes(StandardCharsets.UTF_8));
+            }
+        } catch (IOException e) {
+            // They keep the earlier time, which is safe.
+        }
+    }
+
+    /** Notes that all members have started. */
+    public void noteStart(Epoch epoch) {
+        startedEpoch = Optional.of(epoch);
+    }
+
+    public Optional<Epoch> startedEpoch() {
+        return startedEpoch;
+    }
+
     private GuardRequest request(List<String> variables, Duration stopTime) {
-        List<String> unitStop = List.of(systemctl, "stop", "--", guarded.gate().unit());
-        return new GuardRequest(guarded, firstStop(), unitStop, notifySocket, variables, stopTime);
+        List<String> unitStop = commandFor(guarded.unitsToStop(), systemctl, "stop", "--");
+        List<String> lastStop = commandFor(addresses, "/bin/bash", "-p", addressScript.toString(), "--remove");
+        return new GuardRequest(guarded, firstStop(), unitStop, lastStop, notifySocket, variables, stopTime);
+    }
+
+    /** Returns no command if there is nothing to do. */
+    private static List<String> commandFor(List<String> subjects, String... words) {
+        return subjects.isEmpty()
+                ? List.of()
+                : Stream.concat(Stream.of(words), subjects.stream()).toList();
     }
 
     /** The proof must not wait for sockets: at a shutdown, systemd stops them only after the unit of coordctl. */
     private List<String> firstStop() {
         List<String> sockets = guarded.sockets();
-        return sockets.isEmpty()
-                ? guarded.engineStop()
-                : Stream.concat(Stream.of(systemctl, "stop", "--no-block", "--"), sockets.stream())
-                        .toList();
+        return sockets.isEmpty() ? guarded.engineStop() : commandFor(sockets, systemctl, "stop", "--no-block", "--");
     }
 
     /**
@@ -205,6 +251,7 @@ public final class GuardedService {
         return subject() + " can't be stopped: "
                 + (guarded.hasProcess()
                         ? "a process has survived KILL, and may wait for a disk or a network file system"
-                        : "its processes have ended, but systemd has not completed the stop");
+                        : "its processes have ended, but systemd has not completed the stop"
+                                + (addresses.isEmpty() ? "" : ", or an address can't be removed"));
     }
 }

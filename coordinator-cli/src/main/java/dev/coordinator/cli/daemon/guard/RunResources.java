@@ -10,6 +10,7 @@ import java.util.Optional;
 public final class RunResources {
 
     public static final String CHECKPOINT_SCRIPT = text("run/checkpoint.sh");
+    static final String FLOATING_IP_SCRIPT = text("guard/floating-ip");
     static final String STAND_IN_SCRIPT = text("guard/environment.sh") + text("guard/stand-in.sh");
     static final String START_SCRIPT = text("guard/environment.sh") + text("guard/start.sh");
 

@@ -1,7 +1,7 @@
 package dev.coordinator.cli.daemon.guard;
 
-import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.LeaseSettings;
+import dev.coordinator.cli.daemon.service.MemberPlan;
 import dev.coordinator.cli.daemon.service.ServicePlan;
 import dev.coordinator.common.text.DurationText;
 import java.time.Duration;
@@ -19,26 +19,18 @@ public final class ServiceStopTime {
         return plan.stopTimeout().orElse(MAX_TTL);
     }
 
-    /** Returns a warning if the service needs longer. There is none while the pool doesn't exist. */
-    public static Optional<String> warning(CommandContext context, String pool, String subject, ServicePlan plan) {
-        return LeaseSettings.of(context, pool).flatMap(lease -> warning(pool, subject, plan, lease));
-    }
-
-    /** The usual limit of systemd or an engine doesn't say what a service needs. So only its own setting counts. */
-    static Optional<String> warning(String pool, String subject, ServicePlan plan, LeaseSettings lease) {
+    /**
+     * Returns a warning if the member is killed before its own limit. It advises no lease: packages set generous limits, which
+     * don't say what a service needs.
+     */
+    public static Optional<String> warning(MemberPlan plan, LeaseSettings lease) {
         Duration allowed = lease.maxStopTime();
-        if (!plan.hasOwnStopTimeout() || wanted(plan).compareTo(allowed) <= 0) {
+        if (!plan.hasOwnStopTimeout() || plan.stopTimeout().orElse(MAX_TTL).compareTo(allowed) <= 0) {
             return Optional.empty();
         }
-        Duration fitting =
-                Duration.ofSeconds(lease.ttlFor(wanted(plan)).plusMillis(999).toSeconds());
-        String remedy = fitting.compareTo(MAX_TTL) > 0
-                ? "No lease is that long, so it must be able to recover from KILL."
-                : "A TTL of " + DurationText.write(fitting) + " would fit: coordctl pool set " + pool + " --lease-ttl "
-                        + DurationText.write(fitting) + " --check-in-interval " + DurationText.write(lease.interval())
-                        + " --safety-margin " + DurationText.write(lease.margin());
-        return Optional.of("Warning: " + subject + " may take "
+        return Optional.of(plan.member().subject() + " may take "
                 + plan.stopTimeout().map(DurationText::write).orElse("any time") + " to stop, but with this lease it is"
-                + " killed after " + DurationText.rough(Math.max(0, allowed.toMillis())) + ". " + remedy);
+                + " killed after " + DurationText.rough(Math.max(0, allowed.toMillis()))
+                + ". A longer lease gives it more time, but a dead host is then replaced later.");
     }
 }

@@ -76,9 +76,10 @@ public record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean pro
             return ttl.minus(margin).minus(interval).dividedBy(2).minus(RESERVE);
         }
 
-        /** The shortest TTL with which {@link #maxStopTime} is this time. */
-        Duration ttlFor(Duration stopTime) {
-            return stopTime.plus(RESERVE).multipliedBy(2).plus(margin).plus(interval);
+        /** The settings that a new pool gets: the defaults, or those of a stated lease. */
+        public static LeaseSettings ofNewPool(Optional<Duration> statedTtl) {
+            Duration ttl = statedTtl.orElse(Duration.ofMinutes(2));
+            return new LeaseSettings(ttl, ttl.dividedBy(10), ttl.dividedBy(4));
         }
 
         String describe() {
@@ -130,6 +131,11 @@ public record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean pro
         Duration third = lease.dividedBy(3).minus(RESERVE);
         Duration max = third.isNegative() ? Duration.ZERO : third;
         return stop.compareTo(max) <= 0 ? this : new StopTimeBudget(max, min(beforeLeaseEnd, max), provisional);
+    }
+
+    /** Lets a program that has started with a provisional time run as far into its lease as the known settings allow. */
+    public StopTimeBudget correctedBy(StopTimeBudget known) {
+        return new StopTimeBudget(stop, min(beforeLeaseEnd, known.beforeLeaseEnd), provisional);
     }
 
     /**

@@ -1,11 +1,14 @@
 package dev.coordinator.cli.daemon.install;
 
+import com.google.common.collect.Streams;
 import dev.coordinator.cli.command.DurationConverter;
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.daemon.service.ServiceOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
@@ -65,5 +68,11 @@ final class DaemonArguments {
                 throw new UsageException(name + " can't be used with 'coordctl install'.");
             }
         }
+    }
+
+    /** The options of {@code run} without the pool, the members of a group, and some more. */
+    List<String> optionsBesideMembers(String... more) {
+        return optionsExcept(Streams.concat(Stream.of("--pool"), ServiceOptions.NAMES.stream(), Stream.of(more))
+                .toArray(String[]::new));
     }
 }

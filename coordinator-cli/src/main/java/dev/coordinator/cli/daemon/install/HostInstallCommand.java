@@ -4,7 +4,6 @@ import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.daemon.guard.ServiceStopTime;
 import dev.coordinator.cli.daemon.install.HostPlan.HostStep;
 import dev.coordinator.cli.daemon.install.InstallationReader.InstallRequest;
 import dev.coordinator.cli.daemon.install.JoinWait.JoinOutcome;
@@ -13,6 +12,7 @@ import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.ServiceOptions;
 import dev.coordinator.cli.daemon.service.SystemCommands;
 import dev.coordinator.cli.text.JsonObjectBuilder;
+import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.internal.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,12 +32,13 @@ import picocli.CommandLine.Unmatched;
         name = "install",
         sortOptions = false,
         customSynopsis = {
-            "coordctl install FILE (--unit=UNIT | --container=NAME) [OPTION]...",
+            "coordctl install FILE [--floating-ip=ADDRESS]... [--unit=UNIT]...",
+            "           [--compose=FOLDER | --container=NAME] [OPTION]...",
             "  or:  coordctl install FILE (--crontab=FILE | --agent) [OPTION]...",
             "  or:  coordctl install FILE [OPTION]... -- COMMAND...",
         },
         description = {
-            "Set up a service, container, program or crontab to run on one host at a time.",
+            "Set up services, addresses, containers, a program or a crontab to run on one host at a time.",
             "Run it as root on each host. It creates a unit of systemd, which starts now and at each boot, and waits "
                     + "until this host has joined its pool. It is safe to repeat, and 'coordctl uninstall' undoes it.",
         },
@@ -45,12 +46,18 @@ import picocli.CommandLine.Unmatched;
             "",
             "All other options are those of 'coordctl run', or of 'coordctl cron' or 'coordctl agent'.",
             "",
+            "Addresses, units and a project of Compose form one group, and move together. To add or remove a member, "
+                    + "run the command again with all members.",
+            "",
             "A service or container that runs is stopped first. From then on it starts only on the primary, also if "
                     + "it is started by hand. A container must have been created with the option "
                     + "--cgroup-parent coordinator-NAME.slice, in which _ replaces each - of its name.",
             "",
             "Examples:",
             "  sudo coordctl install orders.connection --unit mosquitto.service",
+            "  sudo coordctl install orders.connection --pool orders/shop \\",
+            "      --floating-ip 192.0.2.10/24 --unit nginx --unit report.timer",
+            "  sudo coordctl install orders.connection --compose /srv/shop",
             "  sudo coordctl install orders.connection --container web --lease-ttl 20s",
             "  sudo coordctl install orders.connection --crontab ./nightly --dry-run",
             "  sudo coordctl install orders.connection --user orders -- /opt/orders/serve",
@@ -109,6 +116,7 @@ public final class HostInstallCommand extends CliCommand {
                 cluster,
                 commands,
                 new InstallRequest(
+                        file,
                         connection,
                         application(connection),
                         service,
@@ -121,16 +129,11 @@ public final class HostInstallCommand extends CliCommand {
         List<HostStep> steps = new InstallPlanner(context.root(), commands)
                 .install(wanted, ShippedUnits.ofThisProcess())
                 .steps();
+        reader.warnings().forEach(warning -> context.printDiagnostic("Warning: " + SanitizedText.of(warning)));
         execution.carryOut(steps);
         JoinOutcome outcome =
                 work.isDryRun() ? new JoinOutcome("", true, "") : new JoinWait(cluster, commands, wanted).await();
-        wanted.service()
-                .flatMap(each -> ServiceStopTime.warning(
-                        cluster,
-                        wanted.member().orElseThrow().pool(),
-                        each.service().subject(),
-                        each.plan()))
-                .ifPresent(context::printDiagnostic);
+
         JsonObjectBuilder details = new JsonObjectBuilder().with("role", outcome.role());
         wanted.member().ifPresent(member -> details.with("pool", member.pool()).with("instanceId", member.id()));
         execution.printResult(wanted.unit(), steps, details, outcome.isWorking() ? outcome.text() : "");

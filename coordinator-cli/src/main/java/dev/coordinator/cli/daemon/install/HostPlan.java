@@ -1,10 +1,12 @@
 package dev.coordinator.cli.daemon.install;
 
+import com.google.common.collect.Streams;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.common.io.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -67,6 +69,19 @@ final class HostPlan {
         return root.resolve(absolute.substring(1));
     }
 
+    /** Returns the entries of a folder that match a pattern such as {@code *.env}; none if it is missing. */
+    List<String> list(String folder, String glob) throws IOException {
+        if (!Files.isDirectory(path(folder))) {
+            return List.of();
+        }
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(path(folder), glob)) {
+            return Streams.stream(entries)
+                    .map(entry -> Path.of(folder).resolve(entry.getFileName()).toString())
+                    .sorted()
+                    .toList();
+        }
+    }
+
     Optional<String> read(String file) throws IOException {
         return Files.isRegularFile(path(file))
                 ? Optional.of(new String(Files.readAllBytes(path(file)), StandardCharsets.UTF_8))
@@ -119,7 +134,7 @@ final class HostPlan {
         }
         add("Remove " + file, () -> {
             Files.deleteIfExists(target);
-            if (parentOf(target).toString().endsWith(".service.d")) {
+            if (parentOf(target).toString().matches(".*\\.(d|wants|requires)")) {
                 removeIfEmpty(parentOf(target));
             }
         });

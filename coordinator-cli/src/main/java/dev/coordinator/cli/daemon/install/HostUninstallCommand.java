@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.install;
 
+import com.google.common.primitives.Booleans;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.install.HostPlan.HostStep;
@@ -11,8 +12,8 @@ import dev.coordinator.cli.daemon.service.SystemCommands;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,7 +41,7 @@ public final class HostUninstallCommand extends CliCommand {
     @Mixin
     private final WorkOptions work = new WorkOptions();
 
-    @Option(names = "--pool", order = 5, paramLabel = "POOL", description = "The program of this pool.")
+    @Option(names = "--pool", order = 5, paramLabel = "POOL", description = "The group or program of this pool.")
     @Nullable
     private String pool;
 
@@ -52,19 +53,16 @@ public final class HostUninstallCommand extends CliCommand {
 
     private int uninstall(PlanExecution execution) throws IOException {
         HostCommands commands = new SystemCommands(context.time());
-        Optional<ManagedService> service = serviceOptions.service(context.root(), commands);
-        List<HostUnit> named = Stream.of(
-                        service.map(HostUnit::of),
-                        work.crontab().map(HostUnit::ofCrontab),
-                        Optional.of(HostUnit.AGENT).filter(agent -> work.isAgent()),
-                        Optional.ofNullable(pool).map(HostUnit::ofProgram))
-                .flatMap(Optional::stream)
-                .toList();
-        if (named.size() != 1) {
-            throw new UsageException("Give one of --unit, --container, --crontab, --agent and --pool.");
+        Optional<ManagedService> named = serviceOptions.service(context.root(), commands);
+        if (Booleans.countTrue(named.isPresent() || pool != null, work.crontab().isPresent(), work.isAgent()) != 1) {
+            throw new UsageException("Give --pool, or the members of a group, or --crontab, or --agent.");
         }
         execution.requireRootAndSystemd();
-        HostUnit unit = named.get(0);
+        Optional<ManagedService> service = installedGroup(named, new InstalledGroups(context.root(), commands));
+        HostUnit unit = service.map(HostUnit::of)
+                .or(() -> work.crontab().map(HostUnit::ofCrontab))
+                .or(() -> Optional.ofNullable(pool).map(HostUnit::ofProgram))
+                .orElse(HostUnit.AGENT);
         List<HostStep> steps = new InstallPlanner(context.root(), commands)
                 .uninstall(unit, service)
                 .steps();
@@ -72,6 +70,19 @@ public final class HostUninstallCommand extends CliCommand {
         String outcome = unit.unit() + " is not installed.";
         execution.printResult(unit, steps, new JsonObjectBuilder(), steps.isEmpty() ? outcome : remarks(unit, service));
         return 0;
+    }
+
+    private Optional<ManagedService> installedGroup(Optional<ManagedService> named, InstalledGroups installed) {
+        if (named.isEmpty()) {
+            return Optional.ofNullable(pool).flatMap(installed::inPool);
+        }
+        ManagedService group = installed.withMembersOf(
+                named.get().inPool(Objects.requireNonNullElse(pool, named.get().name())));
+        if (pool != null && !group.pool().equals(pool)) {
+            throw new UsageException(
+                    "--pool: " + group.subject() + " is in the pool " + group.pool() + ", not in " + pool + ".");
+        }
+        return Optional.of(group);
     }
 
     private static String remarks(HostUnit unit, Optional<ManagedService> service) {

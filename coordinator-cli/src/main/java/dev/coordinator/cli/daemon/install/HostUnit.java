@@ -68,22 +68,17 @@ record HostUnit(UnitKind kind, String name) {
     }
 
     static HostUnit of(ManagedService service) {
-        return new HostUnit(UnitKind.SERVICE, instanceName(service.key()));
+        return new HostUnit(UnitKind.SERVICE, service.key());
     }
 
     static HostUnit ofProgram(String pool) {
-        return new HostUnit(UnitKind.PROGRAM, instanceName(pool));
+        return new HostUnit(UnitKind.PROGRAM, ManagedService.instanceName(pool));
     }
 
     static HostUnit ofCrontab(Path crontab) {
         Path name =
                 Objects.requireNonNullElse(crontab.toAbsolutePath().normalize().getFileName(), Path.of("root"));
-        return new HostUnit(UnitKind.CRONTAB, instanceName(name.toString()));
-    }
-
-    /** Replaces what the name of a unit or a file can't contain. */
-    private static String instanceName(String text) {
-        return text.replace('/', '.').replaceAll("[^\\w.@-]", "_");
+        return new HostUnit(UnitKind.CRONTAB, ManagedService.instanceName(name.toString()));
     }
 
     String unit() {
@@ -97,6 +92,11 @@ record HostUnit(UnitKind kind, String name) {
 
     String settingsFile() {
         return base() + ".env";
+    }
+
+    /** {@code systemctl status} of each member shows this name. */
+    String explanationFile() {
+        return base() + ".starts-only-on-the-primary.txt";
     }
 
     String connectionFile() {

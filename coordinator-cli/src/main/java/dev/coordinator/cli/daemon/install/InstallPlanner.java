@@ -1,13 +1,15 @@
 package dev.coordinator.cli.daemon.install;
 
+import com.google.common.collect.Lists;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.install.HostUnit.UnitKind;
 import dev.coordinator.cli.daemon.install.Installation.InspectedService;
+import dev.coordinator.cli.daemon.service.ComposeProject;
+import dev.coordinator.cli.daemon.service.GatedUnit;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
-import dev.coordinator.cli.daemon.service.ServiceGate;
+import dev.coordinator.cli.daemon.service.MemberPlan;
 import dev.coordinator.cli.daemon.service.UnitProperties;
-import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,7 +18,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Planner of one installation or its removal. It changes nothing, and plans nothing for a host that is as it should be. */
 final class InstallPlanner {
@@ -26,21 +27,33 @@ final class InstallPlanner {
 
     private final HostCommands commands;
     private final HostPlan plan;
+    private final GateFiles gates;
+    private final InstalledGroups installed;
 
-    InstallPlanner(Path root, HostCommands commands) {
+    InstallPlanner(Path root, HostCommands commands) throws IOException {
         this.commands = commands;
         this.plan = new HostPlan(root, commands);
+        this.gates = new GateFiles(plan, commands);
+        this.installed = new InstalledGroups(root, commands);
     }
 
     HostPlan install(Installation wanted, ShippedUnits shipped) throws IOException {
         HostUnit unit = wanted.unit();
         requireOwnSettings(unit);
-        requireOwnPool(wanted);
+        List<ManagedService> replaced = wanted.service()
+                .map(each -> installed.replacedBy(each.service()))
+                .orElse(List.of());
+        requireOwnPool(wanted, replaced);
         UnitProperties loaded = stateOf(unit);
+        boolean membersChange = false;
+        for (ManagedService earlier : replaced) {
+            membersChange |= retireIfChanged(earlier, wanted.service().orElseThrow());
+        }
         createUserIfMissing(wanted);
         boolean unitsChange = writeTemplate(unit.kind(), loaded, shipped);
         unitsChange |= writeUser(wanted);
         boolean needsRestart = unitsChange;
+        unitsChange |= membersChange;
         unitsChange |= writeStopTimeout(wanted);
         needsRestart |= plan.write(
                 unit.connectionFile(), bytes(wanted.connection()), HostPlan.OWNER_ONLY, otherThanRoot(wanted.user()));
@@ -51,12 +64,16 @@ final class InstallPlanner {
             placeCrontab(unit, wanted.crontab().get(), wanted.user());
         }
         if (wanted.service().isPresent()) {
-            unitsChange |= writeGate(wanted.service().get().service());
+            unitsChange |= gates.write(
+                    wanted.service().get(),
+                    installed.all().stream()
+                            .filter(group -> !replaced.contains(group))
+                            .toList());
         }
         if (unitsChange || loaded.is("NeedDaemonReload", "yes")) {
             reloadSystemd();
         }
-        boolean isActive = loaded.is("ActiveState", "active");
+        boolean isActive = loaded.is("ActiveState", "active") && !membersChange;
         if (wanted.service().isPresent() && !isActive) {
             stopIfRunning(wanted.service().get());
         }
@@ -80,29 +97,50 @@ final class InstallPlanner {
         plan.beginWith(() -> Files.write(mark, new byte[0]));
     }
 
-    /** The gate goes last: until coordctl has stopped the service, that must not be able to start again. */
+    /** A running guard knows only its own members, so its unit stops before any gate changes. Returns whether they change. */
+    private boolean retireIfChanged(ManagedService earlier, InspectedService wanted) throws IOException {
+        if (earlier.options().equals(wanted.service().options())) {
+            return false;
+        }
+        HostUnit unit = HostUnit.of(earlier);
+        requireOwnSettings(unit);
+        stop(unit);
+        gates.remove(earlier, wanted.plan().unitsToStop());
+        if (!unit.equals(HostUnit.of(wanted.service()))) {
+            removeFiles(unit);
+        }
+        return true;
+    }
+
+    /** The gates go after the stop. The settings go last, because they say which gates a repeated command must remove. */
     HostPlan uninstall(HostUnit unit, Optional<ManagedService> service) throws IOException {
         requireOwnSettings(unit);
-        UnitProperties loaded = stateOf(unit);
-        if (!loaded.is("ActiveState", "inactive")) {
-            plan.run("Stop " + unit.unit(), "systemctl", "stop", "--", unit.unit());
-        }
-        if (loaded.is("UnitFileState", "enabled")) {
-            plan.run("Disable " + unit.unit(), "systemctl", "disable", "--", unit.unit());
-        }
-        plan.remove(unit.settingsFile());
-        plan.remove(unit.connectionFile());
-        boolean unitsChange = plan.remove(unit.userFile());
-        unitsChange |= plan.remove(unit.timeoutFile());
-        if (service.isPresent() && plan.read(service.get().gate().ruleFile()).isPresent()) {
-            requireOwnGate(service.get());
-            plan.add("Check that " + service.get().subject() + " has stopped", () -> requireStopped(service.get()));
-            unitsChange |= plan.remove(service.get().gate().ruleFile());
-        }
+        stop(unit);
+        boolean unitsChange = service.isPresent() && gates.remove(service.get(), List.of());
+        unitsChange |= removeFiles(unit);
         if (unitsChange) {
             reloadSystemd();
         }
         return plan;
+    }
+
+    private void stop(HostUnit unit) throws IOException {
+        if (!stateOf(unit).is("ActiveState", "inactive")) {
+            plan.run("Stop " + unit.unit(), "systemctl", "stop", "--", unit.unit());
+        }
+    }
+
+    /** Returns whether systemd must be reloaded. */
+    private boolean removeFiles(HostUnit unit) throws IOException {
+        if (stateOf(unit).is("UnitFileState", "enabled")) {
+            plan.run("Disable " + unit.unit(), "systemctl", "disable", "--", unit.unit());
+        }
+        boolean unitsChange = plan.remove(unit.userFile());
+        unitsChange |= plan.remove(unit.timeoutFile());
+        plan.remove(unit.explanationFile());
+        plan.remove(unit.connectionFile());
+        plan.remove(unit.settingsFile());
+        return unitsChange;
     }
 
     private UnitProperties stateOf(HostUnit unit) throws IOException {
@@ -125,9 +163,12 @@ final class InstallPlanner {
     }
 
     /** Two units of one host in one pool would have the same id, and replace each other. */
-    private void requireOwnPool(Installation wanted) throws IOException {
+    private void requireOwnPool(Installation wanted, List<ManagedService> replaced) throws IOException {
         Optional<String> pool = UnitSettings.poolLineOf(wanted.settings().text());
-        for (String other : settingsFiles()) {
+        List<String> others = new ArrayList<>(plan.list(UnitKind.SERVICE.folder(), "*.env"));
+        others.addAll(plan.list(UnitKind.PROGRAM.folder(), "*.env"));
+        replaced.forEach(group -> others.remove(HostUnit.of(group).settingsFile()));
+        for (String other : others) {
             boolean isSamePool = pool.isPresent()
                     && plan.read(other).flatMap(UnitSettings::poolLineOf).equals(pool);
             if (isSamePool && !other.equals(wanted.unit().settingsFile())) {
@@ -135,20 +176,6 @@ final class InstallPlanner {
                         "This host is already in that pool, with " + other + ". Choose another one with --pool.");
             }
         }
-    }
-
-    private List<String> settingsFiles() throws IOException {
-        List<String> found = new ArrayList<>();
-        for (UnitKind kind : List.of(UnitKind.SERVICE, UnitKind.PROGRAM)) {
-            if (Files.isDirectory(plan.path(kind.folder()))) {
-                try (Stream<Path> files = Files.list(plan.path(kind.folder()))) {
-                    files.map(file -> kind.folder() + "/" + file.getFileName())
-                            .filter(file -> file.endsWith(".env"))
-                            .forEach(found::add);
-                }
-            }
-        }
-        return found;
     }
 
     private void createUserIfMissing(Installation wanted) throws IOException {
@@ -228,58 +255,26 @@ final class InstallPlanner {
         }
     }
 
-    /** Returns whether systemd has yet to load it. */
-    private boolean writeGate(ManagedService service) throws IOException {
-        requireOwnGate(service);
-        return plan.write(service.gate().ruleFile(), service.gate().rule(service.subject())) || !hasGate(service);
-    }
-
-    /** The containers a-b and a_b would have the same slice. */
-    private void requireOwnGate(ManagedService service) throws IOException {
-        ServiceGate gate = service.gate();
-        String firstLine = gate.rule(service.subject()).lines().findFirst().orElseThrow();
-        if (plan.read(gate.ruleFile())
-                .filter(text -> !text.startsWith(firstLine))
-                .isPresent()) {
-            throw new UsageException(
-                    gate.ruleFile() + " exists, but is not the gate of " + service.subject() + ". Check the name.");
+    /** coordctl would stop them too, but with a deadline. No lease limits this first stop. */
+    private void stopIfRunning(InspectedService inspected) throws IOException {
+        for (MemberPlan member : Lists.reverse(inspected.plan().members())) {
+            String subject = member.member().subject();
+            if (member.member() instanceof ComposeProject project) {
+                // Containers from before the change of the Compose file are outside the slice.
+                plan.run("Stop " + subject, project.command("stop").toArray(String[]::new));
+                plan.run(
+                        "Create the containers of " + subject,
+                        project.command("up", "--no-start").toArray(String[]::new));
+            } else if (member.units().stream().anyMatch(GatedUnit::hasProcess)) {
+                List<String> stop = new ArrayList<>(member.engineStop());
+                if (stop.isEmpty()) {
+                    stop.addAll(List.of("systemctl", "stop", "--"));
+                    member.units().forEach(unit -> stop.add(unit.name()));
+                    stop.addAll(member.sockets());
+                }
+                plan.run("Stop " + subject + ", which runs without a lease", stop.toArray(String[]::new));
+            }
         }
-    }
-
-    /** The stop of coordctl's unit succeeds even if its backstop has given up. */
-    private static void requireStopped(ManagedService service) throws IOException {
-        boolean hasProcess;
-        try {
-            hasProcess = service.inspect().hasProcess();
-        } catch (UnsafeServiceException removedOrChanged) {
-            return; // The gate has nothing left to hold back.
-        }
-        if (hasProcess) {
-            throw new IOException(service.subject() + " still has a process, so its gate stays");
-        }
-    }
-
-    private static boolean hasGate(ManagedService service) throws IOException {
-        try {
-            service.requireGate();
-            return true;
-        } catch (UnsafeServiceException notLoaded) {
-            return false;
-        }
-    }
-
-    /** coordctl would stop it too, but with a deadline. No lease limits this first stop. */
-    private void stopIfRunning(InspectedService inspected) {
-        if (!inspected.plan().hasProcess()) {
-            return;
-        }
-        List<String> stop = new ArrayList<>(inspected.plan().engineStop());
-        if (stop.isEmpty()) {
-            stop.addAll(
-                    List.of("systemctl", "stop", "--", inspected.plan().gate().unit()));
-            stop.addAll(inspected.plan().sockets());
-        }
-        plan.run("Stop " + inspected.service().subject() + ", which runs without a lease", stop.toArray(String[]::new));
     }
 
     private static Optional<String> otherThanRoot(String user) {

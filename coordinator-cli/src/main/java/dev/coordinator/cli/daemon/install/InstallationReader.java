@@ -7,13 +7,19 @@ import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.daemon.agent.AgentCommand;
 import dev.coordinator.cli.daemon.cron.CronCommand;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget;
+import dev.coordinator.cli.daemon.guard.StopTimeBudget.LeaseSettings;
 import dev.coordinator.cli.daemon.install.HostUnit.UnitKind;
 import dev.coordinator.cli.daemon.install.Installation.InspectedService;
 import dev.coordinator.cli.daemon.install.Installation.PoolMember;
 import dev.coordinator.cli.daemon.run.RunCommand;
+import dev.coordinator.cli.daemon.service.FloatingAddress;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
+import dev.coordinator.cli.daemon.service.UnitProperties;
+import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import dev.coordinator.client.ConnectionFile;
+import dev.coordinator.common.text.DurationText;
+import dev.coordinator.v1.Instance;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -43,6 +49,7 @@ final class InstallationReader {
      * @param others the arguments for the command that the unit runs
      */
     record InstallRequest(
+            Path file,
             String connection,
             String application,
             Optional<ManagedService> service,
@@ -54,6 +61,7 @@ final class InstallationReader {
     private final CommandContext cluster;
     private final HostCommands commands;
     private final InstallRequest request;
+    private List<String> warnings = List.of();
 
     /** @throws UsageException unless the request names exactly one kind of work */
     InstallationReader(CommandContext cluster, HostCommands commands, InstallRequest request) {
@@ -67,7 +75,8 @@ final class InstallationReader {
                 .filter(isGiven -> isGiven)
                 .count();
         if (kinds > 1 || (kinds == 0 && request.others().isEmpty())) {
-            throw new UsageException("Give one of --unit, --container, --crontab and --agent, or a command after --.");
+            throw new UsageException("Give the members of a group (--unit, --floating-ip, --compose, --container),"
+                    + " or --crontab, or --agent, or a command after --.");
         }
         if (request.user().isPresent()
                 && (request.service().isPresent() || request.work().isAgent())) {
@@ -75,7 +84,47 @@ final class InstallationReader {
         }
     }
 
-    Installation read() throws IOException {
+    Installation read() throws IOException, InterruptedException {
+        Installation wanted = readWork();
+        if (wanted.member().isPresent() && isFirst(wanted)) {
+            requireUnusedId(wanted.member().get());
+        }
+        return wanted;
+    }
+
+    /** What {@link #read} has found to warn of. */
+    List<String> warnings() {
+        return warnings;
+    }
+
+    private boolean isFirst(Installation wanted) throws IOException {
+        return new HostPlan(cluster.root(), commands)
+                        .read(wanted.unit().settingsFile())
+                        .isEmpty()
+                && new InstalledGroups(cluster.root(), commands)
+                        .inPool(wanted.member().orElseThrow().pool())
+                        .isEmpty()
+                && !UnitProperties.of(commands, wanted.unit().unit(), "ActiveState")
+                        .is("ActiveState", "active");
+    }
+
+    /** This host would replace the other one, whose work would stop for good. */
+    private void requireUnusedId(PoolMember member) {
+        Optional<Instance> known;
+        try {
+            known = cluster.withCluster(client -> PoolQueries.findInstance(client, member.pool(), member.id()));
+        } catch (StatusRuntimeException noSuchPool) {
+            return;
+        }
+        if (known.filter(instance -> instance.getLive() && instance.getFresh() && !instance.getLeft())
+                .isPresent()) {
+            throw new UsageException(
+                    "Another process checks in as " + member.id() + " in the pool " + member.pool()
+                            + ". If two hosts have the same name, give this one its own --id. Otherwise stop that process first.");
+        }
+    }
+
+    private Installation readWork() throws IOException, InterruptedException {
         if (request.service().isPresent()) {
             return service(request.service().get());
         }
@@ -85,16 +134,44 @@ final class InstallationReader {
         return request.work().isAgent() ? agent() : program();
     }
 
-    private Installation service(ManagedService service) throws IOException {
+    private Installation service(ManagedService named) throws IOException, InterruptedException {
         String application = request.application();
         String pool = request.pool()
                 .orElse(
-                        service.name().equals(application)
+                        named.name().equals(application)
                                 ? application
-                                : application + "/" + service.name().replaceAll("[^\\w.:-]", "_"));
-        InspectedService inspected = new InspectedService(service, service.inspect());
-        DaemonArguments arguments = runArguments(pool, service.options());
-        return installation(HostUnit.of(service), arguments, memberOf(pool, arguments), Optional.of(inspected));
+                                : application + "/" + named.name().replaceAll("[^\\w.:-]", "_"));
+        ManagedService group = named.inPool(pool);
+        requireNoEngine(group);
+        InspectedService inspected = new InspectedService(group, group.inspect());
+        DaemonArguments arguments = runArguments(pool, group.options());
+        Optional<PoolMember> member = memberOf(pool, arguments);
+        List<ManagedService> replaced = new InstalledGroups(cluster.root(), commands).replacedBy(group);
+        warnings = new GroupWarnings(cluster, commands, inspected, arguments)
+                .collect(request.file(), ownId(arguments), leaseFor(group, arguments), replaced);
+        return installation(HostUnit.of(group), arguments, member, Optional.of(inspected));
+    }
+
+    private static void requireNoEngine(ManagedService group) throws UnsafeServiceException {
+        for (String unit : group.subjects()) {
+            if (TiedUnits.ENGINE.matcher(unit).matches()) {
+                throw new UnsafeServiceException(
+                        unit + " is an engine, and its containers outlive it", "Use --container or --compose");
+            }
+        }
+    }
+
+    /** The lease that the group will probably have. The pool may not exist yet. */
+    private LeaseSettings leaseFor(ManagedService group, DaemonArguments arguments) {
+        Optional<Duration> stated = arguments.value("--lease-ttl").map(new DurationConverter()::convert);
+        LeaseSettings lease = LeaseSettings.of(cluster, group.pool())
+                .filter(current -> stated.isEmpty() || stated.get().equals(current.ttl()))
+                .orElse(LeaseSettings.ofNewPool(stated));
+        if (!group.members(FloatingAddress.class).isEmpty() && lease.ttl().compareTo(FloatingAddress.MIN_TTL) < 0) {
+            throw new UsageException("--floating-ip needs a lease of at least "
+                    + DurationText.write(FloatingAddress.MIN_TTL) + ", not " + DurationText.write(lease.ttl()) + ".");
+        }
+        return lease;
     }
 
     private Installation program() throws IOException {
@@ -181,17 +258,19 @@ final class InstallationReader {
         boolean isRun = unit.kind() == UnitKind.SERVICE || unit.kind() == UnitKind.PROGRAM;
         if (isRun) {
             settings.set(UnitSettings.POOL, member.orElseThrow().pool());
-            arguments
-                    .value("--id")
-                    .filter(id -> !id.equals(hostName()))
-                    .ifPresent(id -> settings.set("COORDINATOR_INSTANCE", id));
+            ownId(arguments).ifPresent(id -> settings.set("COORDINATOR_INSTANCE", id));
         }
         Stream.of("COORDINATOR_SITE", "JAVA_HOME")
                 .filter(name -> !cluster.environmentVariable(name).isEmpty())
                 .forEach(name -> settings.set(name, cluster.environmentVariable(name)));
         settings.setWords(
                 unit.kind().optionsVariable(),
-                isRun ? arguments.optionsExcept("--pool", "--id") : arguments.optionsExcept("--check"));
+                isRun
+                        ? Stream.concat(
+                                        service.stream().flatMap(each -> each.service().options().stream()),
+                                        arguments.optionsBesideMembers("--id").stream())
+                                .toList()
+                        : arguments.optionsExcept("--check"));
         return new Installation(
                 unit,
                 request.connection(),
@@ -224,6 +303,10 @@ final class InstallationReader {
             }
             throw e;
         }
+    }
+
+    private Optional<String> ownId(DaemonArguments arguments) {
+        return arguments.value("--id").filter(id -> !id.equals(hostName()));
     }
 
     private String hostName() {

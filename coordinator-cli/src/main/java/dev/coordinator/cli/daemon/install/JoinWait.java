@@ -5,7 +5,6 @@ import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.daemon.install.HostUnit.UnitKind;
-import dev.coordinator.cli.daemon.install.Installation.InspectedService;
 import dev.coordinator.cli.daemon.install.Installation.PoolMember;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.UnitProperties;
@@ -119,17 +118,12 @@ final class JoinWait {
                     "This host is a standby in the pool " + member.pool() + ": " + subject + " runs on " + primary
                             + ".");
         }
-        return installed.service().isEmpty() || isRunning(installed.service().get())
+        return installed.service().isEmpty() || installed.service().get().plan().runs()
                 ? new JoinOutcome(
                         "primary",
                         true,
                         "This host is primary of the pool " + member.pool() + ": " + subject + " runs here.")
                 : pending("is primary, but " + subject + " doesn't run");
-    }
-
-    private static boolean isRunning(InspectedService inspected) throws IOException {
-        return inspected.plan().hasProcess()
-                && !inspected.service().state(inspected.plan()).hasEnded();
     }
 
     private JoinOutcome pending(String state) {

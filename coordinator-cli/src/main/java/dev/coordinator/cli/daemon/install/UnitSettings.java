@@ -17,6 +17,9 @@ final class UnitSettings {
 
     private static final Pattern PLAIN = Pattern.compile("[\\w./:@=,+%-]+");
 
+    private static final Pattern VARIABLE = Pattern.compile("(?ms)^(\\w+)=(\"(?:[^\"\\\\]++|\\\\.)*+\"|\\S*)");
+    private static final Pattern WORD = Pattern.compile("(?s)'(?:[^'\\\\]++|\\\\.)*+'|\\S+");
+
     private final Map<String, String> values = new LinkedHashMap<>();
 
     UnitSettings set(String name, String value) {
@@ -47,5 +50,28 @@ final class UnitSettings {
 
     private static String quoted(String text, char quote, String special) {
         return PLAIN.matcher(text).matches() ? text : quote + text.replaceAll(special, "\\\\$0") + quote;
+    }
+
+    /** Reads a value back; empty text if it is missing. */
+    static String valueOf(String text, String name) {
+        return VARIABLE.matcher(text)
+                .results()
+                .filter(variable -> variable.group(1).equals(name))
+                .findFirst()
+                .map(variable -> unquoted(variable.group(2), "\""))
+                .orElse("");
+    }
+
+    static List<String> wordsOf(String text, String name) {
+        return WORD.matcher(valueOf(text, name))
+                .results()
+                .map(word -> unquoted(word.group(), "'"))
+                .toList();
+    }
+
+    private static String unquoted(String text, String quote) {
+        return text.length() > 1 && text.startsWith(quote)
+                ? text.substring(1, text.length() - 1).replaceAll("(?s)\\\\(.)", "$1")
+                : text;
     }
 }

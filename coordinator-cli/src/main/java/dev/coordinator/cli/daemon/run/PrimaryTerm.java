@@ -403,7 +403,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     public StopDeadlines currentDeadlines() {
         long now = uptimeClock.hundredths();
         return Supervisor.held(membership, epoch)
-                .map(lease -> budget.deadlines(now, lease.remaining()))
+                .map(lease -> budget.correctedBy(supervisor.knownBudget()).deadlines(now, lease.remaining()))
                 .orElse(new StopDeadlines(now, now));
     }
 

@@ -26,6 +26,7 @@ import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.ServiceOptions;
 import dev.coordinator.cli.daemon.service.SystemCommands;
 import dev.coordinator.cli.daemon.startcheck.FileAccess;
+import dev.coordinator.cli.daemon.startcheck.LinkNeed;
 import dev.coordinator.cli.daemon.startcheck.ProcessNeed;
 import dev.coordinator.cli.daemon.startcheck.ProgramNeed;
 import dev.coordinator.cli.daemon.startcheck.ServiceNeed;
@@ -223,7 +224,8 @@ public final class RunCommand extends CliCommand {
     }
 
     private Optional<ManagedService> namedService(HostCommands commands) {
-        Optional<ManagedService> named = serviceOptions.service(context.root(), commands);
+        Optional<ManagedService> named =
+                serviceOptions.service(context.root(), commands).map(group -> group.inPool(pool));
         if (named.isPresent() != command.isEmpty()) {
             throw new UsageException(
                     named.isEmpty()
@@ -263,7 +265,11 @@ public final class RunCommand extends CliCommand {
         }
         try (StateDirectory directory = StateDirectory.open(root, pool, instance, this::report)) {
             return new RunExecution(context, announced, directory, setup.health(), setup.token(), this::report)
-                    .execute(setup.config().withProgramLock(directory.programLock()), unit, log.get()::alert);
+                    .execute(
+                            setup.config().withProgramLock(directory.programLock()),
+                            unit,
+                            this::budget,
+                            log.get()::alert);
         }
     }
 
@@ -348,8 +354,8 @@ public final class RunCommand extends CliCommand {
     }
 
     private List<StartNeed> startNeeds(List<HangDetector> detectors) {
-        List<StartNeed> needs =
-                new ArrayList<>(service.map(ServiceNeed::new).stream().toList());
+        List<StartNeed> needs = new ArrayList<>();
+        service.ifPresent(each -> needs.addAll(List.of(new LinkNeed(each.service()), new ServiceNeed(each))));
         command.stream()
                 .findFirst()
                 .ifPresent(program -> needs.add(new ProgramNeed(program, searchPath(), FileAccess.OWN)));

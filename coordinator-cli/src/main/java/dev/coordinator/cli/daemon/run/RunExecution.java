@@ -81,8 +81,14 @@ final class RunExecution {
      * Executes the command and returns the exit status.
      *
      * @param unit present if systemd expects notifications
+     * @param currentBudget asks the cluster for the settings of the pool
      */
-    int execute(RunConfig runConfig, Optional<UnitNotifier> unit, Consumer<String> alerts) throws InterruptedException {
+    int execute(
+            RunConfig runConfig,
+            Optional<UnitNotifier> unit,
+            Supplier<StopTimeBudget> currentBudget,
+            Consumer<String> alerts)
+            throws InterruptedException {
         Supervisor supervisor = new Supervisor(runConfig, reporter, alerts, time);
         Signals.handle(
                 runConfig.program().stopSignal(),
@@ -101,7 +107,19 @@ final class RunExecution {
                 context.membershipClientBuilder().closeTimeout(LEAVE_TIMEOUT).connect()) {
             Membership membership = join(coordinator, incarnation, supervisor);
             guard.reportStandIn(membership, alerts);
-            int status = supervise(supervisor, membership, new StandbyMonitor(membership, incarnation, true));
+            StandbyMonitor standby = new StandbyMonitor(membership, incarnation, true);
+            if (runConfig.budget().provisional()) {
+                standby.onRegistration = () -> learnBudget(supervisor, currentBudget);
+            }
+            int status = runConfig
+                    .program()
+                    .service()
+                    .map(service -> superviseService(
+                            supervisor,
+                            membership,
+                            standby,
+                            new ServiceMonitor(service, membership, runConfig.readiness(), alerts, time)))
+                    .orElseGet(() -> supervise(supervisor, membership, standby));
             unit.ifPresent(UnitNotifier::stopping);
             return status;
         }
@@ -207,7 +225,33 @@ final class RunExecution {
                 && (healthChecker.isEmpty() || healthChecker.get().awaitFirstSuccess(supervisor::awaitEndingSignal));
     }
 
-    private int supervise(Supervisor supervisor, Membership membership, StandbyMonitor monitor) {
+    /** The start of the program doesn't wait for this. */
+    private void learnBudget(Supervisor supervisor, Supplier<StopTimeBudget> currentBudget) {
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        supervisor.learn(currentBudget.get());
+                    } catch (UsageException tooLongForTheLease) {
+                        // The supervisor has reduced that time already.
+                    }
+                },
+                "coordctl-settings");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private int superviseService(
+            Supervisor supervisor, Membership membership, StandbyMonitor standby, ServiceMonitor service) {
+        Registration monitoring = service.start();
+        try (monitoring) {
+            return supervise(supervisor, membership, () -> {
+                standby.run();
+                service.stopStrayWork();
+            });
+        }
+    }
+
+    private int supervise(Supervisor supervisor, Membership membership, Runnable monitor) {
         healthChecker.ifPresent(each -> each.startReporting(membership));
         Optional<TokenFileWriter> file = token.map(config -> startTokenFile(config, membership));
         Registration changes = membership.onPrimaryChange(primary -> supervisor.wake());
@@ -243,6 +287,7 @@ final class RunExecution {
                 new CheckInFailureReporter(MIN_FAILURE_DURATION, reporter, time);
         private final long noteAt = time.nanoTime() + context.timeout().toNanos();
         private final Set<String> leaseNotices = new HashSet<>();
+        private Runnable onRegistration = () -> {};
         private boolean registered;
         private boolean noticePrinted;
         private Optional<KnownPrimary> reportedPrimary = Optional.empty();
@@ -263,6 +308,7 @@ final class RunExecution {
             if (!registered && membership.isRegistered()) {
                 registered = true;
                 directory.recordRegistration(incarnation);
+                onRegistration.run();
             }
             reportOtherPrimary();
             membership

@@ -52,6 +52,7 @@ final class Supervisor implements PrimaryListener {
     private Optional<DaemonReport> daemonReport = Optional.empty();
     private LeaseDurationEstimate leaseDurations = new LeaseDurationEstimate();
     private StopTimeBudget budget;
+    private volatile StopTimeBudget knownBudget;
 
     /** @param alerts receives the messages that {@code --quiet} must not hide */
     Supervisor(RunConfig runConfig, Consumer<String> reporter, Consumer<String> alerts, Time time) {
@@ -64,6 +65,7 @@ final class Supervisor implements PrimaryListener {
                 runConfig, signals, new DisguisedWork(reporter, time), new UptimeClock(time), reporter, alerts, time);
         this.reporter = reporter;
         this.budget = runConfig.budget();
+        this.knownBudget = budget;
     }
 
     @Override
@@ -290,6 +292,15 @@ final class Supervisor implements PrimaryListener {
             return Optional.of(StopReason.of(standbyReason));
         }
         return isJobGone(membership) ? Optional.of(StopReason.JOB_REMOVED) : Optional.empty();
+    }
+
+    /** Notes the time to stop by the settings of the pool, which the first instance learns only after it has joined. */
+    void learn(StopTimeBudget known) {
+        knownBudget = known;
+    }
+
+    StopTimeBudget knownBudget() {
+        return knownBudget;
     }
 
     boolean isSuperseded() {

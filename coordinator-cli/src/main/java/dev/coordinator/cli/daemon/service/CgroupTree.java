@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * The cgroups of systemd's units. systemd shows no cgroup for a unit that doesn't run, and an empty path would name the whole
  * machine. So the path is derived from the names of the unit and its slice, as systemd derives it.
  */
-final class CgroupTree {
+public final class CgroupTree {
 
     private static final String ROOT_SLICE = "-.slice";
 

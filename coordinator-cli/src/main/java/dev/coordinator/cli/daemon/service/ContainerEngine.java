@@ -1,6 +1,7 @@
 package dev.coordinator.cli.daemon.service;
 
 import com.google.common.collect.ImmutableList;
+import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -40,5 +41,30 @@ enum ContainerEngine {
         };
         return Stream.concat(unit.stream(), command("start", container).stream())
                 .toList();
+    }
+
+    /** The slice of a container or project. A further dash would put it inside that of another one. */
+    static String sliceOf(String name) {
+        return "coordinator-" + name.replaceAll("[^\\w.]", "_") + ".slice";
+    }
+
+    /** @param kind "image", "network" or "volume" */
+    boolean has(String kind, String name, HostCommands commands) throws IOException {
+        try {
+            commands.run(HostCommands.QUICK, command(kind, "inspect", "--", name));
+            return true;
+        } catch (HostCommands.CommandFailedException missing) {
+            return false;
+        }
+    }
+
+    static void requireSystemdDriverOfDocker(HostCommands commands) throws IOException {
+        String driver = commands.run(HostCommands.QUICK, DOCKER.command("info", "--format", "{{.CgroupDriver}}"))
+                .strip();
+        if (!driver.equals("systemd")) {
+            throw new UnsafeServiceException(
+                    "Docker uses the cgroup driver " + driver + ", which ignores the gate",
+                    "Set \"exec-opts\": [\"native.cgroupdriver=systemd\"] in /etc/docker/daemon.json");
+        }
     }
 }

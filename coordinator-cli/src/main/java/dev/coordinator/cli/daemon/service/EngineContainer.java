@@ -3,8 +3,6 @@ package dev.coordinator.cli.daemon.service;
 import com.google.common.base.Splitter;
 import com.google.common.primitives.Ints;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,22 +13,22 @@ import java.util.Optional;
  * A container of Docker or Podman. Its own cgroup has the container's id in its name, which changes when it is recreated. So
  * the container is created in a slice with a fixed name, and that slice has the gate.
  */
-final class EngineContainer implements ManagedService {
+final class EngineContainer implements GroupMember {
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
     private static final int USUAL_STOP_SECONDS = 10;
 
     private final String name;
     private final Optional<ContainerEngine> chosen;
-    private final Path root;
+
     private final HostCommands commands;
     private volatile Optional<ContainerEngine> found = Optional.empty();
 
     /** @param chosen empty: the engine that has a container of this name */
-    EngineContainer(String name, Optional<ContainerEngine> chosen, Path root, HostCommands commands) {
+    EngineContainer(String name, Optional<ContainerEngine> chosen, HostCommands commands) {
         this.name = name;
         this.chosen = chosen;
-        this.root = root;
+
         this.commands = commands;
     }
 
@@ -45,26 +43,19 @@ final class EngineContainer implements ManagedService {
     }
 
     @Override
-    public String key() {
-        return name + ".container";
-    }
-
-    @Override
     public List<String> options() {
         List<String> options = new ArrayList<>(List.of("--container=" + name));
         chosen.or(() -> found).ifPresent(engine -> options.add("--engine=" + engine.program()));
         return options;
     }
 
-    /** A further dash would put the slice inside that of another container. */
     @Override
-    public ServiceGate gate() {
-        return new ServiceGate("coordinator-" + name.replace('-', '_') + ".slice");
+    public Optional<String> slice() {
+        return Optional.of(ContainerEngine.sliceOf(name));
     }
 
     @Override
-    public ServicePlan inspect() throws IOException {
-        CgroupTree cgroups = CgroupTree.of(root, commands);
+    public MemberPlan inspect(ManagedService group, CgroupTree cgroups) throws IOException {
         ContainerEngine engine = engine();
         List<String> facts = show(
                 engine,
@@ -79,7 +70,7 @@ final class EngineContainer implements ManagedService {
                     "Use --container " + actualName);
         }
         requireCgroupsOfSystemd(engine);
-        String slice = gate().unit();
+        String slice = ContainerEngine.sliceOf(name);
         if (!facts.get(1).equals(slice)) {
             throw new UnsafeServiceException(
                     "The container " + name + " is outside its slice, so no gate can refuse its start",
@@ -93,9 +84,9 @@ final class EngineContainer implements ManagedService {
         int seconds = Objects.requireNonNullElse(Ints.tryParse(facts.get(3)), USUAL_STOP_SECONDS);
         List<String> stop = new ArrayList<>(engine.command("stop", name));
         stop.set(0, commands.find(engine.program()).orElse(engine.program()));
-        return new ServicePlan(
-                gate(),
-                cgroups.ofSlice(slice),
+        return new MemberPlan(
+                this,
+                List.of(GatedUnit.slice(slice, subject(), cgroups)),
                 List.of(),
                 stop,
                 Optional.of(Duration.ofSeconds(seconds)).filter(time -> !time.isNegative()),
@@ -130,7 +121,7 @@ final class EngineContainer implements ManagedService {
         if (owners.isEmpty()) {
             throw new UnsafeServiceException(
                     "This host has no container " + name + " (" + String.join("; ", failures) + ")",
-                    "Create it as root, with '--cgroup-parent " + gate().unit() + "'");
+                    "Create it as root, with '--cgroup-parent " + ContainerEngine.sliceOf(name) + "'");
         }
         if (owners.size() > 1) {
             throw new UnsafeServiceException(
@@ -142,16 +133,7 @@ final class EngineContainer implements ManagedService {
     /** Otherwise the engine creates the cgroup itself, and never asks systemd for the slice. */
     private void requireCgroupsOfSystemd(ContainerEngine engine) throws IOException {
         switch (engine) {
-            case DOCKER -> {
-                String driver = commands.run(
-                                HostCommands.QUICK, engine.command("info", "--format", "{{.CgroupDriver}}"))
-                        .strip();
-                if (!driver.equals("systemd")) {
-                    throw new UnsafeServiceException(
-                            "Docker uses the cgroup driver " + driver + ", which ignores the gate",
-                            "Set \"exec-opts\": [\"native.cgroupdriver=systemd\"] in /etc/docker/daemon.json");
-                }
-            }
+            case DOCKER -> ContainerEngine.requireSystemdDriverOfDocker(commands);
             case PODMAN -> {
                 List<String> modes = show(engine, "{{.HostConfig.CgroupManager}}", "{{.HostConfig.Cgroups}}");
                 if (!modes.equals(List.of("systemd", "default"))) {
@@ -174,31 +156,53 @@ final class EngineContainer implements ManagedService {
         return values;
     }
 
-    /** systemd shows no assertions, only the file from which it has loaded the slice. */
     @Override
-    public void requireGate() throws IOException {
-        ServiceGate gate = gate();
-        UnitProperties loaded = UnitProperties.of(commands, gate.unit(), "FragmentPath");
-        Path file = gate.ruleFileIn(root);
-        if (!loaded.is("FragmentPath", gate.ruleFile())
-                || !Files.exists(file)
-                || !Files.readAllLines(file).contains("AssertPathExists=" + gate.lease())) {
-            throw gate.notLoaded(subject());
-        }
-    }
-
-    @Override
-    public void start(ServicePlan plan) throws IOException {
-        commands.run("systemctl", "start", "--", gate().unit());
+    public void start(MemberPlan plan, boolean isLast) throws IOException {
+        commands.run("systemctl", "start", "--", ContainerEngine.sliceOf(name));
         commands.run(START_TIMEOUT, engine().startCommand(name));
     }
 
     @Override
-    public ServiceState state(ServicePlan plan) throws IOException {
+    public ServiceState state() throws IOException {
         List<String> now = show(engine(), "{{.State.Status}}", "{{.RestartCount}}", "{{.State.ExitCode}}");
+        // While Compose replaces a container, it is "removing" and then "created".
         return new ServiceState(
-                !List.of("running", "restarting", "paused", "stopping").contains(now.get(0)),
+                !List.of("running", "restarting", "paused", "stopping", "removing", "created")
+                        .contains(now.get(0)),
+                now.get(0).equals("running"),
                 Objects.requireNonNullElse(Ints.tryParse(now.get(1)), 0),
                 "status " + now.get(2));
+    }
+
+    /** Docker takes the networks of a stopped container for unused, so {@code prune} removes them. Podman doesn't. */
+    @Override
+    public Optional<String> doubt() throws IOException {
+        if (engine() != ContainerEngine.DOCKER) {
+            return Optional.empty();
+        }
+        String networks = show(engine(), "{{range $name, $_ := .NetworkSettings.Networks}}{{$name}} {{end}}")
+                .get(0);
+        for (String network : Splitter.on(' ').omitEmptyStrings().split(networks)) {
+            if (!engine().has("network", network, commands)) {
+                return Optional.of(subject() + " lacks its network " + network + ". Create both again");
+            }
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public List<String> warnings() throws IOException {
+        List<ListedContainer> all = ListedContainer.of(engine(), commands);
+        return all.stream()
+                .filter(own -> own.name().equals(name))
+                .flatMap(own -> all.stream().filter(own::belongsWith).map(other -> warningAbout(other, own.folder())))
+                .toList();
+    }
+
+    private String warningAbout(ListedContainer other, String folder) {
+        return "The container " + other.name() + " belongs with " + name + ", but doesn't move with it. To include it, "
+                + (folder.isEmpty()
+                        ? "put both into a project of Compose, and use --compose."
+                        : "use --compose " + folder + " in place of --container " + name + ".");
     }
 }

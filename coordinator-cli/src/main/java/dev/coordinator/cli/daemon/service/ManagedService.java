@@ -1,50 +1,124 @@
 package dev.coordinator.cli.daemon.service;
 
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
-/** A systemd service or a container. Each method may wait for a daemon, but only for a limited time. */
-public interface ManagedService {
+/** Group of addresses, units and containers under one lease. A single service or container is a group of one. */
+public final class ManagedService {
 
-    /** For people: "mosquitto.service", or "the container web". */
-    String subject();
+    public static final String RUNTIME_FOLDERS = "/run/coordctl-service/";
 
-    /** Short name, such as "mosquitto". */
-    String name();
+    private final String pool;
+    private final List<GroupMember> members;
+    private final Path root;
+    private final HostCommands commands;
 
-    /** Tells it apart from all other services and containers of the host. */
-    String key();
+    /** @param members in the order of their start, so the addresses come first */
+    ManagedService(String pool, List<GroupMember> members, Path root, HostCommands commands) {
+        this.pool = pool;
+        this.members = List.copyOf(members);
+        this.root = root;
+        this.commands = commands;
+    }
+
+    /** Returns the same group for a pool, from which a group of several takes the names of its files. */
+    public ManagedService inPool(String name) {
+        return new ManagedService(name, members, root, commands);
+    }
+
+    public String pool() {
+        return pool;
+    }
+
+    public List<GroupMember> members() {
+        return members;
+    }
+
+    public <M extends GroupMember> List<M> members(Class<M> kind) {
+        return members.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    public List<String> subjects() {
+        return members.stream().map(GroupMember::subject).toList();
+    }
+
+    /** For people: "mosquitto.service", or "the group (192.0.2.10, nginx.service)". */
+    public String subject() {
+        return members.size() == 1 ? members.get(0).subject() : "the group (" + String.join(", ", subjects()) + ")";
+    }
+
+    /** Short name for the default of the pool. It stays the same when an address or a later member is added. */
+    public String name() {
+        return members.stream()
+                .filter(member -> !(member instanceof FloatingAddress))
+                .findFirst()
+                .orElse(members.get(0))
+                .name();
+    }
+
+    /** Tells it apart from all other groups of the host, in the names of units and files. */
+    public String key() {
+        if (!members(EngineContainer.class).isEmpty()) {
+            return name() + ".container";
+        }
+        return instanceName(isOneService() ? name() : pool);
+    }
+
+    /** Replaces what the name of a unit or a file can't contain. */
+    public static String instanceName(String text) {
+        return text.replace('/', '.').replaceAll("[^\\w.@-]", "_");
+    }
+
+    /** Containers mount the folder of their gate, so it doesn't depend on the other members. */
+    public ServiceGate gate() {
+        return new ServiceGate(members.stream()
+                .flatMap(member -> member.slice().stream())
+                .findFirst()
+                .orElse(isOneService() ? subject() : key()));
+    }
+
+    private boolean isOneService() {
+        return members.size() == 1 && members.get(0) instanceof SystemdUnit unit && unit.isService();
+    }
 
     /** The options of {@code coordctl run} that name it. */
-    List<String> options();
-
-    ServiceGate gate();
+    public List<String> options() {
+        return members.stream().flatMap(member -> member.options().stream()).toList();
+    }
 
     /**
-     * Checks that it exists, and that a gate and {@code cgroup.kill} can control it.
+     * Checks that each member exists, and that a gate and {@code cgroup.kill} can control it.
      *
      * @throws UnsafeServiceException if not
      */
-    ServicePlan inspect() throws IOException;
+    public ServicePlan inspect() throws IOException {
+        CgroupTree cgroups = CgroupTree.of(root, commands);
+        List<MemberPlan> plans = new ArrayList<>();
+        for (GroupMember member : members) {
+            plans.add(member.inspect(this, cgroups));
+        }
+        return new ServicePlan(gate(), plans);
+    }
 
     /**
-     * Checks that systemd has loaded the gate.
+     * Checks that systemd has loaded the gate of each unit.
      *
      * @throws UnsafeServiceException if not
      */
-    void requireGate() throws IOException;
+    public void requireGate(ServicePlan plan) throws IOException {
+        for (GatedUnit unit : plan.units()) {
+            unit.requireRule(gate(), root, commands);
+        }
+    }
 
-    /** Starts it behind the open gate. It may still be starting afterwards. */
-    void start(ServicePlan plan) throws IOException;
-
-    ServiceState state(ServicePlan plan) throws IOException;
-
-    /**
-     * What systemd or the engine says about it.
-     *
-     * @param hasEnded whether it doesn't run, and won't be restarted
-     * @param restarts counts the automatic restarts
-     * @param detail how it has ended, for people
-     */
-    record ServiceState(boolean hasEnded, int restarts, String detail) {}
+    /** The {@linkplain GroupMember#doubt doubts} of the members. */
+    public List<String> doubts() throws IOException {
+        List<String> doubts = new ArrayList<>();
+        for (GroupMember member : members) {
+            member.doubt().ifPresent(doubts::add);
+        }
+        return doubts;
+    }
 }

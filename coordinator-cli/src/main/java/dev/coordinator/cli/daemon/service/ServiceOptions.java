@@ -3,17 +3,26 @@ package dev.coordinator.cli.daemon.service;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.text.SanitizedText;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options that name a systemd service or a container. */
+/** Options that name the members of a group. */
 public final class ServiceOptions {
+
+    public static final List<String> NAMES = List.of("--unit", "--floating-ip", "--compose", "--container", "--engine");
 
     /** With this length, the names of the gate and of coordctl's own unit stay within systemd's limit of 255. */
     private static final int MAX_NAME = 200;
+
+    private static final int MAX_MEMBERS = 64;
+    private static final Pattern FOLDER = Pattern.compile("/[^\\p{Cc}%\"\\\\]*[^\\p{Cc}%\"\\\\ ]");
 
     private static final Pattern UNIT = Pattern.compile("\\w[\\w:.@\\\\-]*");
     private static final Pattern CONTAINER = Pattern.compile("\\p{Alnum}[\\w.-]*");
@@ -25,9 +34,19 @@ public final class ServiceOptions {
             names = "--unit",
             order = 2,
             paramLabel = "UNIT",
-            description = "A systemd service, such as mosquitto.service.")
-    @Nullable
-    private String unit;
+            description = "A service, timer or socket of systemd. Repeat it for a group, in the order of the start.")
+    private List<String> units = new ArrayList<>();
+
+    @Option(
+            names = "--floating-ip",
+            order = 2,
+            paramLabel = "ADDRESS",
+            description =
+                    "An address that moves with the group, such as 192.0.2.10/24 or 2001:db8::10/64. Repeatable. To choose the network device, append it: @eth1.")
+    private List<String> addresses = new ArrayList<>();
+
+    private Optional<Path> project = Optional.empty();
+    private int unitsBeforeProject;
 
     @Option(names = "--container", order = 2, paramLabel = "NAME", description = "A container of Docker or Podman.")
     @Nullable
@@ -41,27 +60,66 @@ public final class ServiceOptions {
     @Nullable
     private String engine;
 
+    @Option(
+            names = "--compose",
+            order = 2,
+            paramLabel = "FOLDER",
+            description = "The folder of a project of Docker Compose.")
+    void setProject(@Nullable Path folder) {
+        project =
+                Optional.ofNullable(folder).map(given -> given.toAbsolutePath().normalize());
+        unitsBeforeProject = units.size();
+    }
+
     /**
-     * Returns the service that the options name. It doesn't look at the host yet.
+     * Returns the group that the options name, without a {@linkplain ManagedService#inPool pool}. It doesn't look at the host yet.
      *
      * @param root of the file system
      */
     public Optional<ManagedService> service(Path root, HostCommands commands) {
-        if (unit != null && container != null) {
-            throw new UsageException("Give either --unit or --container.");
+        if (container != null && (!units.isEmpty() || project.isPresent())) {
+            throw new UsageException(
+                    "--container can't be used with --unit or --compose. To put a container into a group, use --compose.");
         }
         if (engine != null && container == null) {
             throw new UsageException("--engine needs --container.");
         }
+        List<GroupMember> members = new ArrayList<>();
+        addresses.forEach(address -> members.add(new FloatingAddress(address, root, commands)));
+        for (String unit : units) {
+            requireName("--unit", unit, UNIT, "letters, digits and _:.@\\-");
+            members.add(new SystemdUnit(UNIT_TYPE.matcher(unit).matches() ? unit : unit + ".service", commands));
+        }
+        project.ifPresent(folder -> members.add(addresses.size() + unitsBeforeProject, projectIn(folder, commands)));
         if (container != null) {
             requireName("--container", container, CONTAINER, "letters, digits and _.-");
-            return Optional.of(new EngineContainer(
-                    container, Optional.ofNullable(engine).map(ServiceOptions::engineNamed), root, commands));
+            members.add(new EngineContainer(
+                    container, Optional.ofNullable(engine).map(ServiceOptions::engineNamed), commands));
         }
-        return Optional.ofNullable(unit).map(given -> {
-            requireName("--unit", given, UNIT, "letters, digits and _:.@\\-");
-            return new SystemdUnit(UNIT_TYPE.matcher(given).matches() ? given : given + ".service", root, commands);
-        });
+        requireFewAndDistinct(members);
+        return members.isEmpty() ? Optional.empty() : Optional.of(new ManagedService("", members, root, commands));
+    }
+
+    private static ComposeProject projectIn(Path folder, HostCommands commands) {
+        if (folder.toString().length() > MAX_NAME
+                || !FOLDER.matcher(folder.toString()).matches()) {
+            throw new UsageException("--compose must be a folder below /, with a path of at most " + MAX_NAME
+                    + " characters and without %, \" and \\, not '" + SanitizedText.of(folder.toString()) + "'.");
+        }
+        return new ComposeProject(folder, commands);
+    }
+
+    private static void requireFewAndDistinct(List<GroupMember> members) {
+        if (members.size() > MAX_MEMBERS) {
+            throw new UsageException(
+                    "A group can have at most " + MAX_MEMBERS + " members, not " + members.size() + ".");
+        }
+        Set<String> seen = new HashSet<>();
+        for (GroupMember member : members) {
+            if (!seen.add(member.subject())) {
+                throw new UsageException(member.subject() + " is given twice.");
+            }
+        }
     }
 
     private static void requireName(String option, String name, Pattern form, String characters) {

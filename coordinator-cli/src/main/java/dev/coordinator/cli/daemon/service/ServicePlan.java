@@ -1,33 +1,76 @@
 package dev.coordinator.cli.daemon.service;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * How a service that has passed its inspection is started and stopped.
+ * How a group that has passed its inspection is started and stopped.
  *
- * @param cgroup has all its processes
- * @param sockets that would start it
- * @param engineStop asks a container to stop; empty for a systemd service
- * @param stopTimeout how long systemd or the engine lets it take to stop; empty: without a limit
- * @param hasOwnStopTimeout whether that time was set for this service, and so says what it needs
+ * @param members in the order of their start
  */
-public record ServicePlan(
-        ServiceGate gate,
-        Path cgroup,
-        List<String> sockets,
-        List<String> engineStop,
-        Optional<Duration> stopTimeout,
-        boolean hasOwnStopTimeout) {
+public record ServicePlan(ServiceGate gate, List<MemberPlan> members) {
 
     public ServicePlan {
-        sockets = List.copyOf(sockets);
-        engineStop = List.copyOf(engineStop);
+        members = List.copyOf(members);
+    }
+
+    /** In the order of their start. */
+    public List<GatedUnit> units() {
+        return members.stream()
+                .flatMap(member -> member.units().stream())
+                .distinct()
+                .toList();
+    }
+
+    /** systemctl queues one stop after the other. A unit waits for a later one only if that stop is already queued. */
+    public List<String> unitsToStop() {
+        return Lists.reverse(units().stream().map(GatedUnit::name).toList());
+    }
+
+    /** Together they have all its processes. */
+    public List<Path> cgroups() {
+        return units().stream().flatMap(unit -> unit.cgroup().stream()).toList();
+    }
+
+    public List<String> sockets() {
+        return members.stream().flatMap(member -> member.sockets().stream()).toList();
+    }
+
+    /** Empty unless it has a container. It has at most one. */
+    public List<String> engineStop() {
+        return members.stream().flatMap(member -> member.engineStop().stream()).toList();
+    }
+
+    /** How long the members may take to stop, one after the other; empty: without a limit. */
+    public Optional<Duration> stopTimeout() {
+        return members.stream()
+                .map(MemberPlan::stopTimeout)
+                .reduce(Optional.of(Duration.ZERO), (sum, next) -> sum.flatMap(time -> next.map(time::plus)));
     }
 
     public boolean hasProcess() {
-        return CgroupTree.hasProcess(cgroup);
+        return units().stream().anyMatch(GatedUnit::hasProcess);
+    }
+
+    /** Starts the members behind the open gate, each when the one before it is ready. */
+    public void start() throws IOException {
+        for (MemberPlan each : members) {
+            each.member().start(each, each.equals(Iterables.getLast(members)));
+        }
+    }
+
+    /** Whether each member runs, or is starting. */
+    public boolean runs() throws IOException {
+        for (MemberPlan each : members) {
+            if (!each.isAlive() || each.member().state().hasEnded()) {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -1,6 +1,5 @@
 package dev.coordinator.cli.daemon.service;
 
-import dev.coordinator.cli.daemon.service.ManagedService.ServiceState;
 import dev.coordinator.common.text.DurationText;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -42,6 +41,8 @@ public final class ServiceVerdict {
         if (hasProcess) {
             lastWithProcess = now;
         }
+        // A container that is being replaced has no state for a moment.
+        hadEnded &= state.isPresent();
         return state.flatMap(known -> judge(now, known))
                 .or(() -> Optional.of("has had no process for " + DurationText.write(LONGEST_WITHOUT_PROCESS))
                         .filter(text -> now.minus(lastWithProcess).compareTo(LONGEST_WITHOUT_PROCESS) >= 0));

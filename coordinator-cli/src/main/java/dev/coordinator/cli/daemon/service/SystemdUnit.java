@@ -1,15 +1,15 @@
 package dev.coordinator.cli.daemon.service;
 
-import com.google.common.primitives.Ints;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** A service of systemd. */
-final class SystemdUnit implements ManagedService {
+/** A service, timer or socket of systemd. */
+final class SystemdUnit implements GroupMember {
 
     private static final String SUFFIX = ".service";
 
@@ -20,12 +20,12 @@ final class SystemdUnit implements ManagedService {
     private static final Pattern CONTAINER_IN_UNIT = Pattern.compile("--cgroups[= ](split|disabled)\\b");
 
     private final String unit;
-    private final Path root;
+
     private final HostCommands commands;
 
-    SystemdUnit(String unit, Path root, HostCommands commands) {
+    SystemdUnit(String unit, HostCommands commands) {
         this.unit = unit;
-        this.root = root;
+
         this.commands = commands;
     }
 
@@ -36,12 +36,11 @@ final class SystemdUnit implements ManagedService {
 
     @Override
     public String name() {
-        return unit.endsWith(SUFFIX) ? unit.substring(0, unit.length() - SUFFIX.length()) : unit;
+        return unit.substring(0, unit.lastIndexOf('.'));
     }
 
-    @Override
-    public String key() {
-        return name();
+    boolean isService() {
+        return unit.endsWith(SUFFIX);
     }
 
     @Override
@@ -50,20 +49,28 @@ final class SystemdUnit implements ManagedService {
     }
 
     @Override
-    public ServiceGate gate() {
-        return new ServiceGate(unit);
+    public MemberPlan inspect(ManagedService group, CgroupTree cgroups) throws IOException {
+        UnitProperties loaded = load();
+        if (!isService()) {
+            return inspectTrigger(loaded, group, cgroups);
+        }
+        GatedUnit service = inspectService(loaded, cgroups, false);
+        requireLastingProcess(loaded);
+        return plan(List.of(service), sockets(loaded, group), loaded);
     }
 
-    @Override
-    public ServicePlan inspect() throws IOException {
+    private UnitProperties load() throws IOException {
         requireSuitableName();
-        CgroupTree cgroups = CgroupTree.of(root, commands);
         UnitProperties loaded = UnitProperties.of(
                 commands,
                 unit,
                 "Id,LoadState,Type,ConsistsOf,PAMName,ExecStart,RefuseManualStart,RefuseManualStop",
-                "Slice,ControlGroup,TriggeredBy,TimeoutStopUSec");
+                "Slice,ControlGroup,TriggeredBy,Triggers,Accept,TimeoutStopUSec");
         requireLoaded(loaded);
+        return loaded;
+    }
+
+    private GatedUnit inspectService(UnitProperties loaded, CgroupTree cgroups, boolean isOnDemand) throws IOException {
         requireWorkInItsCgroup(loaded);
         Path cgroup = cgroups.ofService(loaded.get("Slice"), unit);
         if (cgroups.shownIn(loaded).filter(shown -> !shown.equals(cgroup)).isPresent()) {
@@ -71,28 +78,53 @@ final class SystemdUnit implements ManagedService {
                     unit + " runs in the cgroup " + loaded.get("ControlGroup") + ", which is not that of its slice",
                     "Stop it first: systemctl stop " + unit);
         }
+        return new GatedUnit(unit, unit, Optional.of(cgroup), isOnDemand, Optional.empty());
+    }
+
+    /** A timer or socket includes the service that it starts. */
+    private MemberPlan inspectTrigger(UnitProperties loaded, ManagedService group, CgroupTree cgroups)
+            throws IOException {
+        List<String> triggered = loaded.words("Triggers");
+        if (loaded.is("Accept", "yes")
+                || triggered.size() != 1
+                || !triggered.get(0).endsWith(SUFFIX)) {
+            throw new UnsafeServiceException(
+                    unit + " doesn't start exactly one service, so its work has no fixed cgroup",
+                    "A socket needs Accept=no, and a timer needs a service in Unit=");
+        }
+        GatedUnit trigger = new GatedUnit(unit, unit, Optional.empty(), false, Optional.empty());
+        if (group.subjects().containsAll(triggered)) {
+            return new MemberPlan(this, List.of(trigger), Duration.ZERO);
+        }
+        SystemdUnit service = new SystemdUnit(triggered.get(0), commands);
+        UnitProperties ofService = service.load();
+        return plan(List.of(trigger, service.inspectService(ofService, cgroups, true)), List.of(), ofService);
+    }
+
+    private MemberPlan plan(List<GatedUnit> units, List<String> sockets, UnitProperties service) throws IOException {
         String usualTimeout =
                 UnitProperties.ofManager(commands, "DefaultTimeoutStopUSec").get("DefaultTimeoutStopUSec");
-        return new ServicePlan(
-                gate(),
-                cgroup,
-                sockets(loaded),
+        return new MemberPlan(
+                this,
+                units,
+                sockets,
                 List.of(),
-                loaded.time("TimeoutStopUSec"),
-                !loaded.is("TimeoutStopUSec", usualTimeout));
+                service.time("TimeoutStopUSec"),
+                !service.is("TimeoutStopUSec", usualTimeout));
     }
 
     private void requireSuitableName() throws UnsafeServiceException {
-        if (!unit.endsWith(SUFFIX)) {
+        if (!unit.matches(".*\\.(service|timer|socket)")) {
             throw new UnsafeServiceException(
-                    unit + " is no service, so it has no processes that could be stopped",
-                    unit.endsWith(".timer")
-                            ? "For work at set times, install a crontab with --crontab"
-                            : "Name the service that does the work");
+                    unit + " is no service, timer or socket",
+                    unit.endsWith("mount")
+                            ? "A mount can't be killed, so it could outlive the lease. Use a file system that all hosts may mount at once"
+                            : "Name the services that do the work, each with --unit");
         }
         if (name().endsWith("@")) {
             throw new UnsafeServiceException(
-                    unit + " is a template", "Name one instance, such as " + name() + "NAME" + SUFFIX);
+                    unit + " is a template",
+                    "Name one instance, such as " + name() + "NAME" + unit.substring(name().length()));
         }
         if (unit.startsWith("coordctl-") || unit.equals("coordinator-server.service")) {
             throw new UnsafeServiceException(
@@ -119,13 +151,25 @@ final class SystemdUnit implements ManagedService {
         }
     }
 
-    private void requireWorkInItsCgroup(UnitProperties loaded) throws UnsafeServiceException {
+    private void requireLastingProcess(UnitProperties loaded) throws UnsafeServiceException {
         if (loaded.is("Type", "oneshot")) {
             List<String> parts = loaded.words("ConsistsOf");
             throw new UnsafeServiceException(
                     unit + " has Type=oneshot, so it keeps no process, and what it starts could outlive the lease",
-                    "Name the service that does the work" + (parts.isEmpty() ? "" : ": " + String.join(", ", parts)));
+                    timerOf(loaded)
+                            .map(timer -> "Name only its timer, which includes it: --unit " + timer)
+                            .orElse("Name the service that does the work"
+                                    + (parts.isEmpty() ? "" : ": " + String.join(", ", parts))));
         }
+    }
+
+    private static Optional<String> timerOf(UnitProperties loaded) {
+        return loaded.words("TriggeredBy").stream()
+                .filter(trigger -> trigger.endsWith(".timer"))
+                .findFirst();
+    }
+
+    private void requireWorkInItsCgroup(UnitProperties loaded) throws UnsafeServiceException {
         if (!loaded.get("PAMName").isEmpty()) {
             throw new UnsafeServiceException(
                     unit + " has PAMName=, which moves its processes into a session outside its cgroup",
@@ -136,17 +180,20 @@ final class SystemdUnit implements ManagedService {
                 && !CONTAINER_IN_UNIT.matcher(start).find()) {
             throw new UnsafeServiceException(
                     unit + " only starts a container, which runs outside its cgroup",
-                    "Disable the unit and use --container, or give Podman the option --cgroups=split");
+                    start.contains("compose")
+                            ? "Disable the unit, and use --compose with the folder of the project"
+                            : "Disable the unit and use --container, or give Podman the option --cgroups=split");
         }
     }
 
     /** On a standby, a socket would accept connections in vain, and then fail. So it starts and stops with the service. */
-    private List<String> sockets(UnitProperties loaded) throws IOException {
+    private List<String> sockets(UnitProperties loaded, ManagedService group) throws IOException {
         List<String> sockets = new ArrayList<>();
         for (String trigger : loaded.words("TriggeredBy").stream().sorted().toList()) {
             if (trigger.endsWith(".socket")
-                    && !UnitProperties.of(commands, trigger, "UnitFileState")
-                            .is("UnitFileState", "disabled", "masked")) {
+                    && (group.subjects().contains(trigger)
+                            || !UnitProperties.of(commands, trigger, "UnitFileState")
+                                    .is("UnitFileState", "disabled", "masked"))) {
                 sockets.add(trigger);
             }
         }
@@ -154,45 +201,29 @@ final class SystemdUnit implements ManagedService {
     }
 
     @Override
-    public void requireGate() throws IOException {
-        if (!UnitProperties.of(commands, unit, "ExecCondition")
-                .get("ExecCondition")
-                .contains(gate().lease())) {
-            throw gate().notLoaded(unit);
-        }
+    public List<String> warnings() throws IOException {
+        return UnitProperties.of(commands, unit, "Persistent").is("Persistent", "yes")
+                ? List.of(unit + " has Persistent=, and each host remembers only its own runs. So a new"
+                        + " primary repeats the last run. To avoid that, install the job with --crontab.")
+                : List.of();
     }
 
     @Override
-    public void start(ServicePlan plan) throws IOException {
+    public void start(MemberPlan plan, boolean isLast) throws IOException {
         // The sockets come first, because systemd starts no socket of a running service.
         for (String socket : plan.sockets()) {
-            queueStart(socket);
+            new UnitControl(socket, commands).queueStart();
         }
-        queueStart(unit);
-    }
-
-    private void queueStart(String each) throws IOException {
-        resetFailed(each);
-        commands.run("systemctl", "start", "--no-block", "--", each);
-    }
-
-    /** Starts that the gate has refused may have used up the unit's limit of starts. */
-    private void resetFailed(String each) throws IOException {
-        try {
-            commands.run("systemctl", "reset-failed", "--", each);
-        } catch (HostCommands.CommandFailedException notInMemory) {
-            // systemd forgets a unit that is inactive, and with it the count.
+        UnitControl control = new UnitControl(unit, commands);
+        if (isLast) {
+            control.queueStart();
+        } else {
+            control.start();
         }
     }
 
     @Override
-    public ServiceState state(ServicePlan plan) throws IOException {
-        UnitProperties now = UnitProperties.of(commands, unit, "ActiveState,Job,NRestarts,Result,ExecMainStatus");
-        return new ServiceState(
-                now.is("ActiveState", "inactive", "failed") && now.is("Job", "", "0"),
-                Objects.requireNonNullElse(Ints.tryParse(now.get("NRestarts")), 0),
-                now.is("Result", "success")
-                        ? "it is inactive"
-                        : "result " + now.get("Result") + ", status " + now.get("ExecMainStatus"));
+    public ServiceState state() throws IOException {
+        return new UnitControl(unit, commands).state();
     }
 }

@@ -64,8 +64,15 @@ public final class UnitProperties {
         return List.of(oneOf).contains(get(name));
     }
 
-    List<String> words(String name) {
-        return Splitter.on(' ').omitEmptyStrings().splitToList(get(name));
+    /** systemctl quotes a word that has a backslash, as in the name of a mount. */
+    public List<String> words(String name) {
+        return Splitter.on(' ')
+                .omitEmptyStrings()
+                .splitToStream(get(name))
+                .map(word -> word.matches("\".*\"")
+                        ? word.substring(1, word.length() - 1).replace("\\\\", "\\")
+                        : word)
+                .toList();
     }
 
     /** Reads a time such as {@code 1min 30s}. Returns empty for {@code infinity}. */

@@ -8,7 +8,7 @@ public final class UnsafeServiceException extends IOException {
     private static final long serialVersionUID = 1;
 
     /** Both are sentences without their full stop. */
-    UnsafeServiceException(String reason, String remedy) {
+    public UnsafeServiceException(String reason, String remedy) {
         super(reason + ". " + remedy);
     }
 }

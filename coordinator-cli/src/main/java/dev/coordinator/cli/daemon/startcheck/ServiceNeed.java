@@ -11,7 +11,7 @@ public record ServiceNeed(GuardedService service) implements StartNeed {
     public Optional<String> obstacle() {
         try {
             service.inspect();
-            return Optional.empty();
+            return service.service().doubts().stream().findFirst();
         } catch (IOException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }

@@ -41,6 +41,7 @@ final class ServiceGuardTest {
     private final Path cgroup;
     private final Path lease;
     private final Path guardFile;
+    private final List<String> more = new ArrayList<>(List.of("variable COORDINATOR_EPOCH=7"));
     private final List<Process> started = new ArrayList<>();
 
     ServiceGuardTest(@TempDir Path folder) throws IOException {
@@ -152,6 +153,30 @@ final class ServiceGuardTest {
         assertThat(folder.resolve("stops")).isEmptyFile();
     }
 
+    @Test
+    void aGroupEndsWhenAllCgroupsAreEmptyAndThenItsAddressesAreGone() throws IOException {
+        Path worker = Files.createDirectory(folder.resolve("worker.service"));
+        Files.createFile(worker.resolve("cgroup.kill"));
+        Files.writeString(worker.resolve("cgroup.events"), "populated 1\n");
+        String failsOnce = "cd \"$0\"; cat cgroup.events >>removals; [ $(wc -l <removals) = 2 ]";
+        more.addAll(List.of(
+                "cgroup " + worker,
+                "last-stop /bin/sh",
+                "last-stop -c",
+                "last-stop " + failsOnce,
+                "last-stop " + worker));
+        setPopulated(false);
+
+        try (GuardPipes guard = startService()) {
+            guard.send("stop 15 " + inHundredths(LONG));
+            finishStop(0);
+            await("the kill of the second member").until(() -> Files.size(worker.resolve("cgroup.kill")) > 0);
+            Files.writeString(worker.resolve("cgroup.events"), "populated 0\n");
+            assertThat(guard.nextReport()).hasValue("ended 137 program");
+        }
+        assertThat(worker.resolve("removals")).hasContent("populated 0\npopulated 0");
+    }
+
     private GuardPipes startService() throws IOException {
         Process guard = start(guardFile.toString());
         GuardPipes pipes = GuardPipes.open(guard, Time.system());
@@ -180,7 +205,7 @@ final class ServiceGuardTest {
                         "unit-stop -c",
                         "unit-stop " + SYSTEMCTL,
                         "unit-stop " + folder,
-                        "variable COORDINATOR_EPOCH=7",
+                        String.join("\0", more),
                         "stop-time " + LONG,
                         "start " + deadline + " " + deadline,
                         "")

@@ -1,45 +1,45 @@
 package dev.coordinator.cli.daemon.guard;
 
-import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.LeaseSettings;
-import dev.coordinator.cli.daemon.service.ServiceGate;
+import dev.coordinator.cli.daemon.service.FakeHost;
 import dev.coordinator.cli.daemon.service.ServicePlan;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ServiceStopTimeTest {
 
-    @Test
-    void theWarningNamesTheShortestTtlThatFits() {
-        Optional<Duration> needed = Optional.of(Duration.ofMinutes(5));
-
-        assertThat(warning(needed, true, 120))
-                .hasValue(
-                        "Warning: db.service may take 5m to stop, but with this lease it is killed after 42s. A TTL of"
-                                + " 636s would fit: coordctl pool set db --lease-ttl 636s --check-in-interval 30s --safety-margin 5s");
-        assertThat(warning(needed, true, 635)).isPresent();
-        assertThat(warning(needed, true, 636)).isEmpty();
-    }
+    @TempDir
+    Path root;
 
     @Test
-    void noTtlFitsAServiceWithoutALimit() {
-        assertThat(warning(Optional.empty(), true, 120)).get().asString().contains("No lease is that long");
+    void theWarningNamesTheCostOfALongerLeaseButNoTtl() throws IOException {
+        assertThat(warning("5min", 120))
+                .hasValue("db.service may take 5m to stop, but with this lease it is killed after 42s. A longer"
+                        + " lease gives it more time, but a dead host is then replaced later.");
     }
 
-    @Test
-    void theUsualLimitOfSystemdIsNoReasonToWarn() {
-        assertThat(warning(Optional.of(ofSeconds(90)), false, 120)).isEmpty();
+    @ParameterizedTest
+    @CsvSource({"5min, 635, true", "5min, 636, false", "infinity, 10800, true", "1min 30s, 120, false"})
+    void onlyALimitOfItsOwnThatTheLeaseCutsShortIsAReasonToWarn(String limit, int ttlSeconds, boolean warns)
+            throws IOException {
+        assertThat(warning(limit, ttlSeconds).isPresent()).isEqualTo(warns);
     }
 
-    private static Optional<String> warning(Optional<Duration> timeout, boolean isOwn, int ttlSeconds) {
-        ServicePlan plan =
-                new ServicePlan(new ServiceGate("db.service"), Path.of("/"), List.of(), List.of(), timeout, isOwn);
+    private Optional<String> warning(String limit, int ttlSeconds) throws IOException {
+        ServicePlan plan = new FakeHost(root)
+                .addService("db.service", "TimeoutStopUSec=" + limit)
+                .service("--unit=db")
+                .inspect();
         return ServiceStopTime.warning(
-                "db", "db.service", plan, new LeaseSettings(ofSeconds(ttlSeconds), ofSeconds(5), ofSeconds(30)));
+                plan.members().get(0),
+                new LeaseSettings(Duration.ofSeconds(ttlSeconds), Duration.ofSeconds(5), Duration.ofSeconds(30)));
     }
 }

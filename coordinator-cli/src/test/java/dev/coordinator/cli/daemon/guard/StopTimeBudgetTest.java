@@ -3,6 +3,7 @@ package dev.coordinator.cli.daemon.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.coordinator.cli.daemon.guard.StopTimeBudget.LeaseSettings;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.StopDeadlines;
 import java.time.Duration;
 import java.util.Optional;
@@ -110,5 +111,16 @@ class StopTimeBudgetTest {
     private static StopTimeBudget.LeaseSettings settings(long ttl, long margin, long interval) {
         return new StopTimeBudget.LeaseSettings(
                 Duration.ofMillis(ttl), Duration.ofMillis(margin), Duration.ofMillis(interval));
+    }
+
+    @Test
+    void theFirstHostOfAPoolRunsAsFarIntoItsLeaseAsTheSecond() {
+        Duration lease = Duration.ofSeconds(18);
+        StopTimeBudget first =
+                StopTimeBudget.of(Optional.empty(), Optional.empty()).cappedFor(lease);
+        StopTimeBudget second = StopTimeBudget.of(
+                Optional.empty(), Optional.of(LeaseSettings.ofNewPool(Optional.of(Duration.ofSeconds(20)))));
+
+        assertThat(first.correctedBy(second).deadlines(0, lease)).isEqualTo(second.deadlines(0, lease));
     }
 }

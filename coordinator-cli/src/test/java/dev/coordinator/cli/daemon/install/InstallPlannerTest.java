@@ -7,6 +7,7 @@ import dev.coordinator.cli.daemon.install.HostPlan.HostStep;
 import dev.coordinator.cli.daemon.install.Installation.InspectedService;
 import dev.coordinator.cli.daemon.install.Installation.PoolMember;
 import dev.coordinator.cli.daemon.service.FakeHost;
+import dev.coordinator.cli.daemon.service.GatedUnit;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +50,7 @@ final class InstallPlannerTest {
                         "Write /etc/systemd/system/coordctl-service@.service",
                         "Write /etc/coordinator/service/web.connection",
                         "Write /etc/coordinator/service/web.env",
+                        "Write /etc/coordinator/service/web.starts-only-on-the-primary.txt",
                         "Write " + GATE,
                         "Reload systemd",
                         "Stop web.service, which runs without a lease",
@@ -86,7 +90,8 @@ final class InstallPlannerTest {
 
         assertThat(carryOut(new InstallPlanner(root, host).uninstall(HostUnit.of(web), Optional.of(web))))
                 .startsWith("Stop " + UNIT)
-                .endsWith("Remove " + GATE, "Reload systemd");
+                .contains("Remove " + GATE)
+                .endsWith("Reload systemd");
         assertThat(root.resolve("etc/coordinator/service")).isEmptyDirectory();
         assertThat(root.resolve("etc/systemd/system/web.service.d")).doesNotExist();
     }
@@ -94,9 +99,9 @@ final class InstallPlannerTest {
     @Test
     void theGateOfAContainerWithASimilarNameStays() throws IOException {
         ManagedService installed = host.service("--container", "my-app");
-        Path gate = installed.gate().ruleFileIn(root);
+        Path gate = root.resolve("etc/systemd/system/" + installed.gate().name());
         Files.createDirectories(root.resolve("etc/systemd/system"));
-        Files.writeString(gate, installed.gate().rule(installed.subject()));
+        Files.writeString(gate, GatedUnit.header(installed.subject()));
         ManagedService other = host.service("--container", "my_app");
 
         assertThatThrownBy(() -> new InstallPlanner(root, host).uninstall(HostUnit.of(other), Optional.of(other)))
@@ -123,7 +128,7 @@ final class InstallPlannerTest {
         host.addService("other.service");
 
         assertThatThrownBy(() -> plan(service("other", "orders/web", "token")))
-                .hasMessageContaining("already in that pool, with /etc/coordinator/service/web.env");
+                .hasMessageContaining("already in the pool orders/web, with web.service");
     }
 
     @Test
@@ -163,6 +168,90 @@ final class InstallPlannerTest {
                 .isFalse();
     }
 
+    @Test
+    void wordsAreReadBackAsTheyWereWritten() {
+        Random random = new Random(1);
+        List<String> pieces = List.of("'", "\"", "\\", "$", "`", " ", "\n", "\nWORDS=x", "--unit=a", "ä");
+        for (int round = 0; round < 500; round++) {
+            List<String> words = random.ints(random.nextInt(4), 0, 6)
+                    .mapToObj(length -> random.ints(length, 0, pieces.size())
+                            .mapToObj(pieces::get)
+                            .collect(Collectors.joining()))
+                    .toList();
+            String text = new UnitSettings()
+                    .setWords("FIRST", words)
+                    .setWords("WORDS", words)
+                    .text();
+            assertThat(UnitSettings.wordsOf(text, "WORDS")).isEqualTo(words);
+        }
+    }
+
+    @Test
+    void aServiceStopsBeforeItBecomesAGroupAndKeepsAGate() throws IOException {
+        installWeb();
+        host.addService("worker.service");
+
+        assertThat(carryOut(plan(group("orders/web", "token", "--unit=web", "--unit=worker"))))
+                .startsWith("Stop " + UNIT)
+                .contains("Remove /etc/coordinator/service/web.env", "Write " + GATE)
+                .doesNotContain("Remove " + GATE)
+                .endsWith("Start coordctl-service@orders.web.service");
+        assertThat(root.resolve(GATE.substring(1).replace("web", "worker")))
+                .content()
+                .contains("\nAfter=web.service\n");
+    }
+
+    @Test
+    void aGroupDoesNotLoseAMemberOrChangeItsPoolByAccident() throws IOException {
+        host.addService("report.timer", "Triggers=report.service").addService("report.service");
+        assertThat(carryOut(plan(group("orders/shop", "token", "--unit=web", "--unit=report.timer"))))
+                .isNotEmpty();
+
+        for (String members : List.of("--unit=web", "--unit=report", "--unit=web --unit=report.timer")) {
+            assertThatThrownBy(() -> plan(group("orders/web", "token", members.split(" "))))
+                    .hasMessageContaining("in the pool orders/shop");
+        }
+        assertThat(carryOut(plan(group("orders/shop", "token", "--unit=web"))))
+                .contains(
+                        "Remove " + GATE.replace("web", "report"),
+                        "Remove " + GATE.replace("web.service", "report.timer"));
+    }
+
+    @Test
+    void anOrderIsRefusedOnlyIfItContradictsThatOfTheUnitsThemselves() throws IOException {
+        host.addService("db.service");
+        assertThat(carryOut(plan(group("orders/shop", "token", "--unit=db", "--unit=web"))))
+                .isNotEmpty();
+        host.set("web.service", "After=db.service").set("db.service", "Before=web.service");
+        assertThat(plan(group("orders/shop", "token", "--unit=web", "--unit=db"))
+                        .steps())
+                .isNotEmpty();
+
+        host.set("web.service", "After=db.service data.target").set("data.target", "After=db.service");
+
+        assertThatThrownBy(() -> plan(group("orders/shop", "token", "--unit=web", "--unit=db")))
+                .hasMessage("systemd starts db.service before web.service. Give them in that order");
+    }
+
+    @Test
+    void unitsOfTheApplicationAreTiedButThoseOfTheHostAreNot() throws IOException {
+        host.set(
+                        "web.service",
+                        "Requires=sysinit.target var.mount \"a\\\\x2db.mount\" docker.service db.service",
+                        "Wants=gone.service",
+                        "RequiredBy=mailer.service")
+                .addService("var.mount", "FragmentPath=/run/x", "RequiredBy=local-fs.target")
+                .addService("a\\x2db.mount", "FragmentPath=/run/x")
+                .addService("docker.service")
+                .addService("db.service", "Wants=cache.service")
+                .addService("cache.service")
+                .addService("mailer.service");
+
+        assertThat(TiedUnits.of(host.service("--unit=web").inspect(), host))
+                .map(TiedUnits.TiedUnit::name)
+                .containsExactly("a\\x2db.mount", "cache.service", "db.service", "mailer.service");
+    }
+
     private void installWeb() throws IOException {
         assertThat(carryOut(plan(service("web", "orders/web", "token")))).endsWith("Start " + UNIT);
         host.set(UNIT, "LoadState=loaded", "ActiveState=active", "UnitFileState=enabled")
@@ -171,11 +260,15 @@ final class InstallPlannerTest {
     }
 
     private Installation service(String name, String pool, String connection) throws IOException {
-        ManagedService service = host.service("--unit", name);
+        return group(pool, connection, "--unit=" + name);
+    }
+
+    private Installation group(String pool, String connection, String... members) throws IOException {
+        ManagedService service = host.service(members).inPool(pool);
         return new Installation(
                 HostUnit.of(service),
                 connection,
-                new UnitSettings().set(UnitSettings.POOL, pool),
+                new UnitSettings().set(UnitSettings.POOL, pool).setWords("RUN_OPTIONS", service.options()),
                 "root",
                 Optional.of(new PoolMember(pool, "h1")),
                 Optional.of(new InspectedService(service, service.inspect())),

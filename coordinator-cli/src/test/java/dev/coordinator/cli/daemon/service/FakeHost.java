@@ -22,6 +22,8 @@ public final class FakeHost implements HostCommands {
     private final Path root;
     private final Map<String, Map<String, String>> units = new HashMap<>();
     private final Map<String, Map<String, String>> containers = new HashMap<>();
+    private final Map<String, String> answers = new HashMap<>();
+    private final List<String> missing = new ArrayList<>();
     private final List<String> changes = new ArrayList<>();
 
     public FakeHost(Path root) throws IOException {
@@ -50,7 +52,7 @@ public final class FakeHost implements HostCommands {
     }
 
     /** Adds the container web. */
-    FakeHost addContainer(String engine, String... fields) {
+    public FakeHost addContainer(String engine, String... fields) {
         Map<String, String> container = new HashMap<>();
         put(container, ".Id=" + engine, ".Name=/web", ".HostConfig.CgroupParent=coordinator-web.slice");
         put(container, ".HostConfig.AutoRemove=false", ".Config.StopTimeout=null", ".CgroupDriver=systemd");
@@ -69,7 +71,28 @@ public final class FakeHost implements HostCommands {
     public ManagedService service(String... options) {
         return CommandLine.populateCommand(new ServiceOptions(), options)
                 .service(root, this)
-                .orElseThrow();
+                .orElseThrow()
+                .inPool("orders/shop");
+    }
+
+    /** Sets the output of the commands that end with this word. */
+    public FakeHost answer(String lastWord, String output) {
+        answers.put(lastWord, output);
+        return this;
+    }
+
+    /** Removes an image, network or volume. */
+    void prune(String name) {
+        missing.add(name);
+    }
+
+    /** @param lifetime as {@code ip} shows it */
+    public FakeHost addAddress(String device, String address, String lifetime) throws IOException {
+        Files.createDirectories(root.resolve("sys/class/net").resolve(device));
+        return answer(
+                "show",
+                answers.getOrDefault("show", "") + "2: " + device + "    inet " + address
+                        + " scope global \\       valid_lft " + lifetime + " preferred_lft forever\n");
     }
 
     public void populate(String cgroup) throws IOException {
@@ -90,6 +113,12 @@ public final class FakeHost implements HostCommands {
     @Override
     public String run(Duration limit, List<String> command) throws IOException {
         String last = command.get(command.size() - 1);
+        if (answers.containsKey(last)) {
+            return answers.get(last);
+        }
+        if (command.contains("inspect") && missing.contains(last)) {
+            throw new CommandFailedException("no such object");
+        }
         if (command.contains("show")) {
             return last.startsWith("--property")
                     ? "DefaultTimeoutStopUSec=1min 30s\n"

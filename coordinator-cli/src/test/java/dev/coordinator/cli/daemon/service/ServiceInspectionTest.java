@@ -37,7 +37,8 @@ final class ServiceInspectionTest {
             throws IOException {
         host.addService(unit, "Slice=" + slice, "ControlGroup=");
 
-        assertThat(host.service("--unit", unit).inspect().cgroup()).isEqualTo(root.resolve("sys/fs/cgroup/" + cgroup));
+        assertThat(host.service("--unit", unit).inspect().cgroups())
+                .containsExactly(root.resolve("sys/fs/cgroup/" + cgroup));
     }
 
     @ParameterizedTest
@@ -62,7 +63,7 @@ final class ServiceInspectionTest {
 
     @ParameterizedTest
     @CsvSource({
-        "web.timer, --crontab",
+        "srv.mount, outlive the lease",
         "web.target, is no service",
         "web@, is a template",
         "coordctl-agent, part of Coordinator"
@@ -91,7 +92,7 @@ final class ServiceInspectionTest {
     void aContainerThatPodmanKeepsInItsUnitIsAService() throws IOException {
         host.addService("web.service", "ExecStart={ argv[]=/usr/bin/podman run --cgroups=split web ; }");
 
-        assertThat(host.service("--unit", "web").inspect().gate().unit()).isEqualTo("web.service");
+        assertThat(host.service("--unit", "web").inspect().gate().name()).isEqualTo("web.service");
     }
 
     @Test
@@ -101,7 +102,7 @@ final class ServiceInspectionTest {
                 .set("old.socket", "UnitFileState=disabled");
         ManagedService web = host.service("--unit", "web");
 
-        web.start(web.inspect());
+        web.inspect().start();
 
         assertThat(host.changes())
                 .filteredOn(command -> command.contains("start"))
@@ -114,9 +115,10 @@ final class ServiceInspectionTest {
         host.addService("usual.service").addService("slow.service", "TimeoutStopUSec=1h 500ms");
         host.addService("endless.service", "TimeoutStopUSec=infinity");
 
-        assertThat(host.service("--unit", "usual").inspect().hasOwnStopTimeout())
+        assertThat(host.service("--unit", "usual").inspect().members().get(0).hasOwnStopTimeout())
                 .isFalse();
-        assertThat(host.service("--unit", "slow").inspect().hasOwnStopTimeout()).isTrue();
+        assertThat(host.service("--unit", "slow").inspect().members().get(0).hasOwnStopTimeout())
+                .isTrue();
         assertThat(host.service("--unit", "slow").inspect().stopTimeout()).hasValue(Duration.ofMillis(3_600_500));
         assertThat(host.service("--unit", "endless").inspect().stopTimeout()).isEmpty();
     }
@@ -125,10 +127,11 @@ final class ServiceInspectionTest {
     void aGateCountsOnlyIfSystemdHasLoadedIt() throws IOException {
         host.addService("web.service", "ExecCondition={ argv[]=/bin/true ; }");
         ManagedService web = host.service("--unit", "web");
-        assertThatThrownBy(web::requireGate).hasMessageContaining("has not loaded the gate of web.service");
+        assertThatThrownBy(() -> web.requireGate(web.inspect()))
+                .hasMessageContaining("has not loaded the gate of web.service");
 
         host.set("web.service", "ExecCondition={ argv[]=/bin/sh -c test -e /run/coordctl/web.service/lease ; }");
-        web.requireGate();
+        web.requireGate(web.inspect());
     }
 
     @ParameterizedTest
@@ -153,8 +156,8 @@ final class ServiceInspectionTest {
 
         host.addContainer("docker");
         ManagedService web = host.service("--container", "web");
-        assertThat(web.inspect().cgroup())
-                .isEqualTo(root.resolve("sys/fs/cgroup/coordinator.slice/coordinator-web.slice"));
+        assertThat(web.inspect().cgroups())
+                .containsExactly(root.resolve("sys/fs/cgroup/coordinator.slice/coordinator-web.slice"));
         assertThat(web.options()).containsExactly("--container=web", "--engine=docker");
 
         host.addContainer("podman");
@@ -165,7 +168,7 @@ final class ServiceInspectionTest {
     void theMonitorOfPodmanIsOutsideTheSliceThatTheGuardKills() throws IOException {
         ManagedService web = host.addContainer("podman").service("--container", "web");
 
-        web.start(web.inspect());
+        web.inspect().start();
 
         assertThat(host.changes())
                 .last()
@@ -176,7 +179,7 @@ final class ServiceInspectionTest {
 
     @Test
     void noContainerLiesInTheSliceOfAnother() {
-        assertThat(host.service("--container", "web-1").gate().unit()).isEqualTo("coordinator-web_1.slice");
+        assertThat(host.service("--container", "web-1").gate().name()).isEqualTo("coordinator-web_1.slice");
     }
 
     private static void assertRefused(ManagedService service, String message) {

@@ -2,14 +2,13 @@ package dev.coordinator.cli.daemon.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.cli.daemon.service.ManagedService.ServiceState;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class ServiceVerdictTest {
 
-    private static final Optional<ServiceState> ENDED = Optional.of(new ServiceState(true, 0, "status 1"));
+    private static final Optional<ServiceState> ENDED = Optional.of(new ServiceState(true, false, 0, "status 1"));
     private static final Optional<ServiceState> NO_RESPONSE = Optional.empty();
 
     private final ServiceVerdict verdict = new ServiceVerdict();
@@ -58,6 +57,13 @@ final class ServiceVerdictTest {
     }
 
     private static Optional<ServiceState> running(int restarts) {
-        return Optional.of(new ServiceState(false, restarts, ""));
+        return Optional.of(new ServiceState(false, true, restarts, ""));
+    }
+
+    @Test
+    void aContainerThatIsMissingWhileComposeReplacesItHasNotStayedEnded() {
+        assertThat(look(1, false, ENDED)).isEmpty();
+        assertThat(look(2, false, NO_RESPONSE)).isEmpty();
+        assertThat(look(3, false, ENDED)).isEmpty();
     }
 }

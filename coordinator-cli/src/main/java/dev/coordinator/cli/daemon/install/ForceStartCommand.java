@@ -1,0 +1,143 @@
+package dev.coordinator.cli.daemon.install;
+
+import dev.coordinator.cli.command.CliCommand;
+import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.daemon.notify.UnitStatusText;
+import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.ManagedService;
+import dev.coordinator.cli.daemon.service.ServicePlan;
+import dev.coordinator.cli.daemon.service.SystemCommands;
+import dev.coordinator.cli.daemon.service.UnitProperties;
+import dev.coordinator.cli.daemon.service.UnsafeServiceException;
+import dev.coordinator.cli.text.JsonObjectBuilder;
+import dev.coordinator.cli.text.SanitizedText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "force-start",
+        description = {
+            "Start an installed service on this host while the cluster is down.",
+            "It then runs without a lease, so first stop the unit of coordctl on all other hosts. Needs root.",
+        },
+        footer = {
+            "",
+            "When the cluster is back, the service is stopped, and starts again on the primary. "
+                    + "It also stops with the unit of coordctl on this host, and doesn't return after a boot.",
+            "",
+            "Example:",
+            "  sudo coordctl force-start orders/shop",
+        })
+public final class ForceStartCommand extends CliCommand {
+
+    @Parameters(index = "0", paramLabel = "POOL", description = "The pool of the service, container or group.")
+    private String pool = "";
+
+    @Option(
+            names = "--epoch",
+            paramLabel = "EPOCH",
+            description = "The fencing token for the service: the last one that the cluster has granted. Default: 0.")
+    private long epoch;
+
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
+    private boolean yes;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (epoch < 0) {
+            throw new UsageException("--epoch must be at least 0, not " + epoch + ".");
+        }
+        PlanExecution execution = new PlanExecution(context, false);
+        return execution.attempt(() -> start(execution));
+    }
+
+    private int start(PlanExecution execution) throws IOException {
+        execution.requireRootAndSystemd();
+        HostCommands commands = new SystemCommands(context.time());
+        InstalledGroups installed = new InstalledGroups(context.root(), commands);
+        ManagedService group = installed
+                .inPool(pool)
+                .orElseThrow(() -> new UsageException("This host has no service in the pool " + SanitizedText.of(pool)
+                        + ". Its pools are: "
+                        + installed.all().stream().map(ManagedService::pool).toList()));
+        HostUnit unit = HostUnit.of(group);
+        ServicePlan plan = group.inspect();
+        requireOutage(unit, commands);
+        if (!yes && !context.confirm(warning(group, unit), pool)) {
+            return ExitStatus.FAILED.code();
+        }
+        requireOutage(unit, commands); // The question may have waited for long.
+
+        HostPlan host = new HostPlan(context.root(), commands);
+        String variables = variables(host.read(unit.settingsFile()).orElse(""), commands);
+        if (!group.gate().isOpen()) {
+            host.add("Open the gate", () -> open(host.path(group.gate().lease()), variables));
+        }
+        host.add("Start " + group.subject(), plan::start);
+        execution.carryOut(host.steps());
+        execution.printResult(
+                unit,
+                host.steps(),
+                new JsonObjectBuilder().with("pool", pool),
+                "It runs without a lease. When 'systemctl status " + unit.unit()
+                        + "' shows Primary, enable that unit on the other hosts again.");
+        return ExitStatus.OK.code();
+    }
+
+    /** The running coordctl knows best whether it reaches the cluster. It also ends the forced start when it does again. */
+    private void requireOutage(HostUnit unit, HostCommands commands) throws IOException {
+        UnitProperties now = UnitProperties.of(commands, unit.unit(), "ActiveState,StatusText");
+        String status = now.get("StatusText");
+        if (!now.is("ActiveState", "active")) {
+            throw new UnsafeServiceException(
+                    unit.unit() + " doesn't run, so nothing would stop the service when the cluster is back",
+                    "Run: systemctl enable --now " + unit.unit());
+        }
+        if (status.isEmpty() || status.equals(UnitStatusText.BEFORE_JOIN)) {
+            throw new UnsafeServiceException(
+                    unit.unit() + " is not ready yet",
+                    "Try again in some seconds, or see: journalctl --unit " + unit.unit());
+        }
+        if (UnitStatusText.showsLease(status)) {
+            throw new UnsafeServiceException(
+                    "This host still has the lease", "If the service doesn't run, try again in some seconds");
+        }
+        if (!UnitStatusText.showsOutage(status)) {
+            throw new UnsafeServiceException(
+                    "The last check-in of this host has succeeded (" + status + ")",
+                    "To move the service, use 'coordctl switchover' or 'coordctl failover'");
+        }
+    }
+
+    private List<String> warning(ManagedService group, HostUnit unit) {
+        return List.of(
+                "This starts " + group.subject()
+                        + " without a lease. If another host runs it too, you have two primaries.",
+                "First run this on each other host, and turn off those that you can't reach:",
+                "  sudo systemctl disable --now " + unit.unit());
+    }
+
+    private String variables(String settings, HostCommands commands) throws IOException {
+        String id = UnitSettings.valueOf(settings, "COORDINATOR_INSTANCE");
+        return """
+                COORDINATOR_EPOCH=%d
+                COORDINATOR_FORCED=1
+                COORDINATOR_INSTANCE=%s
+                COORDINATOR_POOL=%s
+                """.formatted(epoch, id.isEmpty() ? commands.run("uname", "-n").strip() : id, pool);
+    }
+
+    /** It fails if a guard has just opened the gate. */
+    private static void open(Path gate, String variables) throws IOException {
+        Files.writeString(gate, variables, StandardOpenOption.CREATE_NEW);
+        Files.setPosixFilePermissions(gate, PosixFilePermissions.fromString(HostPlan.READABLE_BY_ALL));
+    }
+}

@@ -1,0 +1,132 @@
+package dev.coordinator.cli.daemon.install;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.Streams;
+import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.connection.PoolQueries;
+import dev.coordinator.cli.daemon.guard.ServiceStopTime;
+import dev.coordinator.cli.daemon.guard.StopTimeBudget.LeaseSettings;
+import dev.coordinator.cli.daemon.install.Installation.InspectedService;
+import dev.coordinator.cli.daemon.install.TiedUnits.TiedUnit;
+import dev.coordinator.cli.daemon.service.FloatingAddress;
+import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.ManagedService;
+import dev.coordinator.cli.daemon.service.MemberPlan;
+import dev.coordinator.cli.daemon.service.ServicePlan;
+import dev.coordinator.cli.operation.ServiceLabels;
+import dev.coordinator.v1.Pool;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What an operator must know before a group is installed. Each may be intended, so none prevents the installation. */
+final class GroupWarnings {
+
+    private final CommandContext cluster;
+    private final HostCommands commands;
+    private final ManagedService group;
+    private final ServicePlan plan;
+    private final DaemonArguments arguments;
+    private final List<String> warnings = new ArrayList<>();
+
+    GroupWarnings(
+            CommandContext cluster, HostCommands commands, InspectedService inspected, DaemonArguments arguments) {
+        this.cluster = cluster;
+        this.commands = commands;
+        this.group = inspected.service();
+        this.plan = inspected.plan();
+        this.arguments = arguments;
+    }
+
+    /** The connection file and the id, if that isn't the host name, are for the command that it suggests. */
+    List<String> collect(Path file, Optional<String> ownId, LeaseSettings lease, List<ManagedService> replaced)
+            throws IOException, InterruptedException {
+        addTies(file, ownId);
+        for (MemberPlan member : plan.members()) {
+            warnings.addAll(member.member().warnings());
+            ServiceStopTime.warning(member, lease).ifPresent(warnings::add);
+        }
+        group.doubts()
+                .forEach(doubt -> warnings.add(Character.toUpperCase(doubt.charAt(0)) + doubt.substring(1) + "."));
+        for (FloatingAddress address : group.members(FloatingAddress.class)) {
+            AddressProbe probe = new AddressProbe(cluster, commands, address);
+            probe.keepalivedWarning().ifPresent(warnings::add);
+            if (!isOnPrimary(address)) {
+                probe.neighbourWarning().ifPresent(warnings::add);
+            }
+        }
+        replaced.stream()
+                .flatMap(earlier -> earlier.members().stream())
+                .filter(member -> !(member instanceof FloatingAddress)
+                        && !group.subjects().contains(member.subject()))
+                .forEach(member -> warnings.add("No lease controls " + member.subject()
+                        + " any more. It is stopped, but if it starts at boot, it can run on several hosts."));
+        addOptions();
+        return warnings;
+    }
+
+    private void addTies(Path file, Optional<String> ownId) throws IOException {
+        List<TiedUnit> ties = TiedUnits.of(plan, commands);
+        ties.stream().map(GroupWarnings::describe).forEach(warnings::add);
+        List<TiedUnit> includable = ties.stream().filter(TiedUnit::canBeMember).toList();
+        if (includable.isEmpty()) {
+            return;
+        }
+        Stream<String> members =
+                Streams.concat(options(includable, true), group.options().stream(), options(includable, false));
+        String command = Streams.concat(
+                        Stream.of(file.toString(), "--pool=" + group.pool()),
+                        members,
+                        arguments.optionsBesideMembers("--id").stream(),
+                        ownId.map(id -> "--id=" + id).stream())
+                .map(word -> word.matches("[\\w./:@=,+-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" "));
+        warnings.add("To put " + includable.stream().map(TiedUnit::name).collect(Collectors.joining(", "))
+                + " under the lease too: sudo coordctl install " + command);
+    }
+
+    private static Stream<String> options(List<TiedUnit> ties, boolean ofDependencies) {
+        return ties.stream().filter(tie -> tie.isDependency() == ofDependencies).map(tie -> "--unit=" + tie.name());
+    }
+
+    private static String describe(TiedUnit tie) {
+        if (tie.name().endsWith(".mount")) {
+            return tie.member() + " is tied to " + tie.name()
+                    + ", which no lease can control. It stays mounted after a move,"
+                    + " so two hosts mount it. That destroys a file system that only one host may mount, such as ext4 on a shared disk.";
+        }
+        return tie.isDependency()
+                ? tie.member() + " needs " + tie.name()
+                        + ", which is outside the lease. It continues on a host that is no longer primary."
+                : tie.name() + " depends on " + tie.member()
+                        + " or starts it, but is outside the lease. It can run on a standby," + " and if it stops with "
+                        + tie.member() + ", nothing starts it again.";
+    }
+
+    private boolean isOnPrimary(FloatingAddress address) {
+        try {
+            Pool pool = cluster.withCluster(client -> PoolQueries.fetch(client, group.pool()));
+            return Splitter.on(' ')
+                    .splitToList(pool.getPrimary().getLabelsOrDefault(ServiceLabels.ADDRESSES, ""))
+                    .contains(address.subject());
+        } catch (StatusRuntimeException noSuchPool) {
+            return false;
+        }
+    }
+
+    private void addOptions() {
+        if (arguments.value("--on-standby").isPresent()) {
+            warnings.add(
+                    "--on-standby doesn't run if coordctl is killed, so what it should undo can stay on two hosts. For an address, use --floating-ip.");
+        }
+        if (arguments.value("--health-command").isPresent()) {
+            warnings.add("--health-command must succeed while " + group.subject()
+                    + " is stopped, or that never starts. To check the running service, use --liveness-command.");
+        }
+    }
+}

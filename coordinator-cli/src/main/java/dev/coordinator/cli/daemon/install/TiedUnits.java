@@ -1,0 +1,91 @@
+package dev.coordinator.cli.daemon.install;
+
+import dev.coordinator.cli.daemon.service.GatedUnit;
+import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.ServicePlan;
+import dev.coordinator.cli.daemon.service.UnitProperties;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The units that are tied to a member, but are outside the group. systemd starts the dependencies of a unit before it asks
+ * its gate, and a unit that the gate has skipped satisfies {@code Requires=}. So both kinds can run on a standby.
+ */
+final class TiedUnits {
+
+    static final Pattern ENGINE =
+            Pattern.compile("(docker|containerd|podman|crio|snap\\.docker\\.dockerd)\\.(service|socket)");
+
+    private static final List<String> DEPENDENCIES = List.of("Requires", "Wants", "BindsTo", "Upholds");
+    private static final List<String> DEPENDENTS =
+            List.of("RequiredBy", "WantedBy", "BoundBy", "UpheldBy", "RequisiteOf", "ConsistsOf", "TriggeredBy");
+    private static final Pattern OF_APPLICATION = Pattern.compile(
+            "(?!systemd-|coordctl-|coordinator-|dbus\\.|-\\.|tmp\\.mount).*\\.(service|timer|socket|path|mount)");
+
+    /** @param isDependency whether the member needs it; otherwise it needs or starts the member */
+    record TiedUnit(String name, String member, boolean isDependency, boolean canBeMember) {}
+
+    private final HostCommands commands;
+    private final Set<String> seen = new HashSet<>();
+    private final List<TiedUnit> found = new ArrayList<>();
+
+    private TiedUnits(HostCommands commands) {
+        this.commands = commands;
+    }
+
+    /** Each comes after those that it needs. */
+    static List<TiedUnit> of(ServicePlan plan, HostCommands commands) throws IOException {
+        TiedUnits ties = new TiedUnits(commands);
+        ties.seen.addAll(plan.unitsToStop());
+        ties.seen.addAll(plan.sockets());
+        for (GatedUnit unit : plan.units()) {
+            if (!unit.isProvided()) {
+                ties.search(unit.name(), true);
+                ties.search(unit.name(), false);
+            }
+        }
+        return ties.found;
+    }
+
+    private void search(String member, boolean forDependencies) throws IOException {
+        List<String> relations = forDependencies ? DEPENDENCIES : DEPENDENTS;
+        UnitProperties loaded = UnitProperties.of(commands, member, String.join(",", relations));
+        for (String name : relations.stream()
+                .flatMap(relation -> loaded.words(relation).stream())
+                .sorted()
+                .toList()) {
+            if (OF_APPLICATION.matcher(name).matches() && !ENGINE.matcher(name).matches() && seen.add(name)) {
+                consider(name, member, forDependencies);
+            }
+        }
+    }
+
+    private void consider(String name, String member, boolean isDependency) throws IOException {
+        UnitProperties unit = UnitProperties.of(commands, name, "LoadState,Type,RequiredBy,WantedBy,FragmentPath");
+        if (!unit.is("LoadState", "loaded") || (name.endsWith(".mount") && belongsToHost(unit))) {
+            return;
+        }
+        int place = found.size();
+        search(name, isDependency);
+        found.add(
+                isDependency ? found.size() : place,
+                new TiedUnit(
+                        name,
+                        member,
+                        isDependency,
+                        name.matches(".*\\.(service|timer|socket)") && !unit.is("Type", "oneshot")));
+    }
+
+    /** Every host mounts it at its boot, with or without the service. */
+    private static boolean belongsToHost(UnitProperties mount) {
+        return mount.get("FragmentPath").isEmpty()
+                || Stream.of("RequiredBy", "WantedBy")
+                        .flatMap(relation -> mount.words(relation).stream())
+                        .anyMatch(unit -> unit.endsWith(".target"));
+    }
+}

@@ -1,0 +1,45 @@
+package dev.coordinator.cli.daemon.service;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** One member of a {@link ManagedService}. Each method may wait for a daemon, but only for a limited time. */
+public sealed interface GroupMember permits FloatingAddress, SystemdUnit, EngineContainer, ComposeProject {
+
+    /** For people: "mosquitto.service", or "the container web". No other member of this host has the same. */
+    String subject();
+
+    /** Short name, such as "mosquitto". */
+    String name();
+
+    /** The options of {@code coordctl run} that name it, with what an inspection has found out. */
+    List<String> options();
+
+    /** The slice of its containers. */
+    default Optional<String> slice() {
+        return Optional.empty();
+    }
+
+    /**
+     * Checks that it exists, and that a gate and {@code cgroup.kill} can control it.
+     *
+     * @throws UnsafeServiceException if not
+     */
+    MemberPlan inspect(ManagedService group, CgroupTree cgroups) throws IOException;
+
+    /** Says why its start may fail or be unsafe, although it has just passed the inspection. */
+    default Optional<String> doubt() throws IOException {
+        return Optional.empty();
+    }
+
+    /** Warnings for {@code install}, after an inspection: about what belongs to it, but is outside the lease. */
+    default List<String> warnings() throws IOException {
+        return List.of();
+    }
+
+    /** @param isLast whether no member waits for it, so that it may still be starting afterwards */
+    void start(MemberPlan plan, boolean isLast) throws IOException;
+
+    ServiceState state() throws IOException;
+}

@@ -1,0 +1,38 @@
+package dev.coordinator.cli.daemon.service;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * How a member that has passed its inspection is started and stopped.
+ *
+ * @param units in the order of their start
+ * @param sockets that would start it
+ * @param engineStop asks its engine to stop a container; otherwise empty
+ * @param stopTimeout how long systemd or the engine lets it take to stop; empty: without a limit
+ * @param hasOwnStopTimeout whether that time was set for this member
+ */
+public record MemberPlan(
+        GroupMember member,
+        List<GatedUnit> units,
+        List<String> sockets,
+        List<String> engineStop,
+        Optional<Duration> stopTimeout,
+        boolean hasOwnStopTimeout) {
+
+    public MemberPlan {
+        units = List.copyOf(units);
+        sockets = List.copyOf(sockets);
+        engineStop = List.copyOf(engineStop);
+    }
+
+    MemberPlan(GroupMember member, List<GatedUnit> units, Duration stopTimeout) {
+        this(member, units, List.of(), List.of(), Optional.of(stopTimeout), false);
+    }
+
+    /** Whether it has a process, or needs none, as a timer. */
+    public boolean isAlive() {
+        return units.stream().anyMatch(unit -> unit.cgroup().isEmpty() || unit.hasProcess());
+    }
+}

@@ -1,0 +1,37 @@
+package dev.coordinator.cli.daemon.startcheck;
+
+import dev.coordinator.cli.daemon.service.FloatingAddress;
+import dev.coordinator.cli.daemon.service.ManagedService;
+import java.util.Optional;
+
+/** The need for a working link under each floating address of a group. */
+public final class LinkNeed implements StartNeed {
+
+    private final ManagedService group;
+    private volatile boolean wasDown;
+
+    public LinkNeed(ManagedService group) {
+        this.group = group;
+    }
+
+    public static Optional<String> faultOf(ManagedService group) {
+        return group.members(FloatingAddress.class).stream()
+                .filter(FloatingAddress::isLinkDown)
+                .findFirst()
+                .map(address -> "the link " + address.device() + " of " + address.subject() + " is down");
+    }
+
+    /** Only the second look counts. A link may flap, and if a switch has failed, the standbys have reported that by then. */
+    @Override
+    public Optional<String> obstacle() {
+        Optional<String> fault = faultOf(group);
+        boolean lasts = wasDown;
+        wasDown = fault.isPresent();
+        return fault.filter(any -> lasts);
+    }
+
+    @Override
+    public String subject() {
+        return "the network of " + group.subject();
+    }
+}
