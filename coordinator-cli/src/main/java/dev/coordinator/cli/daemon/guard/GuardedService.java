@@ -136,6 +136,7 @@ public final class GuardedService {
         if (!addresses.isEmpty()) {
             replace(addressScript, RunResources.FLOATING_IP_SCRIPT.getBytes(StandardCharsets.UTF_8));
         }
+        replace(backstopRequest.resolveSibling(StrayWork.MARK), new byte[0]);
         replace(backstopRequest, request(List.of(), stopTime).forBackstop());
         Path next = backstopGuard.resolveSibling("next");
         Files.move(Files.createSymbolicLink(next, guard.backstopFile()), backstopGuard, StandardCopyOption.ATOMIC_MOVE);
@@ -175,7 +176,13 @@ public final class GuardedService {
     }
 
     private GuardRequest request(List<String> variables, Duration stopTime) {
-        List<String> unitStop = commandFor(guarded.unitsToStop(), systemctl, "stop", "--");
+        List<String> unitStop = commandFor(
+                guarded.unitsToStop().stream()
+                        .filter(unit -> !guarded.sockets().contains(unit))
+                        .toList(),
+                systemctl,
+                "stop",
+                "--");
         List<String> lastStop = commandFor(addresses, "/bin/bash", "-p", addressScript.toString(), "--remove");
         return new GuardRequest(guarded, firstStop(), unitStop, lastStop, notifySocket, variables, stopTime);
     }

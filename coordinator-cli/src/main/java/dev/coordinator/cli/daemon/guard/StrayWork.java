@@ -20,6 +20,9 @@ import java.util.function.Consumer;
  */
 public final class StrayWork {
 
+    /** File in the runtime folder of a coordctl that has this watch. One of release 1.3.0 may still run after an upgrade. */
+    public static final String MARK = "stops-stray-work";
+
     private static final Duration REPORT_DURATION = Duration.ofHours(1);
 
     /** The check of a gate is a process in the service's cgroup too, for a moment. */

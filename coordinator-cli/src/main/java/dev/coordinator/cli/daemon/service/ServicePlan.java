@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * How a group that has passed its inspection is started and stopped.
@@ -37,8 +38,12 @@ public record ServicePlan(ServiceGate gate, List<MemberPlan> members) {
         return units().stream().flatMap(unit -> unit.cgroup().stream()).toList();
     }
 
+    /** Those that are members, and those that would start one. */
     public List<String> sockets() {
-        return members.stream().flatMap(member -> member.sockets().stream()).toList();
+        return Stream.concat(
+                        unitsToStop().stream().filter(unit -> unit.endsWith(".socket")),
+                        members.stream().flatMap(member -> member.sockets().stream()))
+                .toList();
     }
 
     /** Empty unless it has a container. It has at most one. */
