@@ -9,5 +9,8 @@ public final class ServiceLabels {
     /** Its floating addresses, separated by spaces. */
     public static final String ADDRESSES = "coordinator/floating-ips";
 
+    /** What it has installed, for people. */
+    public static final String MEMBERS = "coordinator/members";
+
     private ServiceLabels() {}
 }

@@ -7,6 +7,8 @@ import dev.coordinator.cli.daemon.startcheck.LinkNeed;
 import dev.coordinator.cli.daemon.startcheck.StartReadiness;
 import dev.coordinator.cli.operation.ServiceLabels;
 import dev.coordinator.client.Epoch;
+import dev.coordinator.client.MemberRole;
+import dev.coordinator.client.MemberStatus;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
 import dev.coordinator.client.internal.ElectionVeto;
@@ -21,6 +23,9 @@ final class ServiceMonitor {
 
     private static final Duration INTERVAL = Duration.ofMillis(500);
 
+    /** Longer than a handover takes. */
+    private static final Duration LONGEST_VACANCY = Duration.ofSeconds(3);
+
     private final GuardedService guarded;
     private final Membership membership;
     private final StartReadiness readiness;
@@ -29,6 +34,7 @@ final class ServiceMonitor {
     private final Consumer<String> alerts;
     private final Time time;
     private boolean hasGivenWay;
+    private long lastWithPrimaryNanos;
 
     ServiceMonitor(
             GuardedService guarded,
@@ -43,6 +49,7 @@ final class ServiceMonitor {
         this.strayWork = new StrayWork(guarded, membership, alerts, time);
         this.alerts = alerts;
         this.time = time;
+        this.lastWithPrimaryNanos = time.nanoTime();
     }
 
     Registration start() {
@@ -58,6 +65,7 @@ final class ServiceMonitor {
     }
 
     private void monitor() {
+        setLabel(ServiceLabels.MEMBERS, guarded.subject());
         setLabel(
                 ServiceLabels.ADDRESSES,
                 guarded.service().members(FloatingAddress.class).stream()
@@ -89,14 +97,27 @@ final class ServiceMonitor {
 
     private void checkLinks() {
         Optional<String> down = LinkNeed.faultOf(guarded.service());
-        boolean givesWay =
-                down.isPresent() && (hasGivenWay || membership.lease().isEmpty() || hasSuccessor(down));
-        if (givesWay != hasGivenWay) {
-            hasGivenWay = givesWay;
-            veto.setVeto(down);
-            alerts.accept(down.map(reason -> "This instance is unelectable, because " + reason + ".")
-                    .orElse("The links of the floating addresses are up again."));
+        MemberStatus status = membership.status();
+        if (status.primary().isPresent()
+                || status.role() == MemberRole.UNKNOWN
+                || status.failure().isPresent()) {
+            lastWithPrimaryNanos = time.nanoTime();
         }
+        boolean isLastHost = time.since(lastWithPrimaryNanos).compareTo(LONGEST_VACANCY) >= 0;
+        boolean isPrimary = status.primary()
+                .filter(primary ->
+                        primary.instanceId().equals(membership.member().instanceId()))
+                .isPresent();
+        boolean givesWay = down.isPresent() && !isLastHost && (hasGivenWay || !isPrimary || hasSuccessor(down));
+        if (givesWay == hasGivenWay) {
+            return;
+        }
+        hasGivenWay = givesWay;
+        veto.setVeto(givesWay ? down : Optional.empty());
+        alerts.accept(down.map(reason -> givesWay
+                        ? "This instance is unelectable, because " + reason + "."
+                        : "This instance is electable although " + reason + ", because no other one has taken over.")
+                .orElse("The links of the floating addresses are up again."));
     }
 
     /**
