@@ -14,12 +14,13 @@ import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.MemberPlan;
 import dev.coordinator.cli.daemon.service.ServicePlan;
 import dev.coordinator.cli.operation.ServiceLabels;
-import dev.coordinator.v1.Pool;
+import dev.coordinator.cli.text.SanitizedText;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,6 +47,13 @@ final class GroupWarnings {
     /** The connection file and the id, if that isn't the host name, are for the command that it suggests. */
     List<String> collect(Path file, Optional<String> ownId, LeaseSettings lease, List<ManagedService> replaced)
             throws IOException, InterruptedException {
+        Map<String, String> primaryLabels = labelsOfPrimary();
+        String onPrimary = primaryLabels.getOrDefault(ServiceLabels.MEMBERS, group.subject());
+        if (!onPrimary.equals(group.subject())
+                && replaced.stream().noneMatch(earlier -> earlier.gate().isOpen())) {
+            warnings.add("The primary has installed " + SanitizedText.of(onPrimary)
+                    + ". Give all hosts the same members: one that a host lacks can run there without the lease.");
+        }
         addTies(file, ownId);
         for (MemberPlan member : plan.members()) {
             warnings.addAll(member.member().warnings());
@@ -56,7 +64,9 @@ final class GroupWarnings {
         for (FloatingAddress address : group.members(FloatingAddress.class)) {
             AddressProbe probe = new AddressProbe(cluster, commands, address);
             probe.keepalivedWarning().ifPresent(warnings::add);
-            if (!isOnPrimary(address)) {
+            if (!Splitter.on(' ')
+                    .splitToList(primaryLabels.getOrDefault(ServiceLabels.ADDRESSES, ""))
+                    .contains(address.subject())) {
                 probe.neighbourWarning().ifPresent(warnings::add);
             }
         }
@@ -108,14 +118,13 @@ final class GroupWarnings {
                         + tie.member() + ", nothing starts it again.";
     }
 
-    private boolean isOnPrimary(FloatingAddress address) {
+    private Map<String, String> labelsOfPrimary() {
         try {
-            Pool pool = cluster.withCluster(client -> PoolQueries.fetch(client, group.pool()));
-            return Splitter.on(' ')
-                    .splitToList(pool.getPrimary().getLabelsOrDefault(ServiceLabels.ADDRESSES, ""))
-                    .contains(address.subject());
+            return cluster.withCluster(client -> PoolQueries.fetch(client, group.pool()))
+                    .getPrimary()
+                    .getLabelsMap();
         } catch (StatusRuntimeException noSuchPool) {
-            return false;
+            return Map.of();
         }
     }
 

@@ -5,7 +5,6 @@ import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.install.HostUnit.UnitKind;
 import dev.coordinator.cli.daemon.install.Installation.InspectedService;
 import dev.coordinator.cli.daemon.service.ComposeProject;
-import dev.coordinator.cli.daemon.service.GatedUnit;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.MemberPlan;
@@ -45,10 +44,8 @@ final class InstallPlanner {
                 .orElse(List.of());
         requireOwnPool(wanted, replaced);
         UnitProperties loaded = stateOf(unit);
-        boolean membersChange = false;
-        for (ManagedService earlier : replaced) {
-            membersChange |= retireIfChanged(earlier, wanted.service().orElseThrow());
-        }
+        boolean membersChange =
+                wanted.service().isPresent() && prepareMembers(wanted.service().get(), replaced);
         createUserIfMissing(wanted);
         boolean unitsChange = writeTemplate(unit.kind(), loaded, shipped);
         unitsChange |= writeUser(wanted);
@@ -75,7 +72,10 @@ final class InstallPlanner {
         }
         boolean isActive = loaded.is("ActiveState", "active") && !membersChange;
         if (wanted.service().isPresent() && !isActive) {
-            stopIfRunning(wanted.service().get());
+            if (!membersChange) {
+                stopIfRunning(wanted.service().get().plan().members());
+            }
+            createContainers(wanted.service().get().service());
         }
         if (!loaded.is("UnitFileState", "enabled")) {
             plan.run("Enable " + unit.unit(), "systemctl", "enable", "--", unit.unit());
@@ -97,11 +97,36 @@ final class InstallPlanner {
         plan.beginWith(() -> Files.write(mark, new byte[0]));
     }
 
-    /** A running guard knows only its own members, so its unit stops before any gate changes. Returns whether they change. */
-    private boolean retireIfChanged(ManagedService earlier, InspectedService wanted) throws IOException {
-        if (earlier.options().equals(wanted.service().options())) {
+    /** Returns whether the members of an installed group change. */
+    private boolean prepareMembers(InspectedService wanted, List<ManagedService> replaced) throws IOException {
+        // If that fails, the application still runs.
+        for (ComposeProject project : wanted.service().members(ComposeProject.class)) {
+            for (String image : project.imagesToPull()) {
+                plan.run(
+                        "Pull the image " + image,
+                        ComposeProject.pullCommand(image).toArray(String[]::new));
+            }
+        }
+        List<ManagedService> changed = replaced.stream()
+                .filter(earlier -> !earlier.options().equals(wanted.service().options()))
+                .toList();
+        if (changed.isEmpty()) {
             return false;
         }
+        // Before the lease is released, because the successor may have the new members already.
+        stopIfRunning(wanted.plan().members().stream()
+                .filter(each -> changed.stream()
+                        .noneMatch(earlier ->
+                                earlier.subjects().contains(each.member().subject())))
+                .toList());
+        for (ManagedService earlier : changed) {
+            retire(earlier, wanted);
+        }
+        return true;
+    }
+
+    /** A running guard knows only its own members, so its unit stops before any gate changes. */
+    private void retire(ManagedService earlier, InspectedService wanted) throws IOException {
         HostUnit unit = HostUnit.of(earlier);
         requireOwnSettings(unit);
         stop(unit);
@@ -109,7 +134,6 @@ final class InstallPlanner {
         if (!unit.equals(HostUnit.of(wanted.service()))) {
             removeFiles(unit);
         }
-        return true;
     }
 
     /** The gates go after the stop. The settings go last, because they say which gates a repeated command must remove. */
@@ -256,16 +280,13 @@ final class InstallPlanner {
     }
 
     /** coordctl would stop them too, but with a deadline. No lease limits this first stop. */
-    private void stopIfRunning(InspectedService inspected) throws IOException {
-        for (MemberPlan member : Lists.reverse(inspected.plan().members())) {
+    private void stopIfRunning(List<MemberPlan> members) throws IOException {
+        for (MemberPlan member : Lists.reverse(members)) {
             String subject = member.member().subject();
             if (member.member() instanceof ComposeProject project) {
                 // Containers from before the change of the Compose file are outside the slice.
                 plan.run("Stop " + subject, project.command("stop").toArray(String[]::new));
-                plan.run(
-                        "Create the containers of " + subject,
-                        project.command("up", "--no-start").toArray(String[]::new));
-            } else if (member.units().stream().anyMatch(GatedUnit::hasProcess)) {
+            } else if (member.isAlive()) {
                 List<String> stop = new ArrayList<>(member.engineStop());
                 if (stop.isEmpty()) {
                     stop.addAll(List.of("systemctl", "stop", "--"));
@@ -274,6 +295,14 @@ final class InstallPlanner {
                 }
                 plan.run("Stop " + subject + ", which runs without a lease", stop.toArray(String[]::new));
             }
+        }
+    }
+
+    private void createContainers(ManagedService group) throws IOException {
+        for (ComposeProject project : group.members(ComposeProject.class)) {
+            plan.run(
+                    "Create the containers of " + project.subject(),
+                    project.command("up", "--no-start").toArray(String[]::new));
         }
     }
 

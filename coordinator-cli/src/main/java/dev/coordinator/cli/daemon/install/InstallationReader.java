@@ -12,6 +12,7 @@ import dev.coordinator.cli.daemon.install.HostUnit.UnitKind;
 import dev.coordinator.cli.daemon.install.Installation.InspectedService;
 import dev.coordinator.cli.daemon.install.Installation.PoolMember;
 import dev.coordinator.cli.daemon.run.RunCommand;
+import dev.coordinator.cli.daemon.service.ComposeProject;
 import dev.coordinator.cli.daemon.service.FloatingAddress;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
@@ -143,10 +144,14 @@ final class InstallationReader {
                                 : application + "/" + named.name().replaceAll("[^\\w.:-]", "_"));
         ManagedService group = named.inPool(pool);
         requireNoEngine(group);
+        InstalledGroups installed = new InstalledGroups(cluster.root(), commands);
+        for (ComposeProject project : group.members(ComposeProject.class)) {
+            installed.requireNoContainerOf(project);
+        }
         InspectedService inspected = new InspectedService(group, group.inspect());
         DaemonArguments arguments = runArguments(pool, group.options());
         Optional<PoolMember> member = memberOf(pool, arguments);
-        List<ManagedService> replaced = new InstalledGroups(cluster.root(), commands).replacedBy(group);
+        List<ManagedService> replaced = installed.replacedBy(group);
         warnings = new GroupWarnings(cluster, commands, inspected, arguments)
                 .collect(request.file(), ownId(arguments), leaseFor(group, arguments), replaced);
         return installation(HostUnit.of(group), arguments, member, Optional.of(inspected));

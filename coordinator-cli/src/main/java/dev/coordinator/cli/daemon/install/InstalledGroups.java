@@ -1,6 +1,8 @@
 package dev.coordinator.cli.daemon.install;
 
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.daemon.service.ComposeProject;
+import dev.coordinator.cli.daemon.service.EngineContainer;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.ServiceOptions;
@@ -71,6 +73,19 @@ final class InstalledGroups {
             }
         }
         return replaced;
+    }
+
+    /** The guard of a container that is installed alone would keep stopping it. */
+    void requireNoContainerOf(ComposeProject project) throws IOException {
+        for (ManagedService group : groups) {
+            for (EngineContainer container : group.members(EngineContainer.class)) {
+                if (project.containers().contains(container.name())) {
+                    throw new UsageException(
+                            "This host has installed " + container.subject() + " of " + project.subject()
+                                    + " alone. First run this on all hosts: coordctl uninstall --pool " + group.pool());
+                }
+            }
+        }
     }
 
     static UsageException taken(String member, ManagedService owner) {

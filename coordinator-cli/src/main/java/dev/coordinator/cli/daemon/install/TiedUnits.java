@@ -86,6 +86,6 @@ final class TiedUnits {
         return mount.get("FragmentPath").isEmpty()
                 || Stream.of("RequiredBy", "WantedBy")
                         .flatMap(relation -> mount.words(relation).stream())
-                        .anyMatch(unit -> unit.endsWith(".target"));
+                        .anyMatch(unit -> unit.matches("(local-fs|remote-fs|sysinit|basic|multi-user)\\.target"));
     }
 }

@@ -1,6 +1,8 @@
 package dev.coordinator.cli.daemon.service;
 
+import dev.coordinator.common.text.DurationText;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +15,8 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /** Output of {@code docker compose config}: the project with its overrides and variables, without inactive profiles. */
 final class ComposeConfig {
+
+    private static final Duration DEFAULT_GRACE_PERIOD = Duration.ofSeconds(10);
 
     private final Map<?, ?> root;
 
@@ -36,6 +40,25 @@ final class ComposeConfig {
 
     Optional<String> setting(String service, String key) {
         return text(mapping(section("services").get(service)), key);
+    }
+
+    List<String> images() {
+        return services().stream()
+                .flatMap(service -> setting(service, "image").stream())
+                .distinct()
+                .toList();
+    }
+
+    /** How long the services may take to stop, one after the other. Empty unless one asks for more than the default. */
+    Optional<Duration> slowStopTime() {
+        List<Duration> periods = services().stream()
+                .map(service -> setting(service, "stop_grace_period")
+                        .flatMap(DurationText::parse)
+                        .orElse(DEFAULT_GRACE_PERIOD))
+                .toList();
+        return periods.stream().anyMatch(period -> period.compareTo(DEFAULT_GRACE_PERIOD) > 0)
+                ? periods.stream().reduce(Duration::plus)
+                : Optional.empty();
     }
 
     /** The networks or volumes that Compose doesn't create. */

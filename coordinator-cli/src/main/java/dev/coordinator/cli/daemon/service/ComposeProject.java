@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Project of Docker Compose. Its containers share one slice, which has the gate, and a unit runs {@code up} and {@code stop}. */
@@ -91,12 +93,16 @@ public final class ComposeProject implements GroupMember {
         ComposeConfig config = new ComposeConfig(commands.run(HostCommands.QUICK, command("config")));
         requireSlice(config);
         inspected = Optional.of(config);
+        Optional<Duration> slowStop = config.slowStopTime();
         return new MemberPlan(
                 this,
                 List.of(
                         GatedUnit.slice(slice().orElseThrow(), subject(), cgroups),
                         GatedUnit.provided(unit(), subject(), definition(), cgroups)),
-                STOP_TIMEOUT);
+                List.of(),
+                List.of(),
+                Optional.of(slowStop.orElse(STOP_TIMEOUT)),
+                slowStop.isPresent());
     }
 
     private void requireSlice(ComposeConfig config) throws UnsafeServiceException {
@@ -128,24 +134,49 @@ public final class ComposeProject implements GroupMember {
                 WorkingDirectory=%1$s
                 Environment=HOME=/root "PWD=%1$s"
                 # After "docker network prune", the stopped containers refer to a network that is gone.
-                ExecStart=/bin/sh -c "%3$s up -d || %3$s up -d --force-recreate"
+                ExecStart=/bin/sh -c "%3$s up -d || (%3$s up -d 2>&1 | grep 'network .* not found' && %3$s up -d --force-recreate)"
                 ExecStop=/bin/sh -c "%3$s stop"
                 TimeoutSec=%4$d
 
                 """.formatted(folder, slice().orElseThrow(), String.join(" ", program()), STOP_TIMEOUT.toSeconds());
     }
 
+    /** The missing images that Compose doesn't build. Call it after an inspection. */
+    public List<String> imagesToPull() throws IOException {
+        ComposeConfig config = inspected.orElseThrow();
+        Set<String> images = new TreeSet<>(config.images());
+        config.services().stream()
+                .filter(service -> config.setting(service, "build").isPresent())
+                .forEach(service -> config.setting(service, "image").ifPresent(images::remove));
+        List<String> missing = new ArrayList<>();
+        for (String image : images) {
+            if (!DOCKER.has("image", image, commands)) {
+                missing.add(image);
+            }
+        }
+        return missing;
+    }
+
+    public static List<String> pullCommand(String image) {
+        return DOCKER.command("pull", "--quiet", "--", image);
+    }
+
+    /** The names of the containers that it has now. */
+    public List<String> containers() throws IOException {
+        return ListedContainer.of(DOCKER, commands).stream()
+                .filter(container -> container.folder().equals(folder.toString()))
+                .map(ListedContainer::name)
+                .toList();
+    }
+
     /** {@code prune} takes all of a standby for unused. Compose creates the rest again. */
     @Override
     public Optional<String> doubt() throws IOException {
         ComposeConfig config = inspected.orElseThrow();
-        List<String> images = config.services().stream()
-                .flatMap(service -> config.setting(service, "image").stream())
-                .distinct()
-                .toList();
+
         List<String> lacking = new ArrayList<>();
         for (String kind : List.of("image", "network", "volume")) {
-            for (String name : kind.equals("image") ? images : config.external(kind)) {
+            for (String name : kind.equals("image") ? config.images() : config.external(kind)) {
                 if (!DOCKER.has(kind, name, commands)) {
                     lacking.add("the " + kind + " " + name);
                 }

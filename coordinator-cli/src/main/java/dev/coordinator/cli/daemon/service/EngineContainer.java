@@ -13,7 +13,7 @@ import java.util.Optional;
  * A container of Docker or Podman. Its own cgroup has the container's id in its name, which changes when it is recreated. So
  * the container is created in a slice with a fixed name, and that slice has the gate.
  */
-final class EngineContainer implements GroupMember {
+public final class EngineContainer implements GroupMember {
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
     private static final int USUAL_STOP_SECONDS = 10;

@@ -202,6 +202,15 @@ final class InstallPlannerTest {
     }
 
     @Test
+    void aNewMemberStopsBeforeTheLeaseIsReleased() throws IOException {
+        installWeb();
+        host.addService("worker.service").populate("system.slice/worker.service");
+
+        assertThat(carryOut(plan(group("orders/web", "token", "--unit=web", "--unit=worker"))))
+                .startsWith("Stop worker.service, which runs without a lease", "Stop " + UNIT);
+    }
+
+    @Test
     void aGroupDoesNotLoseAMemberOrChangeItsPoolByAccident() throws IOException {
         host.addService("report.timer", "Triggers=report.service").addService("report.service");
         assertThat(carryOut(plan(group("orders/shop", "token", "--unit=web", "--unit=report.timer"))))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -137,6 +138,28 @@ final class GroupInspectionTest {
 
         assertThat(inspected(project).doubts())
                 .containsExactly("the project " + root.resolve("my-shop") + " lacks the image shop, the network proxy");
+    }
+
+    @Test
+    void aProjectPullsOnlyMissingImagesThatItDoesNotBuild() throws IOException {
+        host.answer("config", """
+        services:
+          web: {cgroup_parent: coordinator-my_shop.slice, image: shop, build: .}
+          cache: {cgroup_parent: coordinator-my_shop.slice, image: redis}
+          db: {cgroup_parent: coordinator-my_shop.slice, image: postgres}
+        """);
+        List.of("shop", "redis").forEach(host::prune);
+
+        assertThat(inspected(project).members(ComposeProject.class).get(0).imagesToPull())
+                .containsExactly("redis");
+    }
+
+    @Test
+    void aLongGracePeriodIsTheProjectsOwnTimeToStop() throws IOException {
+        assertThat(new ComposeConfig("services: {web: {}, db: {stop_grace_period: 2m0s}}").slowStopTime())
+                .contains(Duration.ofSeconds(130));
+        assertThat(new ComposeConfig("services: {web: {}, db: {stop_grace_period: 1s}}").slowStopTime())
+                .isEmpty();
     }
 
     @Test
