@@ -2,6 +2,7 @@ package dev.coordinator.client;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -33,6 +34,7 @@ final class BackgroundLog {
     }
 
     private final Logger logger;
+    private final Optional<JdkLog> jdkLog;
     private final Executor writer;
 
     BackgroundLog(Class<?> source) {
@@ -41,17 +43,22 @@ final class BackgroundLog {
 
     BackgroundLog(Class<?> source, Executor writer) {
         this.logger = System.getLogger(source.getName());
+        this.jdkLog = "java.logging".equals(logger.getClass().getModule().getName())
+                ? Optional.of(new JdkLog(source.getName()))
+                : Optional.empty();
         this.writer = writer;
     }
 
     void log(Level level, String format, Object... parameters) {
         if (logger.isLoggable(level)) {
-            write(() -> logger.log(level, format, parameters));
+            write(() -> jdkLog.ifPresentOrElse(
+                    log -> log.write(level, format, null, parameters), () -> logger.log(level, format, parameters)));
         }
     }
 
     void log(Level level, String message, Throwable thrown) {
-        write(() -> logger.log(level, message, thrown));
+        write(() -> jdkLog.ifPresentOrElse(
+                log -> log.write(level, message, thrown), () -> logger.log(level, message, thrown)));
     }
 
     private void write(Runnable message) {

@@ -2,6 +2,7 @@ package dev.coordinator.client;
 
 import dev.coordinator.client.internal.EventLoop;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,12 +10,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +38,7 @@ import java.util.stream.Stream;
 public final class Coordinator implements AutoCloseable {
 
     private static final int MAX_MEMBERSHIPS = 10_000;
+    private static final Duration MAX_LOG_WAIT = Duration.ofMillis(500);
     private static final PrimaryListener NO_LISTENER = new PrimaryListener() {
         @Override
         public void onPrimary(Epoch epoch) {}
@@ -240,7 +244,21 @@ public final class Coordinator implements AutoCloseable {
             CompletableFuture<Void> unused = CompletableFuture.allOf(ends).thenRun(this::shutdown);
         } else {
             open.forEach(DefaultMembership::awaitTermination);
+            if (!open.isEmpty() && JdkLog.isProcessExiting()) {
+                awaitLog();
+            }
             shutdown();
+        }
+    }
+
+    /** The process doesn't wait for the thread of the log. */
+    private void awaitLog() {
+        try {
+            eventLoop.await(BackgroundLog.flush(), MAX_LOG_WAIT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException | OutOfMemoryError e) {
+            // The log is blocked, or has no thread. The process must exit all the same.
         }
     }
 
