@@ -73,6 +73,9 @@ public final class CoordinatorBuilder {
      * Sets how long closing waits for the application to stop and for the cluster to confirm that the instance has
      * left. If the application needs longer, its lease isn't released but expires. The range is 1 ms to 1 h, and the
      * default is 10 s.
+     *
+     * <p>A job of {@link Membership#runIfPrimary} is interrupted after this time. Closing then waits for the same time
+     * again, but for 5 s at most, so that the job can clean up and the lease is released.
      */
     public CoordinatorBuilder closeTimeout(Duration timeout) {
         this.closeTimeout = requireInRange("closeTimeout", timeout, Duration.ofMillis(1));

@@ -8,6 +8,8 @@ import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.MembershipStateMachine.Effect;
 import dev.coordinator.client.internal.ElectionVeto;
 import dev.coordinator.client.internal.EventLoop;
+import dev.coordinator.client.internal.JobCalls;
+import dev.coordinator.client.internal.JobCalls.JobCall;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
@@ -48,6 +50,8 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
     private static final Duration TIMER_MARGIN = Duration.ofMillis(1);
     private static final Duration CALLBACK_RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration MAX_PROGRESS_DEADLINE = Duration.ofDays(365);
+    private static final Duration MAX_ROLE_WAIT = Duration.ofSeconds(10);
+    private static final Duration MAX_JOB_CLEANUP = Duration.ofSeconds(5);
     private static final int MAX_NOTICES = 100;
     private static final BackgroundLog LOG = new BackgroundLog(DefaultMembership.class);
 
@@ -68,12 +72,14 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
     private final Duration closeTimeout;
     private final Consumer<DefaultMembership> onEnded;
     private final List<PrimaryTaskRunner> taskRunners = new CopyOnWriteArrayList<>();
-    private final JobCalls jobCalls = new JobCalls(this::canStart);
+    private final JobCalls jobCalls = new JobCalls(epoch -> fencingToken().equals(OptionalLong.of(epoch.number())));
     private final Executor callbacks;
     private final Executor ownThreads;
     private final Set<PendingWrite> pendingWrites = ConcurrentHashMap.newKeySet();
     private final List<PrimaryChangeNotifier> changeNotifiers = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> termination = new CompletableFuture<>();
+    /** Completes when jobs no longer wait for the first response. */
+    private final CompletableFuture<Void> roleWait = new CompletableFuture<>();
 
     private final JobChannel jobChannel =
             new JobChannel(report -> updateReportedState(state -> state.withJobs(report)));
@@ -94,6 +100,8 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
     private Optional<CheckInConnection> latestConnection = Optional.empty();
     private Optional<Future<?>> wake = Optional.empty();
     private boolean isLeaving;
+    private boolean isClosing;
+    private long joinNanos;
     private long workBeginNanos;
     /** The latest request to stop the application, unless it was cancelled. */
     private volatile Optional<Effect.StopApplication> latestStop = Optional.empty();
@@ -167,7 +175,10 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
     }
 
     void start() {
-        eventLoop.execute(() -> apply(stateMachine::start));
+        eventLoop.execute(() -> apply(now -> {
+            joinNanos = now.earliestNanos();
+            return stateMachine.start(now);
+        }));
     }
 
     /** Called on the event loop, like all methods up to {@link #onFailure}. */
@@ -211,6 +222,9 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
         });
         if (!wasRegistered && snapshot.registered()) {
             recordedIncarnation.registered();
+            if (response.getRole() == Role.ROLE_STANDBY) {
+                LOG.log(Level.INFO, "{0} has joined as a standby", instanceIncarnation);
+            }
         }
         if (response.getRole() != Role.ROLE_SUPERSEDED) {
             processDeclaration.ifPresent(declaration -> declaration.responseReceived(seq, response));
@@ -430,8 +444,40 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
 
     @Override
     public boolean runIfPrimary(PrimaryTask job) throws Exception {
-        Optional<Epoch> epoch = heldEpoch();
-        return epoch.isPresent() && jobCalls.run(epoch.get(), job);
+        awaitRole();
+        Optional<JobCall> begun = jobCalls.begin(
+                Thread.currentThread().getName(), () -> heldEpoch().filter(this::canStart));
+        if (begun.isEmpty()) {
+            jobCalls.currentEpoch()
+                    .ifPresent(epoch -> LOG.log(
+                            Level.WARNING,
+                            "{0} epoch={1} skips a part of a job: the lease has ended",
+                            instanceIncarnation,
+                            epoch));
+            return false;
+        }
+        try (JobCall call = begun.get()) {
+            job.run(call.epoch());
+            return true;
+        }
+    }
+
+    @Override
+    public Runnable primaryOnly(PrimaryTask job) {
+        return new GuardedJob(this, job, () -> jobCalls.currentEpoch().isPresent());
+    }
+
+    private void awaitRole() {
+        if (roleWait.isDone()) {
+            return;
+        }
+        try {
+            eventLoop.awaitInJob(roleWait, MAX_ROLE_WAIT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            roleWait.complete(null);
+        }
     }
 
     private Optional<Epoch> heldEpoch() {
@@ -551,7 +597,7 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
         }
     }
 
-    /** Starts to leave without waiting for it. The membership ends within the close timeout. */
+    /** Starts to leave without waiting for it. The membership ends within the close timeout and {@link #jobCleanup}. */
     void beginLeave() {
         eventLoop.execute(() -> {
             isLeaving = true;
@@ -559,10 +605,35 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
                 unlockWhenStopped();
                 return;
             }
-            Future<?> unused = eventLoop.schedule(closeTimeout, () -> apply(now -> abandonLeave()));
+            if (!isClosing) {
+                isClosing = true;
+                Future<?> unused = eventLoop.schedule(closeTimeout, this::onCloseTimeout);
+            }
             apply(stateMachine::leave);
             endExitingWork();
         });
+    }
+
+    /** Tasks and listeners were asked to stop at once. Jobs learn it only now, so they need more time. */
+    private void onCloseTimeout() {
+        List<JobCall> late = jobCalls.running();
+        if (late.isEmpty() || termination.isDone()) {
+            apply(now -> abandonLeave());
+            return;
+        }
+        Future<?> unused = eventLoop.schedule(jobCleanup(), () -> apply(now -> abandonLeave()));
+        for (JobCall call : late) {
+            call.interrupt();
+            LOG.log(
+                    Level.WARNING,
+                    "{0} the close timeout has ended: interrupted the job on thread {1}",
+                    instanceIncarnation,
+                    call.name());
+        }
+    }
+
+    private Duration jobCleanup() {
+        return closeTimeout.compareTo(MAX_JOB_CLEANUP) < 0 ? closeTimeout : MAX_JOB_CLEANUP;
     }
 
     private void endExitingWork() {
@@ -584,7 +655,7 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
 
     boolean isCallbackThread() {
         return listenerNotifier.isRunningOnCurrentThread()
-                || jobCalls.isRunningOnCurrentThread()
+                || jobCalls.currentEpoch().isPresent()
                 || taskRunners.stream().anyMatch(PrimaryTaskRunner::isRunningOnCurrentThread);
     }
 
@@ -592,10 +663,11 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
     void awaitTermination() {
         CompletableFuture<Void> closed =
                 termination.thenCompose(ended -> CompletableFuture.allOf(unlocked, warningWritten));
+        Duration timeout = jobCalls.running().isEmpty() ? closeTimeout : closeTimeout.plus(jobCleanup());
         boolean interrupted = Thread.interrupted();
         for (boolean waits = true; waits; ) {
             try {
-                eventLoop.await(closed, closeTimeout.plusSeconds(1));
+                eventLoop.await(closed, timeout.plusSeconds(1));
                 waits = false;
             } catch (InterruptedException e) {
                 interrupted = true;
@@ -648,6 +720,9 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
             List<Effect> effects = input.apply(now);
             rememberStartAndStop(now, effects);
             snapshot = stateMachine.snapshot();
+            if (snapshot.registered() || isLeaving || now.earliestNanos() - joinNanos >= MAX_ROLE_WAIT.toNanos()) {
+                roleWait.complete(null);
+            }
             jobCalls.interruptUnlessIn(heldEpoch());
             changeNotifiers.forEach(
                     notifier -> notifier.update(snapshot.status().primary()));
@@ -730,6 +805,7 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
             LOG.log(Level.WARNING, "{0} superseded by {1}", instanceIncarnation, superseded.successor());
             listenerNotifier.notifySuperseded(superseded.successor());
         } else if (effect instanceof Effect.NeverAccepted rejected) {
+            roleWait.complete(null);
             listenerNotifier.notifyRejected(rejected.message());
             LOG.log(
                     Level.ERROR,
@@ -745,6 +821,7 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
             if (isLeaving) { // After an internal error, the application may not know yet that it must stop.
                 unlockWhenStopped();
             }
+            roleWait.complete(null);
             termination.complete(null);
         } else {
             throw new IllegalStateException("unknown effect " + effect);

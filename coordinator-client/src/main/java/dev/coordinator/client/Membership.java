@@ -231,8 +231,12 @@ public interface Membership extends AutoCloseable {
      * membership.runIfPrimary(epoch -> sendInvoices(epoch.number()));
      * }</pre>
      *
-     * <p><b>If the lease ends, the next primary doesn't wait for the job.</b> Only then is its thread interrupted. A long
-     * job can ask {@link #stopReason} to learn that a handover is waiting. Several jobs may run at the same time.
+     * <p><b>If the lease ends, the next primary doesn't wait for the job.</b> Its thread is interrupted then, and when
+     * {@link #close()} has waited for its timeout. A long job can ask {@link #stopReason} to learn that a handover is
+     * waiting. Several jobs may run at the same time.
+     *
+     * <p>In about the first 10 s of a membership, a call waits until the role is known. A call from another job, on the same
+     * thread, is part of that run: it is skipped only if the lease has ended.
      *
      * <p>The default implementation, which the client overrides, doesn't delay a handover.
      *
@@ -248,21 +252,18 @@ public interface Membership extends AutoCloseable {
     }
 
     /**
-     * Wraps a job for a scheduler that takes a {@link Runnable}. Each run calls {@link #runIfPrimary}. An exception of
-     * the job is logged and not thrown, because a {@code ScheduledExecutorService} would cancel all further runs.
+     * Wraps a job for a scheduler that takes a {@link Runnable}. Each run calls {@link #runIfPrimary}. An exception or
+     * error of the job is logged and not thrown, because a {@code ScheduledExecutorService} would cancel all further runs.
+     *
+     * <p>If another job calls the result after its lease has ended, it receives an {@link IllegalStateException}. It also
+     * receives any {@link Error}.
      *
      * <pre>{@code
      * executor.scheduleWithFixedDelay(membership.primaryOnly(epoch -> sendInvoices()), 0, 1, TimeUnit.MINUTES);
      * }</pre>
      */
     default Runnable primaryOnly(PrimaryTask job) {
-        return () -> {
-            try {
-                runIfPrimary(job);
-            } catch (Exception e) {
-                JobCalls.logFailure(member(), e);
-            }
-        };
+        return new GuardedJob(this, job, () -> false);
     }
 
     /**
@@ -345,6 +346,8 @@ public interface Membership extends AutoCloseable {
      * when called from a callback or task of this membership. It also waits on an interrupted thread, and keeps the
      * thread's interrupt status. If the application doesn't stop in time, the lease isn't released but expires. Safe to
      * repeat.
+     *
+     * <p>A job of {@link #runIfPrimary} that still runs after the timeout is interrupted, and gets up to 5 s more.
      */
     @Override
     void close();

@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.internal.JobCalls;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -8,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Runner of one {@link PrimaryTask}: runs it on its own thread once per epoch, and once more if a stop interrupted it
@@ -107,17 +107,12 @@ final class PrimaryTaskRunner implements Registration {
     void endIfExiting() {
         CompletableFuture<Void> done;
         synchronized (this) {
-            if (running.filter(PrimaryTaskRunner::isExiting).isEmpty()) {
+            if (running.filter(JobCalls::isExiting).isEmpty()) {
                 return;
             }
             done = idle;
         }
         done.complete(null);
-    }
-
-    static boolean isExiting(Thread thread) {
-        return Stream.of(thread.getStackTrace())
-                .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
     }
 
     synchronized boolean isRunningOnCurrentThread() {

@@ -1,10 +1,11 @@
 package dev.coordinator.spring;
 
 import dev.coordinator.client.Epoch;
+import dev.coordinator.client.internal.JobCalls;
+import dev.coordinator.client.internal.JobCalls.JobCall;
 import dev.coordinator.time.Time;
 import java.lang.reflect.Method;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -31,45 +32,28 @@ final class PrimaryRuns implements CurrentEpoch {
 
     private final Predicate<Epoch> isHeld;
     private final Time time;
-    /** Not static, because another application context in this process has epochs of its own. */
-    @SuppressWarnings("ThreadLocalUsage")
-    private final ThreadLocal<@Nullable Epoch> current = new ThreadLocal<>();
-
-    private final Set<Run> running = new HashSet<>();
+    private final JobCalls calls;
     private final Set<Runnable> deferred = new LinkedHashSet<>();
-    private Optional<Epoch> admitted = Optional.empty();
+    private volatile Optional<Epoch> admitted = Optional.empty();
     private Optional<Thread> closing = Optional.empty();
 
     /** @param isHeld whether this instance holds the lease in that epoch now */
     PrimaryRuns(Predicate<Epoch> isHeld, Time time) {
         this.isHeld = isHeld;
         this.time = time;
-    }
-
-    private static final class Run {
-        final Epoch epoch;
-        final Method method;
-        final Thread thread = Thread.currentThread();
-        boolean interrupted;
-
-        Run(Epoch epoch, Method method) {
-            this.epoch = epoch;
-            this.method = method;
-        }
+        this.calls = new JobCalls(isHeld);
     }
 
     @Override
     public Epoch get() {
-        Epoch epoch = current.get();
-        if (epoch == null) {
-            throw new IllegalStateException("there is no current epoch, because no @PrimaryOnly method runs in this"
-                    + " thread. Read the epoch in that method, and pass it on to other threads");
-        }
-        return epoch;
+        return calls.currentEpoch()
+                .orElseThrow(() -> new IllegalStateException(
+                        "there is no current epoch, because no @PrimaryOnly method runs in this"
+                                + " thread. Read the epoch in that method, and pass it on to other threads"));
     }
 
     boolean isInRun() {
-        return current.get() != null;
+        return calls.currentEpoch().isPresent();
     }
 
     /**
@@ -80,34 +64,29 @@ final class PrimaryRuns implements CurrentEpoch {
      */
     @Nullable
     Object invoke(MethodInvocation call, boolean mustRun, Runnable onStart) throws Throwable {
-        Epoch outer = current.get();
-        if (outer != null) {
-            return proceedWithin(outer, call, onStart);
-        }
-        Optional<Run> run = begin(call.getMethod());
+        boolean isNested = isInRun();
+        Optional<JobCall> run = calls.begin(name(call.getMethod()), () -> admitted);
         if (run.isEmpty()) {
             return skip(call.getMethod(), mustRun);
         }
-        current.set(run.get().epoch);
         try {
-            passEpoch(run.get().epoch, call);
+            passEpoch(run.get().epoch(), call);
             onStart.run();
             Object result = call.proceed();
-            if (result instanceof Future<?> future) {
+            if (!isNested && result instanceof Future<?> future) {
                 awaitAsync(future);
             }
             return result;
         } finally {
-            current.remove();
             end(run.get());
         }
     }
 
     /** Runs an action as a run of the method, if this instance is primary. */
     void runOnPrimary(Method method, Consumer<Epoch> action) {
-        begin(method).ifPresent(run -> {
+        calls.beginRun(name(method), () -> admitted).ifPresent(run -> {
             try {
-                callIn(run.epoch, () -> action.accept(run.epoch));
+                action.accept(run.epoch());
             } finally {
                 end(run);
             }
@@ -115,15 +94,17 @@ final class PrimaryRuns implements CurrentEpoch {
     }
 
     /** Whether the run of this thread was interrupted, even if it has cleared the flag of the thread. */
-    synchronized boolean isInterrupted() {
-        return running.stream().anyMatch(run -> run.thread.equals(Thread.currentThread()) && run.interrupted);
+    boolean isInterrupted() {
+        return ownRuns().anyMatch(JobCall::wasInterrupted);
     }
 
     /** Records that the run of this thread, if there is one, was interrupted for its maximum duration. */
-    synchronized void markInterrupted() {
-        running.stream()
-                .filter(run -> run.thread.equals(Thread.currentThread()))
-                .forEach(run -> run.interrupted = true);
+    void markInterrupted() {
+        ownRuns().forEach(JobCall::markInterrupted);
+    }
+
+    private Stream<JobCall> ownRuns() {
+        return calls.running().stream().filter(run -> run.thread().equals(Thread.currentThread()));
     }
 
     /**
@@ -148,12 +129,11 @@ final class PrimaryRuns implements CurrentEpoch {
 
     /** Calls the application's callback for an epoch. {@link PrimaryOnly} methods that it calls belong to the epoch. */
     void callIn(Epoch epoch, Runnable callback) {
-        Epoch outer = current.get(); // if a method of the primary closes the application
-        current.set(epoch);
+        JobCall call = calls.enter(epoch);
         try {
             callback.run();
         } finally {
-            current.set(outer);
+            call.close();
         }
     }
 
@@ -197,13 +177,7 @@ final class PrimaryRuns implements CurrentEpoch {
     synchronized boolean isClosing(Thread thread) {
         return thread.equals(Thread.currentThread())
                 || closing.filter(thread::equals).isPresent()
-                || isInSystemExit(thread);
-    }
-
-    /** {@link System#exit} never returns, and waits until another thread has closed the application. */
-    private static boolean isInSystemExit(Thread thread) {
-        return Stream.of(thread.getStackTrace())
-                .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
+                || JobCalls.isExiting(thread);
     }
 
     /**
@@ -216,28 +190,14 @@ final class PrimaryRuns implements CurrentEpoch {
         admitted = Optional.empty();
         long start = time.nanoTime();
         awaitEndWhile(() -> time.nanoTime() - start < timeout.toNanos()
-                && running.stream().allMatch(run -> isHeld.test(run.epoch)));
-        List<Run> late = runsToAwait();
-        for (Run run : late) {
-            run.interrupted = true;
-            run.thread.interrupt();
-        }
-        return late.stream().map(run -> name(run.method)).toList();
+                && calls.running().stream().map(JobCall::epoch).allMatch(isHeld));
+        List<JobCall> late = runsToAwait();
+        late.forEach(JobCall::interrupt);
+        return late.stream().map(JobCall::name).toList();
     }
 
     void awaitEnd() {
         awaitEndWhile(() -> true);
-    }
-
-    /** A call from within a run is part of it: to skip it silently would leave the work half done. */
-    private @Nullable Object proceedWithin(Epoch outer, MethodInvocation call, Runnable onStart) throws Throwable {
-        if (!isHeld.test(outer)) {
-            throw new NotPrimaryException(
-                    name(call.getMethod()) + " was not run: the lease of epoch " + outer + " has ended");
-        }
-        passEpoch(outer, call);
-        onStart.run();
-        return call.proceed();
     }
 
     /** Replaces null, which Spring's scheduler and other callers pass for the epoch. */
@@ -250,7 +210,10 @@ final class PrimaryRuns implements CurrentEpoch {
         }
     }
 
-    private static @Nullable Object skip(Method method, boolean mustRun) {
+    private @Nullable Object skip(Method method, boolean mustRun) {
+        if (isInRun()) {
+            throw new NotPrimaryException(name(method) + " was not run: the lease of epoch " + get() + " has ended");
+        }
         if (mustRun || method.getReturnType() != void.class) {
             throw new NotPrimaryException(name(method) + " runs on the primary only, and this instance is a standby");
         }
@@ -262,22 +225,13 @@ final class PrimaryRuns implements CurrentEpoch {
         return method.getDeclaringClass().getSimpleName() + "." + method.getName() + "()";
     }
 
-    private synchronized Optional<Run> begin(Method method) {
-        Optional<Run> run = admitted.filter(isHeld).map(epoch -> new Run(epoch, method));
-        run.ifPresent(running::add);
-        return run;
-    }
-
-    private synchronized void end(Run run) {
-        running.remove(run);
-        if (run.interrupted) {
-            Thread.interrupted(); // The thread continues with other work.
-        }
+    private synchronized void end(JobCall run) {
+        run.close();
         notifyAll();
     }
 
-    private List<Run> runsToAwait() {
-        return running.stream().filter(run -> !isClosing(run.thread)).toList();
+    private List<JobCall> runsToAwait() {
+        return calls.running().stream().filter(run -> !isClosing(run.thread())).toList();
     }
 
     /** Isn't interruptible, because a return releases the lease. */

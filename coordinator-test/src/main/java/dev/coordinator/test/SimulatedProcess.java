@@ -32,6 +32,7 @@ final class SimulatedProcess implements EventLoop, Network {
     private final Time realTime;
     private final SimulatedNode node;
     private final Coordinator client;
+    private final Thread testThread = Thread.currentThread();
     private final List<TaskThread> taskThreads = new CopyOnWriteArrayList<>();
     private List<Job> postponed = new ArrayList<>();
     private boolean connected = true;
@@ -183,6 +184,16 @@ final class SimulatedProcess implements EventLoop, Network {
         time.run(timeout, completed::isDone);
         if (!completed.isDone()) {
             throw new TimeoutException();
+        }
+    }
+
+    @Override
+    public void awaitInJob(CompletableFuture<?> completed, Duration timeout)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        if (!testThread.equals(Thread.currentThread())) {
+            realTime.get(completed, timeout);
+        } else if (!frozen) {
+            await(completed, timeout);
         }
     }
 

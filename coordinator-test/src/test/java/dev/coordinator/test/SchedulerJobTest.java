@@ -8,16 +8,22 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryTask;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The jobs of a scheduler, wrapped by the client, with the real lease rules. */
 @Timeout(180)
@@ -42,6 +48,24 @@ final class SchedulerJobTest {
         b.primaryOnly(epoch -> runs.add("wrapped b " + epoch)).run();
 
         assertThat(runs).containsExactly("a 1", "wrapped a 1");
+    }
+
+    @Test
+    void theFirstJobOfASchedulerWaitsUntilTheTestMovesTheTime() throws Exception {
+        Membership a = cluster.client("a").join(Member.of("billing", "a"));
+        FutureTask<Boolean> call = new FutureTask<>(() -> a.runIfPrimary(epoch -> {}));
+        Thread scheduler = new Thread(call);
+        scheduler.start();
+        long begin = System.nanoTime();
+        while (!call.isDone() && scheduler.getState() != Thread.State.TIMED_WAITING) {
+            assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(PATIENCE);
+            scheduler.join(1);
+        }
+        assertThat(a.isPrimary()).isFalse();
+
+        cluster.advance(SECOND);
+
+        assertThat(call).succeedsWithin(PATIENCE).isEqualTo(true);
     }
 
     @Test
@@ -103,6 +127,91 @@ final class SchedulerJobTest {
         cluster.advance(SECOND);
 
         assertThat(b.isPrimary()).isTrue();
+    }
+
+    @Test
+    void aShutdownInterruptsALongJobAndReleasesTheLeaseAfterItsCleanup() throws Exception {
+        Membership a = join("a");
+        Membership b = join("b");
+
+        assertThat(a.runIfPrimary(epoch -> {
+                    a.close();
+                    cluster.advance(Duration.ofSeconds(9));
+                    assertThat(Thread.interrupted()).isFalse();
+                    cluster.advance(SECOND);
+                    assertThat(Thread.interrupted()).isTrue();
+                    cluster.advance(Duration.ofSeconds(4));
+                    assertThat(a.isPrimary()).isTrue();
+                }))
+                .isTrue();
+        cluster.advance(SECOND);
+
+        assertThat(b.isPrimary()).isTrue();
+    }
+
+    @Test
+    void aShutdownDoesNotReleaseTheLeaseOfAJobThatIgnoresTheInterrupt() throws Exception {
+        Membership a = join("a");
+        Membership b = join("b");
+
+        assertThat(a.runIfPrimary(epoch -> {
+                    a.close();
+                    cluster.advance(Duration.ofSeconds(16));
+                    assertThat(List.of(a, b)).noneMatch(Membership::isPrimary);
+                    assertThatThrownBy(a.primaryOnly(inner -> {})::run).hasMessageContaining("its lease has ended");
+                }))
+                .isTrue();
+    }
+
+    static Stream<String> sharedCasePasses() throws IOException {
+        return Files.readAllLines(Path.of("..", "clients", "conformance", "guarded-jobs.txt")).stream()
+                .skip(1);
+    }
+
+    @ParameterizedTest
+    @MethodSource
+    void sharedCasePasses(String line) throws Exception {
+        Iterator<String> steps =
+                List.of(line.substring(line.indexOf(": ") + 2).split(" ", -1)).iterator();
+        String first = steps.next();
+        if (first.equals("deny")) {
+            join("b");
+        }
+        Membership a = cluster.client("a").join(Member.of("billing", "a"));
+        if (first.equals("silence")) {
+            cluster.loseConnection("a");
+            cluster.advance(Duration.ofSeconds(10));
+        }
+        perform(a, steps);
+    }
+
+    private void perform(Membership a, Iterator<String> steps) throws Exception {
+        while (steps.hasNext()) {
+            String step = steps.next();
+            switch (step) {
+                case "begin" ->
+                    assertThat(a.runIfPrimary(epoch -> perform(a, steps))).isTrue();
+                case "end" -> {
+                    return;
+                }
+                case "runs", "skipped" ->
+                    assertThat(a.runIfPrimary(epoch -> {})).isEqualTo(step.equals("runs"));
+                case "skipped-elsewhere" -> {
+                    FutureTask<Boolean> call = new FutureTask<>(() -> a.runIfPrimary(epoch -> {}));
+                    new Thread(call).start();
+                    assertThat(call).succeedsWithin(PATIENCE).isEqualTo(false);
+                }
+                case "handover" -> a.unelectable("disk full");
+                case "close" -> a.close();
+                case "expire" -> {
+                    cluster.loseConnection("a");
+                    cluster.advance(Duration.ofSeconds(200));
+                    assertThat(Thread.interrupted()).isTrue();
+                }
+                default -> throw new IllegalArgumentException(step);
+            }
+            cluster.advance(SECOND);
+        }
     }
 
     private Membership join(String name) {

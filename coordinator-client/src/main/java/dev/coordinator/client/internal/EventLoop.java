@@ -26,4 +26,10 @@ public interface EventLoop extends Executor {
     /** Blocks a thread of the application until the event loop has completed a future. */
     void await(CompletableFuture<?> completed, Duration timeout)
             throws InterruptedException, ExecutionException, TimeoutException;
+
+    /** Like {@link #await}, for a caller that may be the thread of a scheduler. Such a thread must not run a simulation. */
+    default void awaitInJob(CompletableFuture<?> completed, Duration timeout)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        await(completed, timeout);
+    }
 }
