@@ -94,5 +94,8 @@ func withSocketHint(node string, err error) error {
 	if isSocket(node) && (strings.HasSuffix(node, "/api.sock") || strings.Contains(err.Error(), "malformed HTTP")) {
 		return errors.New(err.Error() + " (the Go client needs the agent's socket for HTTP, http.sock)")
 	}
+	if strings.Contains(err.Error(), "malformed HTTP") {
+		return errors.New("the response is not HTTP/1.1. If this is the gRPC port (7400 by default), use the HTTP port (7402)")
+	}
 	return err
 }

@@ -349,10 +349,13 @@ final class ConnectionManager implements ConnectionListener {
             }
         }
 
-        /** An agent has two sockets, and its socket for HTTP responds to gRPC with something that isn't HTTP/2. */
+        /** Nodes and agents also listen for HTTP/1.1, and that address is easily mistaken for the one for gRPC. */
         private static String hint(Endpoint endpoint, String reason) {
-            return endpoint instanceof UnixEndpoint socket
-                            && (socket.path().endsWith("http.sock") || reason.contains("http2 exception"))
+            boolean isOtherProtocol = reason.contains(RequestFailure.NOT_HTTP_2) || reason.contains("http2 exception");
+            if (!(endpoint instanceof UnixEndpoint socket)) {
+                return isOtherProtocol ? ". If this is the HTTP port (7402 by default), use the gRPC port (7400)" : "";
+            }
+            return socket.path().endsWith("http.sock") || isOtherProtocol
                     ? " (the Java client needs the agent's socket for gRPC, unix:"
                             + socket.path().resolveSibling("api.sock") + ")"
                     : "";

@@ -136,11 +136,24 @@ final class ListenerNotifier {
             target = notified;
             if (notified.isPresent()) {
                 Epoch epoch = notified.get();
-                return Optional.of(() -> listener.onPrimary(epoch));
+                return Optional.of(() -> start(epoch));
             }
         }
         Optional<Runnable> call = last;
         last = Optional.empty();
         return call;
+    }
+
+    private void start(Epoch epoch) {
+        try {
+            listener.onPrimary(epoch);
+        } catch (Throwable e) {
+            LOG.log(
+                    Level.ERROR,
+                    "a listener threw an exception in onPrimary of epoch " + epoch + ". That doesn't release the lease,"
+                            + " so this instance stays primary without working. Catch the exception and call"
+                            + " releaseAfterFailure, so that another instance takes over",
+                    e);
+        }
     }
 }

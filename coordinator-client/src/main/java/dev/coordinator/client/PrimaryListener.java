@@ -17,7 +17,8 @@ package dev.coordinator.client;
 public interface PrimaryListener {
 
     /**
-     * Starts the work: this instance is now primary.
+     * Starts the work: this instance is now primary. <b>An exception doesn't release the lease.</b> If the work can't
+     * start, call {@link Membership#releaseAfterFailure}.
      *
      * @param epoch the new epoch, whose number is the fencing token for everything that the application writes
      */

@@ -14,6 +14,8 @@ import java.util.Objects;
  */
 sealed interface RequestFailure {
 
+    String NOT_HTTP_2 = "the response is not HTTP/2";
+
     String message();
 
     /** The node can't be reached. */
@@ -55,6 +57,9 @@ sealed interface RequestFailure {
                 && cause.getMessage() != null
                 && (description.isEmpty() || description.startsWith("io exception"))) {
             return cause.getMessage();
+        }
+        if (cause != null && String.valueOf(cause.getMessage()).contains("First received frame was not SETTINGS")) {
+            return NOT_HTTP_2;
         }
         String line = description.lines().findFirst().orElse("");
         return status.getCode() == Code.UNAVAILABLE && !line.isEmpty() ? line : status.getCode() + " " + line;

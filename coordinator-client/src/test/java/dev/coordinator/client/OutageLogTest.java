@@ -11,6 +11,10 @@ import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Status;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +66,64 @@ final class OutageLogTest {
     @AfterEach
     void stopListening() {
         logger.removeHandler(handler);
+    }
+
+    @Test
+    void theHttpPortIsExplained() throws Exception {
+        try (ServerSocket http = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Coordinator coordinator =
+                        client.connect(Coordinator.to(Endpoint.parseAll("127.0.0.1:" + http.getLocalPort()))
+                                .closeTimeout(Duration.ofMillis(100)))) {
+            coordinator.join(MEMBER);
+            try (Socket connection = http.accept()) {
+                connection
+                        .getOutputStream()
+                        .write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                await().untilAsserted(() ->
+                        assertThat(logged).anyMatch(line -> line.contains("is not HTTP/2. If this is the HTTP port")));
+            }
+        }
+    }
+
+    @Test
+    void aStandbyLogsThatItHasJoined() throws Exception {
+        try (FakeNode node = new FakeNode();
+                Coordinator coordinator = client.connect(node.endpoint())) {
+            node.script = request -> Optional.of(Scenario.standby());
+            coordinator.join(MEMBER);
+            await().untilAsserted(() -> assertThat(logged).anyMatch(line -> line.endsWith("has joined as a standby")));
+        }
+    }
+
+    @Test
+    void aFailedStartIsLoggedWithItsRemedy() {
+        try (Coordinator coordinator = client.standalone()) {
+            Membership billing = coordinator.join(MEMBER, new PrimaryListener() {
+                @Override
+                public void onPrimary(Epoch epoch) {
+                    throw new IllegalStateException("no database");
+                }
+
+                @Override
+                public void onStandby(StandbyReason reason) {}
+            });
+            await().until(() -> logged.stream().anyMatch(line -> line.contains("call releaseAfterFailure")));
+            assertThat(billing.isPrimary()).isTrue();
+        }
+    }
+
+    @Test
+    void anErrorOfAJobIsLoggedAndDoesNotReachTheScheduler() {
+        try (Coordinator coordinator = client.standalone()) {
+            coordinator
+                    .join(MEMBER)
+                    .primaryOnly(epoch -> {
+                        throw new NoClassDefFoundError("Invoice");
+                    })
+                    .run();
+            flushLog();
+            assertThat(logged).contains("SEVERE pool=billing instance=billing-1 a job has failed");
+        }
     }
 
     @Test
