@@ -1,5 +1,5 @@
 """One grant of the lease, and why its work must stop. Times are in seconds of the lease clock."""
-from typing import Literal, Optional
+from typing import Literal, Optional, Set
 
 from ._checkpoints import CheckpointQueue, Checkpoints
 
@@ -15,7 +15,7 @@ class Grant:
         self.epoch = epoch
         self.begin, self.end = begin, end
         self.returned = False  # the work has ended, or will never begin
-        self.calls = 0  # of functions with `primary_only` that are running
+        self.calls: Set[object] = set()  # of functions with `primary_only` that are running
         self.stopped = False  # the work and all calls have ended
         self.stalls = begin + progress_deadline  # unless the work reports progress
         self.signed_token: Optional[str] = None

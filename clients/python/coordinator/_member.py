@@ -7,9 +7,10 @@ import os
 import random
 import sys
 import threading
-from contextlib import contextmanager, suppress
+import time
+from contextlib import suppress
 from numbers import Real
-from typing import Any, Awaitable, Callable, Coroutine, Dict, Iterator, List, Mapping, Optional, Sequence, Union
+from typing import Any, Awaitable, Callable, Coroutine, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple, Union
 
 from ._changes import Changes
 from ._checkpoints import Checkpoints, Write, not_primary
@@ -22,18 +23,20 @@ from ._limits import (
     check_name, check_resource, checked_attributes, checked_lease_ttl, shortened, spread_priority, text_of
 )
 from ._log import LOG, Log
-from ._primary_only import primary_only
+from ._primary_only import ENCLOSING, Call, primary_only
 from ._process import ProcessWatch, process_identity, this_process
 from ._site import default_site, nodes_near, with_site
 from ._standalone import StandaloneNode
 from ._state_directory import StateDirectory
-from ._state_machine import MembershipStateMachine
+from ._state_machine import LEAVE_PATIENCE, MembershipStateMachine
 from ._status import Primary, Status
 
 _CHECK = 1.0  # seconds; no wait is longer, because timers stop while the machine is suspended
 _POLL = 0.1  # seconds between two looks at the lease in asyncio
 _WRITE_POLL = 0.005  # seconds between two looks at a write of checkpoints in asyncio
 _CLEAN_UP = 10.0  # seconds for a cancelled coroutine while it has the lease, and for work when the process ends
+_FIRST_RESPONSE = 10.0  # seconds after the start in which a function with primary_only waits for the role
+_UNATTENDED = 10.0  # seconds for which a new lease is kept although the loop was left
 _LINGER = 0.25  # seconds between a loop that is left and the release of its lease; usually the instance leaves first
 
 
@@ -211,7 +214,10 @@ class Member:
         self._worker: Optional[threading.Thread] = None  # that runs the body of the loop
         self._task: "Optional[asyncio.Future[Any]]" = None  # the work of run()
         self._working: Optional[Grant] = None  # whose work has begun last
-        self._callers: List[threading.Thread] = []  # one entry for each running call of a function with primary_only
+        self._calls: List[Call] = []  # of functions with primary_only that are running
+        self._body_ended: Optional[Tuple[Grant, float]] = None  # with the pause before the release; see _settle
+        self._unattended_since = math.inf
+        self._loop_thread: Optional[threading.Thread] = None  # of run()
         self._takes_leases = False  # whether start(), run() or the loop has begun
         self._warned_of_skips = False
         self._listeners: List[Callable[[Optional[Primary]], Any]] = []
@@ -236,6 +242,7 @@ class Member:
                 self._pool, self._instance, self._nodes, incarnation, self._log, self._progress_deadline, dead, watch,
                 self._near_nodes, **self._attributes
             )
+            self._joined = self._clock()
             self._process = this_process()
             if isinstance(self._transport, StandaloneNode):
                 self._log.warning("%s: standalone: there is no cluster, and every instance is primary", self._name)
@@ -250,14 +257,16 @@ class Member:
         return self
 
     def __exit__(self, _: Any = None, error: Optional[BaseException] = None, *__: Any) -> None:
-        if self._process == this_process() and error is not None and _is_failure(error) and not self._machine.over:
-            self._log.warning("%s: leaves the pool because of %s", self._name, _describe(error))
-            with self._lock:  # the history of the pool names the error
-                grant = self._working
-                if grant and not self._works_elsewhere():
-                    self._stopped(grant, error)
-                    self._machine.failed_after_all(self._clock(), grant, _describe(error))
-        self._leave(math.inf)
+        try:
+            if self._process == this_process() and error is not None and _is_failure(error) and not self._machine.over:
+                self._log.warning("%s: leaves the pool because of %s", self._name, _describe(error))
+                with self._lock:  # the history of the pool names the error
+                    grant = self._working
+                    if grant and not self._works_elsewhere():
+                        self._stopped(grant, error)
+                        self._machine.failed_after_all(self._clock(), grant, _describe(error))
+        finally:
+            self._leave(math.inf)
 
     def __iter__(self) -> Iterator[Lease]:
         self._takes_leases = True
@@ -265,6 +274,7 @@ class Member:
             if self._process != this_process():
                 raise RuntimeError("a member works only in its `with` block, and only in the process that entered it")
             seen = self._changes.count
+            self._log.flush()
             with self._lock:
                 lease = None if self._works_elsewhere() else self._next_lease()
                 if lease is None and self._machine.over == "left":
@@ -277,7 +287,8 @@ class Member:
                 yield lease
                 pause = 0.0
             finally:
-                self._stopped(lease._grant, pause=pause)
+                self._body_ended = lease._grant, pause
+                self._settle()
 
     def start(self, work: Optional[Callable[[Lease], Any]] = None) -> "Member":
         """For servers that own the main thread, without a `with` block: runs `work(lease)` in a thread of its own while
@@ -301,6 +312,9 @@ class Member:
         """Decorator for the jobs of a scheduler. On the primary, a call runs `function(lease, ...)` and holds the lease
         until it has returned: a handover or a shutdown waits. Elsewhere, it returns SKIPPED. Call start() or run() too.
 
+        In the first ten seconds, a call waits until the role is known. A call from another such function is part of
+        that run: it also runs during a handover.
+
         A coroutine is cancelled when it must stop, as in run(), and the call then returns STOPPED. An exception goes to
         the caller, and doesn't affect the lease.
         """
@@ -310,27 +324,74 @@ class Member:
         if self._progress_deadline < math.inf:
             raise ValueError("a member without work must not set progress_deadline: nothing reports progress between calls")
 
-    @contextmanager
-    def _call(self) -> Iterator[Optional[Lease]]:
-        """Holds the lease for one call of a function with primary_only. Yields None if the call must be skipped."""
-        thread, grant = threading.current_thread(), None
-        if self._process == this_process() and self._takes_leases:
-            with self._lock:
-                if self._working and not self._working.must_stop(self._clock()):
-                    grant = self._working
-                    grant.calls += 1
-                    self._callers.append(thread)
-        elif not self._warned_of_skips:
-            self._warned_of_skips = True
-            LOG.warning("%s: skips all functions with primary_only until this process calls start() or run()", self._name)
-        try:
-            yield grant and Lease(self, grant)
-        finally:
-            if grant and self._process == this_process():
-                with self._lock:
-                    self._callers.remove(thread)
-                    self._machine.call_ended(self._clock(), grant)
+    def _awaits_role(self, blocking: bool) -> bool:
+        """Whether a function with primary_only must wait, because the first lease may be about to begin."""
+        if self._process != this_process() or not self._takes_leases or self._working:
+            return False
+        if blocking and threading.current_thread() is self._loop_thread:
+            return False  # run() can't take the lease while its event loop is blocked
+        with self._lock:
+            pending = self._machine.awaits_role or self._running_grant() is not None
+            return pending and self._clock() < self._joined + _FIRST_RESPONSE
+
+    def _begin_call(self, call: Call) -> Optional[Lease]:
+        """Holds the lease for one call of a function with primary_only. Returns None if the call must be skipped."""
+        if self._process != this_process() or not self._takes_leases:
+            if not self._warned_of_skips:
+                self._warned_of_skips = True
+                LOG.warning("%s: skips all functions with primary_only until this process calls start() or run()", self._name)
+            return None
+        with self._lock:
+            call.outer = next((outer for outer in call.enclosing if outer in self._calls), None)
+            grant = call.outer.grant if call.outer else self._working
+            if not grant or (not call.outer and grant.must_stop(self._clock())):
+                return None
+            if not self._holds(grant):
+                self._log.warning("%s: skips a part of a job: the lease of epoch %d has ended", self._name, grant.epoch)
+                return None
+            call.grant = grant
+            self._calls.append(call)
+            grant.calls.add(call)
+        ENCLOSING.set((call, *call.enclosing))
+        return Lease(self, grant)
+
+    def _end_call(self, call: Call) -> None:
+        ENCLOSING.set(call.enclosing)
+        self._settle()
+
+    @property
+    def _callers(self) -> List[threading.Thread]:
+        return [call.thread for call in self._calls if not call.ended]
+
+    def _settle(self) -> None:
+        """Reports the work that has ended to the state machine.
+
+        A signal handler can raise an exception in any function of the main thread. So work marks its end with a plain
+        assignment, each step here is safe to repeat, and the thread of the check-ins calls this too.
+        """
+        if self._process != this_process():
+            return  # a fork has no part in the membership
+        with self._lock:
+            for call in self._calls:
+                if call.ended and call.grant:
+                    self._machine.call_ended(self._clock(), call.grant, call)
                     self._wake()
+                    self._calls = [other for other in self._calls if other is not call]
+            ended = self._body_ended
+            if ended:
+                self._stopped(ended[0], pause=ended[1])
+                self._body_ended = None
+
+    def _release_if_unattended(self) -> None:
+        """Gives up a lease that nothing takes, as after an exception that has prevented __exit__ from beginning."""
+        grant, now = self._running_grant(), self._clock()
+        if not grant or grant is self._working or not self._takes_leases or self._worker or self._calls:
+            self._unattended_since = math.inf
+            return
+        self._unattended_since = min(self._unattended_since, now)
+        if now >= self._unattended_since + _UNATTENDED:
+            self._machine.set_unattended(now, True)
+            self._stopped(grant)
 
     def close(self) -> None:
         """Asks the work to stop, waits for that, and leaves the pool. Doesn't wait in a thread that runs work."""
@@ -450,7 +511,23 @@ class Member:
             self._wake()
 
     def _leave(self, patience: float) -> None:
-        """If the work doesn't stop in time, the lease isn't released but expires."""
+        """If the work doesn't stop in time, the lease isn't released but expires.
+
+        The exception of a signal handler, as after a second SIGTERM, waits a few seconds for the release.
+        """
+        try:
+            self._await_leave(patience)
+        except BaseException:
+            gives_up = time.monotonic() + LEAVE_PATIENCE
+            while time.monotonic() < gives_up:
+                try:
+                    self._await_leave(gives_up - time.monotonic())
+                    break
+                except (SystemExit, KeyboardInterrupt):
+                    pass
+            raise
+
+    def _await_leave(self, patience: float) -> None:
         if self._process != this_process():
             return  # a fork has no part in the membership
         gives_up = self._clock() + patience
@@ -458,18 +535,24 @@ class Member:
         while True:
             seen = self._changes.count
             with self._lock:
+                self._settle()
                 grant = self._running_grant()
                 # At the exit, a loop that has stopped may have left the work unfinished, with its threads and processes.
                 abandoned = self._task is not None and not self._task.done() and self._worker is threading.current_thread()
                 abandoned = abandoned or threading.current_thread() in self._callers
-                if grant and not grant.returned and not abandoned and not self._works_elsewhere():
+                if grant and not (grant.returned and grant.calls) and not abandoned and not self._works_elsewhere():
                     self._stopped(grant)  # its work has not begun, or has just ended
                 elif (grant or self._callers) and (abandoned or self._clock() >= gives_up):
                     self._log.warning("%s: the work has not stopped; its lease will expire", self._name)
-                    return
+                    left = False
+                    break
                 if self._ended and not self._callers:
+                    left = True
                     break
             self._changes.wait(seen, _CHECK)
+        self._log.flush()
+        if not left:
+            return
         atexit.unregister(self._leave)
         if not self._works_elsewhere():
             if self._state:
@@ -534,10 +617,11 @@ class Member:
             self._check_without_work()
             work = _hold_async
         self.__enter__()
-        self._takes_leases = True
+        self._takes_leases, self._loop_thread = True, threading.current_thread()
         try:
             while True:
                 seen = self._changes.count
+                self._log.flush()
                 lease = self._next_lease()
                 if lease is None:
                     if self._machine.over == "left":  # by close(), or because the process ends
@@ -569,14 +653,24 @@ class Member:
             # Not in the executor of the loop: while its threads are busy, this instance could become primary again.
             leave = threading.Thread(target=self.__exit__, name="coordinator-leave-" + self._name, daemon=True)
             leave.start()
-            while leave.is_alive():
-                await asyncio.sleep(_POLL)
+            cancelled, gives_up = None, math.inf
+            while leave.is_alive() and self._clock() < gives_up:
+                try:
+                    await asyncio.sleep(_POLL)
+                except asyncio.CancelledError as again:  # waits for the release, like an exception in _leave
+                    cancelled, gives_up = again, min(gives_up, self._clock() + LEAVE_PATIENCE)
+            if cancelled:
+                raise cancelled
 
-    async def _supervise(self, call: Coroutine[Any, Any, Any], lease: Lease) -> "asyncio.Future[Any]":
+    async def _supervise(self, call: Coroutine[Any, Any, Any], lease: Lease, outer: Optional[Call]) -> "asyncio.Future[Any]":
         """Runs a coroutine with primary_only, cancels it when it must stop, and returns its task when that has ended."""
         task = _WorkTask(call)
         try:
             await _until_stop(task, lease)
+            # A part of another job is cancelled through that job, or belongs to its cleanup.
+            ends = self._clock() + _CLEAN_UP
+            while outer and not outer.ended and not task.done() and self._clock() < min(ends, lease._grant.end):
+                await asyncio.wait({task}, timeout=_POLL)
         finally:
             await self._cancel(task, lease._grant)
         return task
@@ -603,6 +697,9 @@ class Member:
                 raise Superseded("another process has replaced this instance, or an operator has evicted it")
             if self._machine.over == "rejected":
                 raise Rejected(self._machine.failure)
+            self._settle()
+            if self._machine.set_unattended(self._clock(), False):
+                self._wake()
             grant = self._running_grant()
             if grant and not grant.returned and grant.must_stop(self._clock()):
                 self._stopped(grant)
@@ -610,6 +707,7 @@ class Member:
             if not grant or grant.returned or self._callers:  # calls of an earlier epoch end first
                 return None
             self._worker, self._working = threading.current_thread(), grant
+            self._changes.notify()  # calls may wait for the first lease
             return Lease(self, grant)
 
     def _stopped(self, grant: Grant, error: Optional[BaseException] = None, pause: float = 0.0) -> None:
@@ -631,6 +729,8 @@ class Member:
 
     def _tick(self) -> None:
         with self._lock:
+            self._settle()
+            self._release_if_unattended()
             self._machine.expire(self._clock())
             if not self._machine.in_flight:
                 self._wake()
@@ -639,6 +739,8 @@ class Member:
         while True:
             seen = self._changes.count
             with self._lock:
+                self._settle()
+                self._release_if_unattended()
                 request = self._machine.next_request(self._clock())
                 if self._machine.over:
                     self._transport.close()

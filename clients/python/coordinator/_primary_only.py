@@ -1,12 +1,22 @@
 """The decorator `Member.primary_only`, for the jobs of a scheduler."""
+import asyncio
 import enum
 import functools
 import inspect
+import threading
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, Callable
+from contextvars import ContextVar
+from typing import TYPE_CHECKING, Any, Callable, Optional, Tuple
+
+from ._grant import Grant
 
 if TYPE_CHECKING:
     from ._member import Member
+
+_POLL = 0.1  # seconds between two checks of a call that waits for the first response
+
+# The calls of all members that the current thread or task is part of, the innermost first.
+ENCLOSING: "ContextVar[Tuple[Call, ...]]" = ContextVar("coordinator_calls", default=())
 
 
 class NoResult(enum.Enum):
@@ -22,25 +32,52 @@ class NoResult(enum.Enum):
 SKIPPED, STOPPED = NoResult.SKIPPED, NoResult.STOPPED
 
 
+class Call:
+    """One call of a function with `primary_only`."""
+
+    def __init__(self) -> None:
+        self.thread = threading.current_thread()
+        self.enclosing = tuple(call for call in ENCLOSING.get() if not call.ended)
+        self.outer: Optional[Call] = None  # of the same member
+        self.grant: Optional[Grant] = None  # None if it is skipped
+        self.ended: bool = False  # see Member._settle
+
+
 def primary_only(member: "Member", function: Callable[..., Any]) -> Callable[..., Any]:
     # The body of a generator would run after the call has returned, without the lease.
     if not callable(function) or inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
         raise TypeError(f"primary_only needs a function or a coroutine function, was {function!r}")
 
     def call(*args: Any, **options: Any) -> Any:
-        with member._call() as lease:
+        while member._awaits_role(blocking=True):
+            member._changes.wait(member._changes.count, _POLL)
+        this = Call()
+        try:
+            lease = member._begin_call(this)
             result = SKIPPED if lease is None else function(lease, *args, **options)
             if inspect.iscoroutine(result):
                 result.close()
                 raise TypeError(f"{function!r} returns a coroutine; for primary_only, declare it with `async def`")
             return result
+        finally:
+            this.ended = True
+            member._end_call(this)
 
     async def call_async(*args: Any, **options: Any) -> Any:
-        with member._call() as lease:
+        if not member._process:
+            await asyncio.sleep(0)  # a task for run() may just have been created
+        while member._awaits_role(blocking=False):
+            await member._changes.wait_async(member._changes.count, _POLL)
+        this = Call()
+        try:
+            lease = member._begin_call(this)
             if lease is None:
                 return SKIPPED
-            task = await member._supervise(function(lease, *args, **options), lease)
+            task = await member._supervise(function(lease, *args, **options), lease, this.outer)
             return STOPPED if task.cancelled() and lease.must_stop() else task.result()
+        finally:
+            this.ended = True
+            member._end_call(this)
 
     wrapper: Any = functools.wraps(function)(call_async if inspect.iscoroutinefunction(function) else call)
     with suppress(ValueError):  # some built-in functions have no signature

@@ -58,12 +58,13 @@ class StateDirectory:
     def close(self) -> None:
         """Call it only when the work has stopped for good."""
         with self._writing:
-            if self._work_lock >= 0:
-                os.close(self._work_lock)
-            if self._owner_lock >= 0:
-                _owners.pop(_file_id(os.fstat(self._owner_lock)), None)
-                os.close(self._owner_lock)
-            self._owner_lock = self._work_lock = -1
+            work, owner = self._work_lock, self._owner_lock
+            self._owner_lock = self._work_lock = -1  # first, so that a call after an exception closes no other file
+            if work >= 0:
+                os.close(work)
+            if owner >= 0:
+                _owners.pop(_file_id(os.fstat(owner)), None)
+                os.close(owner)
 
     def _open(self, folder: Path, name: str) -> None:
         folder.mkdir(0o700, parents=True, exist_ok=True)

@@ -36,6 +36,7 @@ OLD_NODES = 60.0  # how long no lease is stated after a node has rejected that f
 MAX_NOTICES = 100
 
 _OLD_AGENT = "endsWithProcess: unknown field"
+_UNATTENDED = "the application no longer waits for the lease"
 
 
 class ConnectionClosed(OSError):
@@ -147,6 +148,7 @@ class MembershipStateMachine:
         self._unelectable: Optional[str] = None  # reason of the application
         self._unfit: Optional[str] = None  # reason of this client: the work has stalled, failed or returned at once
         self._fit_at = math.inf
+        self._unattended = False
         self._rests = 0  # in a row
 
     def next_request(self, now: float) -> Optional[Request]:
@@ -258,20 +260,32 @@ class MembershipStateMachine:
     def stopped(self, now: float, grant: Grant, failure: Optional[str] = None, began: bool = True) -> None:
         """The work of this grant has stopped. Gives up the lease if nothing else has asked it to stop."""
         self.expire(now)
-        if grant.returned:
-            return
-        asked = grant.must_stop(now)
-        grant.ask_to_stop(now, "RELEASED")
-        grant.returned, grant.releases = True, not asked
-        if began:
-            self._work_ended(now, grant.epoch, now - grant.begin, asked, failure)
+        if not grant.returned:  # otherwise an exception may have cut an earlier call short
+            asked = grant.must_stop(now)
+            grant.ask_to_stop(now, "RELEASED")
+            grant.returned, grant.releases = True, not asked
+            if began:
+                self._work_ended(now, grant.epoch, now - grant.begin, asked, failure)
         self._give_up(now, grant)
 
-    def call_ended(self, now: float, grant: Grant) -> None:
-        """One of the `calls` of this grant has returned."""
+    def call_ended(self, now: float, grant: Grant, call: object) -> None:
+        """One of the `calls` of this grant has returned. Safe to repeat."""
         self.expire(now)
-        grant.calls -= 1
+        grant.calls.discard(call)
         self._give_up(now, grant)
+
+    def set_unattended(self, now: float, unattended: bool) -> bool:
+        """The instance is unelectable while nothing would begin its work. Returns whether that has changed."""
+        if unattended == self._unattended:
+            return False
+        self._report_soon(now)
+        self._unattended = unattended
+        self._log.info("%s: %s", self._name, _UNATTENDED if unattended else "waits for the lease again")
+        return True
+
+    @property
+    def awaits_role(self) -> bool:
+        return not (self.registered or self.over or self._leaving)
 
     def failed_after_all(self, now: float, grant: Grant, failure: str) -> None:
         """Adds an error to the release of work that has stopped without being asked to, unless that was sent already."""
@@ -340,11 +354,11 @@ class MembershipStateMachine:
         """Asks the work to stop. Then the cluster is informed."""
         if self._leaving:
             return
-        self._leaving = True
         if self.grant:
             self.grant.ask_to_stop(now, "CLOSED")
         elif not (self._reports_failure and self.in_flight):
             self._send_now(now)
+        self._leaving = True  # last, so that a call that an exception cuts short can be repeated
 
     def _left(self) -> None:
         self.over, self.in_flight = "superseded" if self._superseded else "left", None
@@ -370,7 +384,8 @@ class MembershipStateMachine:
 
     @property
     def _unelectable_reason(self) -> Optional[str]:
-        return self._unfit if self._unelectable is None else self._unelectable
+        own = _UNATTENDED if self._unattended else self._unfit
+        return own if self._unelectable is None else self._unelectable
 
     def expire(self, now: float) -> None:
         """Applies the deadlines that have passed. Call it regularly, also while a request is under way."""
@@ -382,8 +397,8 @@ class MembershipStateMachine:
             grant.writes.lease_ended()
         if grant and grant.stopped and not grant.writes:
             self._released = grant.epoch if grant.releases else 0
-            self.grant, self._known = None, True
             self._send_now(now)
+            self.grant, self._known = None, True
         if grant and grant.stalls <= now < grant.end and not self._unfit and not grant.stopped:
             grant.ask_to_stop(now, "NO_PROGRESS")
             self._unfit = "the work has made no progress for %g s" % self._progress_deadline

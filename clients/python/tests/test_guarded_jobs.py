@@ -1,0 +1,75 @@
+"""The cases of clients/conformance/guarded-jobs.txt, and the same rules for coroutines."""
+import asyncio
+import socket
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import Any, Iterator
+from unittest import mock
+
+from coordinator import SKIPPED, STOPPED, Lease, Member
+from tests.test_abilities import PATIENCE, LoggedTest
+from tests.test_member import Node
+
+CASES = Path(__file__).parents[2] / "conformance" / "guarded-jobs.txt"
+
+
+class GuardedJobsTest(LoggedTest):
+    def test_shared_cases(self) -> None:
+        for line in CASES.read_text().splitlines()[1:]:
+            name, text = line.split(": ")
+            first, *steps = text.split()
+            with self.subTest(name), socket.create_server(("127.0.0.1", 0)) as silent:
+                node = Node(role={"grant": "ROLE_PRIMARY", "deny": "ROLE_STANDBY", "silence": ""}[first])
+                self.addCleanup(node.stop)
+                member = Member("billing", "a", node.url if node.role else f"127.0.0.1:{silent.getsockname()[1]}")
+                self.addCleanup(member.close)
+                self.clock = member._clock = mock.Mock(return_value=time.monotonic())
+                self.addCleanup(setattr, self.clock, "side_effect", lambda: 1000 * time.monotonic())  # ends all retries
+                member.start()
+                if first == "silence":
+                    self.clock.return_value += 10
+                self.perform(member, iter(steps))
+
+    def perform(self, member: Member, steps: Iterator[str]) -> None:
+        job = member.primary_only(lambda _: True)
+        for step in steps:
+            if step == "begin":
+                self.assertIsNone(member.primary_only(lambda _: self.perform(member, steps))())
+            elif step == "end":
+                return
+            elif step == "handover":
+                member.unelectable("disk full")
+            elif step == "close":
+                member.close()
+            elif step == "expire":
+                self.clock.return_value += 200
+            elif step == "skipped-elsewhere":
+                with ThreadPoolExecutor() as threads:
+                    self.assertIs(threads.submit(job).result(), SKIPPED)
+            else:
+                self.assertIs(job(), {"runs": True, "skipped": SKIPPED}[step])
+
+    def test_first_coroutine_runs_and_can_call_another_while_it_stops(self) -> None:
+        member, results = Member("billing", "a", standalone=True), []
+
+        @member.primary_only
+        async def inner(lease: Lease, seconds: float) -> Any:
+            await asyncio.sleep(seconds)
+            return lease.stop_reason
+
+        @member.primary_only
+        async def outer(_: Lease) -> None:
+            try:
+                member.unelectable("disk full")
+                results.append(await inner(PATIENCE))  # is cancelled together with this job
+            finally:
+                results.append(await inner(0))
+
+        async def main() -> None:
+            run = asyncio.ensure_future(member.run())
+            self.assertIs(await outer(), STOPPED)
+            run.cancel()
+
+        asyncio.run(main())
+        self.assertEqual(results, ["UNELECTABLE"])

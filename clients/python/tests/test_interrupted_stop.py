@@ -1,0 +1,100 @@
+"""A signal handler raises an exception at each step of a stop."""
+import atexit
+import inspect
+import itertools
+import os
+import sys
+from contextlib import suppress
+from types import FrameType
+from typing import Callable
+from unittest import mock
+
+from coordinator import Member
+from tests.test_abilities import LoggedTest, until
+
+PACKAGE = os.path.dirname(inspect.getfile(Member))
+
+
+class Signal:
+    """Raises SystemExit at a place where Python runs handlers: when a function begins, and after a built-in one."""
+
+    def __init__(self, step: int) -> None:
+        self.steps_left = step
+        self.place = ""
+
+    def arm(self) -> None:
+        sys.setprofile(self._count)
+
+    def _count(self, frame: FrameType, event: str, _: object) -> None:
+        code = frame.f_code
+        begins = event == "call" and not code.co_flags & inspect.CO_GENERATOR
+        if (begins or event == "c_return") and code.co_filename.startswith(PACKAGE):
+            self.steps_left -= 1
+            if self.steps_left < 0:
+                self.place = f"{event} {code.co_name}"
+                raise SystemExit
+
+
+class InterruptedStopTest(LoggedTest):
+    def at_each_step(self, program: Callable[[Member, Signal], None]) -> None:
+        for step in range(2000):
+            member, signal = Member("billing", "a", standalone=True), Signal(step)
+            # Python reports and drops an exception in a generator that it closes.
+            with mock.patch("sys.unraisablehook"), mock.patch.object(atexit, "register") as register:
+                try:
+                    with suppress(SystemExit, OSError):
+                        program(member, signal)
+                finally:
+                    sys.setprofile(None)
+            if signal.place in ("call __exit__", "call _leave"):  # no function can guard its own beginning
+                at_exit, patience = register.call_args[0]
+                at_exit(patience)
+            self.assertEqual(member.status.role, "CLOSED", f"step {step}: {signal.place}")
+            if not signal.place:
+                self.assertGreater(step, 20)
+                return
+        self.fail("the stop has no end")
+
+    def test_loop_leaves_the_pool(self) -> None:
+        def program(member: Member, signal: Signal) -> None:
+            with member:
+                for _ in member:
+                    signal.arm()
+                    sys.exit()
+
+        self.at_each_step(program)
+
+    def test_failed_loop_leaves_the_pool(self) -> None:
+        def program(member: Member, signal: Signal) -> None:
+            with member:
+                for _ in member:
+                    signal.arm()
+                    raise OSError("disk full")
+
+        self.at_each_step(program)
+
+    def test_job_in_the_main_thread_leaves_the_pool(self) -> None:
+        def program(member: Member, signal: Signal) -> None:
+            job = member.start().primary_only(lambda _: True)
+            try:
+                self.assertTrue(job())
+                signal.arm()
+                job()
+            finally:
+                member.__exit__()
+
+        self.at_each_step(program)
+
+    def test_lease_that_no_loop_takes_is_given_up_until_one_does(self) -> None:
+        member, seconds = Member("billing", "a", standalone=True), itertools.count()
+        clock = member._clock = mock.Mock(return_value=0)
+
+        def has_given_up() -> bool:
+            clock.return_value = next(seconds)
+            member._changes.notify()
+            return "no longer waits" in str(member.status.unelectable_reason) and member.status.role == "UNELECTABLE"
+
+        with member:
+            self.assertEqual(next(iter(member)).epoch, 1)
+            until(has_given_up)
+            self.assertEqual(next(iter(member)).epoch, 3)
