@@ -18,7 +18,11 @@ if len(sys.argv) != 3 or not all(sys.argv):
     sys.exit(2)
 pool, instance = sys.argv[1:]
 logging.basicConfig(level=logging.INFO, format="%(message)s")
-signal.signal(signal.SIGTERM, lambda *_: sys.exit())  # leaves the `with` block
+
+
+def stop(*_):
+    signal.signal(signal.SIGTERM, lambda *_: None)  # a second signal must not cut the cleanup short
+    sys.exit()  # leaves the `with` block
 
 
 def work(lease):
@@ -30,6 +34,7 @@ def work(lease):
         print("standby", flush=True)
 
 
+signal.signal(signal.SIGTERM, stop)
 with Member(pool, instance) as member:
     for lease in member:  # waits until this instance is primary
         work(lease)

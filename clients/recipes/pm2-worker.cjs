@@ -3,7 +3,6 @@
 //     pm2 start pm2-worker.cjs --instances 2 --kill-timeout 15000
 'use strict';
 
-const { once } = require('node:events');
 const { hostname } = require('node:os');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Member, SupersededError } = require('coordinator-client');
@@ -18,7 +17,7 @@ async function sendMail({ epoch, signal, progress }) {
 }
 
 const member = new Member('mail', `${hostname()}-${process.env.NODE_APP_INSTANCE}`, { progressDeadlineMs: 60_000 });
-const stopping = Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
+const stopping = new Promise((resolve) => process.on('SIGTERM', resolve).on('SIGINT', resolve));
 stopping.then(() => member.leave());
 member
   .run(sendMail, { retry: true })
