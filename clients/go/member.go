@@ -149,7 +149,9 @@ func (m Member) Start(ctx context.Context, work Work) (*Membership, error) {
 		machine: newStateMachine(m, nodes, incarnation, logger),
 		wake:    make(chan struct{}, 1),
 		changed: make(chan struct{}, 1),
+		jobs:    map[uint64]*leaseContext{},
 	}
+	r.joined = r.clock.now()
 	if m.Standalone {
 		warnf(logger, "%s/%s: standalone: there is no cluster, and every instance is primary", m.Pool, m.Instance)
 		r.transport = &standaloneNode{instance: m.Instance}
@@ -198,6 +200,9 @@ type run struct {
 	machine *stateMachine
 
 	jobLease *leaseContext // of the work that runs, while jobs may begin
+
+	jobs   map[uint64]*leaseContext // that are running, by goroutine
+	joined time.Duration
 }
 
 func (r *run) loop(ctx context.Context, work Work) error {

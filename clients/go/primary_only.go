@@ -3,7 +3,15 @@ package coordinator
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log"
+	"runtime"
+	"time"
+)
+
+const (
+	firstResponse = 10 * time.Second      // after the start, in which a job waits for the role
+	roleCheck     = 20 * time.Millisecond // between two checks of such a job
 )
 
 // ErrNotPrimary means that a Job was skipped, because this instance isn't primary or has to stop.
@@ -17,13 +25,19 @@ func (j Job) Run() { _ = j() }
 
 // PrimaryOnly wraps work for a scheduler. Each call runs the work if this instance is primary, and holds the lease until
 // it has returned: a handover or a shutdown ends its context, and waits. Start the member without work if it has only jobs.
+//
+// In the first ten seconds, a call waits until the role is known. A call from another job, in the same goroutine, is part
+// of that run: it also runs during a handover.
 func (m *Membership) PrimaryOnly(work Work) Job {
 	return func() error {
-		lease := m.run.beginJob()
+		for m.run.awaitsRole() {
+			time.Sleep(roleCheck)
+		}
+		lease, end := m.run.beginJob(goroutineID())
 		if lease == nil {
 			return ErrNotPrimary
 		}
-		defer lease.grant.jobs.Done()
+		defer end()
 		err := work(lease, lease.grant.epoch)
 		if err != nil && !errors.Is(err, lease.Err()) {
 			machine := m.run.machine
@@ -33,16 +47,45 @@ func (m *Membership) PrimaryOnly(work Work) Job {
 	}
 }
 
-// beginJob returns nil if no job may begin.
-func (r *run) beginJob() *leaseContext {
+// awaitsRole tells whether the first lease may be about to begin.
+func (r *run) awaitsRole() bool {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	lease := r.jobLease
+	m := r.machine
+	isUnknown := m.last.seq == 0 || m.challenges > 0
+	return isUnknown && m.highest == 0 && !m.leaving && m.over == "" && r.clock.now() < r.joined+firstResponse
+}
+
+// beginJob returns a nil lease if no job may begin.
+func (r *run) beginJob(goroutine uint64) (lease *leaseContext, end func()) {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	if outer := r.jobs[goroutine]; outer != nil && goroutine != 0 {
+		if r.clock.now() >= outer.grant.end {
+			warnf(r.machine.logger, "%s: skips a part of a job: the lease of epoch %d has ended", r.machine.name, outer.grant.epoch)
+			return nil, nil
+		}
+		return outer, func() {}
+	}
+	lease = r.jobLease
 	if lease == nil || lease.grant.mustStop(r.clock.now()) || lease.Context.Err() != nil {
-		return nil
+		return nil, nil
 	}
 	lease.grant.jobs.Add(1)
-	return lease
+	r.jobs[goroutine] = lease
+	return lease, func() {
+		r.mutex.Lock()
+		defer r.mutex.Unlock()
+		delete(r.jobs, goroutine)
+		lease.grant.jobs.Done()
+	}
+}
+
+// goroutineID identifies the caller of a Job, which has no context as a parameter. It returns 0 if the id is unknown.
+func goroutineID() (id uint64) {
+	var trace [64]byte
+	_, _ = fmt.Sscanf(string(trace[:runtime.Stack(trace[:], false)]), "goroutine %d", &id)
+	return id
 }
 
 // awaitJobs follows the end of the work: it admits no more jobs, asks those that run to stop, and waits for them.

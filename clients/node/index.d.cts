@@ -136,6 +136,9 @@ export class Member implements AsyncIterable<Lease> {
    * Wraps the job of a scheduler. On the primary, a call runs the job and holds the lease until it has returned: a
    * handover or a shutdown waits. Elsewhere, it resolves to SKIPPED. Call run() too.
    *
+   * In the first ten seconds, a call waits until the role is known. A call from another such job is part of that run: it
+   * also runs during a handover.
+   *
    * If the job throws an AbortError because it must stop, the call resolves to STOPPED. Another error is logged and goes
    * to the caller. It doesn't affect the lease.
    */

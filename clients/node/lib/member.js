@@ -25,6 +25,8 @@ const { MembershipStateMachine } = require('./state-machine.js');
 
 const CHECK = 1_000; // ms; no wait is longer, because timers stop while the machine is suspended
 const LOOP_PATIENCE = 10_000; // ms for which leave() waits for the body of a loop; behind an adapter, that may be its caller
+const FIRST_RESPONSE = 10_000; // ms after the start in which a function with primaryOnly waits for the role
+const ROLE_CHECK = 20; // ms between two checks of such a function
 const OPTIONS = [
   'nodes', 'address', 'priority', 'labels', 'ca', 'certificate', 'key', 'tokenFile', 'logger', 'progressDeadlineMs',
   'signedTokensFor', 'standalone', 'leaseTtlMs', 'spread', 'endsWithProcess', 'stateDir', 'connectionFile',
@@ -57,6 +59,9 @@ class Member {
   #running = null; // while the work or a function with primaryOnly runs
   /** @type {import('node:async_hooks').AsyncLocalStorage<Lease | null>} */
   #callersLease = new AsyncLocalStorage(); // of the work that the caller is part of
+  /** @type {import('node:async_hooks').AsyncLocalStorage<{ ended: boolean }>} */
+  #callersJob = new AsyncLocalStorage(); // a timer that a job has set inherits it, even after the end of the job
+  #awaitsRoleUntil = -Infinity;
   #eventLoop = new EventLoopWatch(this.#clock);
   #warnedOfSkips = false;
   #usesRun = false;
@@ -155,6 +160,7 @@ class Member {
   async *#leases() {
     if (this.#started) throw new Error('a member can be used only once');
     this.#started = true;
+    this.#awaitsRoleUntil = this.#clock() + FIRST_RESPONSE;
     if (this.#standalone) this.#logger.warn(`${this.#name}: standalone: there is no cluster, and every instance is primary`);
     else this.#logger.info(`${this.#name}: checking in at ${this.#nodes.join(', ')}`);
     if (this.#state) this.#machine.supersedes = await this.#state.open();
@@ -174,6 +180,7 @@ class Member {
           const { signal, refresh } = stopSignal(() => grant.stopReason(this.#clock()));
           const lease = this.#lease(grant, signal), guard = this.#guard(grant, refresh);
           this.#running = { lease, grant };
+          this.#awaitsRoleUntil = -Infinity;
           try {
             yield lease;
           } finally {
@@ -192,6 +199,7 @@ class Member {
       loopEnded();
       await this.#ended;
       this.#callersLease.disable();
+      this.#callersJob.disable();
     }
   }
 
@@ -235,16 +243,24 @@ class Member {
         this.#warnedOfSkips = true;
         this.#logger.warn(`${this.#name}: skips all functions with primaryOnly until run() is called`);
       }
-      if (!this.#running || this.#running.lease.mustStop()) return SKIPPED;
-      const { lease, grant } = this.#running;
+      while (this.#awaitsRole()) await sleep(ROLE_CHECK);
+      if (!this.#running) return SKIPPED;
+      const { lease, grant } = this.#running, run = { ended: false };
+      const isNested = this.#callersJob.getStore()?.ended === false;
+      if (!isNested && lease.mustStop()) return SKIPPED;
+      if (this.#clock() >= grant.end) {
+        this.#logger.warn(`${this.#name}: skips a part of a job: the lease of epoch ${grant.epoch} has ended`);
+        return SKIPPED;
+      }
       grant.calls++;
       try {
-        return await this.#callersLease.run(lease, () => job.call(receiver, lease, ...args));
+        return await this.#callersJob.run(run, () => this.#callersLease.run(lease, () => job.call(receiver, lease, ...args)));
       } catch (error) {
         if (lease.mustStop() && isAbort(error)) return STOPPED;
         this.#logger.warn(`${this.#name}: a job of epoch ${grant.epoch} has failed: ${textOf(error)}`);
         throw error;
       } finally {
+        run.ended = true;
         this.#machine.callEnded(this.#clock(), grant);
         this.#wake();
       }
@@ -252,6 +268,12 @@ class Member {
     return /** @this {unknown} */ function (...args) {
       return call(this, args); // The job may be a method.
     };
+  }
+
+  /** @returns {boolean} whether the first lease may be about to begin */
+  #awaitsRole() {
+    if (this.#clock() >= this.#awaitsRoleUntil || this.#leaving || this.#machine.over) return false;
+    return !this.#machine.registered || this.#grant !== null;
   }
 
   /** @returns {Promise<void>} */
