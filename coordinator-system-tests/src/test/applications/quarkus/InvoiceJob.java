@@ -31,7 +31,7 @@ class InvoiceJob {
     }
 
     void stop(@Observes ShutdownEvent event) {
-        coordinator.close(); // waits for the job, and then releases the lease
+        coordinator.close(); // releases the lease if the job ends in time
     }
 }
 // endregion

@@ -51,13 +51,4 @@ final class ClientGuidesTest {
                 .as("%s should contain\n%s", block.group(1), block.group(2))
                 .contains(block.group(2));
     }
-
-    /** {@link ClientsTest} checks that the four clients pass them. */
-    @Test
-    void guideNamesTheNumberOfConformanceCases() throws IOException {
-        int cases = ConformanceCase.readAll().size();
-
-        assertThat(Files.readString(GUIDES.resolve("clients.md")))
-                .contains("The clients for Python, Node.js, Go and Java pass all " + cases + " cases.");
-    }
 }

@@ -16,6 +16,7 @@ import dev.coordinator.v1.Role;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
@@ -65,17 +66,23 @@ final class JavaGuideTest {
     void listenerStartsAndStops() {
         try (Coordinator coordinator = Coordinator.connect(nodes)) {
             // region listener
-            coordinator.join(Member.of("billing", "billing-1").address("10.0.0.7:8080"), new PrimaryListener() {
+            CompletableFuture<Membership> billing = new CompletableFuture<>(); // for the listener
+            PrimaryListener listener = new PrimaryListener() {
                 @Override
                 public void onPrimary(Epoch epoch) {
-                    scheduler.start(epoch);
+                    try {
+                        scheduler.start(epoch);
+                    } catch (RuntimeException | Error e) {
+                        billing.join().releaseAfterFailure(epoch, e); // another instance takes over
+                    }
                 }
 
                 @Override
                 public void onStandby(StandbyReason reason) {
                     scheduler.stop(); // returns when it has stopped
                 }
-            });
+            };
+            billing.complete(coordinator.join(Member.of("billing", "billing-1").address("10.0.0.7:8080"), listener));
             // endregion
             await().until(() -> done.contains("start 7"));
         }
