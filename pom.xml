@@ -165,6 +165,7 @@
     <cyclonedx.skip>${packages.skip}</cyclonedx.skip>
     <jdeb.skip>${packages.skip}</jdeb.skip>
     <manual.skip>${packages.skip}</manual.skip>
+    <guard.skip>false</guard.skip>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <axe.version>4.10.2</axe.version>
@@ -195,6 +196,7 @@
     <jdeb.version>1.14</jdeb.version>
     <exec-maven-plugin.version>3.5.1</exec-maven-plugin.version>
     <jib-maven-plugin.version>3.5.2</jib-maven-plugin.version>
+    <maven-antrun-plugin.version>3.1.0</maven-antrun-plugin.version>
     <maven-assembly-plugin.version>3.7.1</maven-assembly-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
     <maven-compiler-plugin.version>3.14.1</maven-compiler-plugin.version>
@@ -492,6 +494,10 @@
   <build>
     <pluginManagement>
       <plugins>
+        <plugin>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>${maven-antrun-plugin.version}</version>
+        </plugin>
         <plugin>
           <artifactId>maven-assembly-plugin</artifactId>
           <version>${maven-assembly-plugin.version}</version>
@@ -809,8 +815,7 @@
       </plugin>
 
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
+        <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
             <!-- Jars contain file permissions, which would depend on the umask. pom.properties is written later and
@@ -818,16 +823,25 @@
             <id>permissions</id>
             <phase>prepare-package</phase>
             <goals>
-              <goal>exec</goal>
+              <goal>run</goal>
             </goals>
             <configuration>
-              <executable>sh</executable>
-              <arguments>
-                <argument>-c</argument>
-                <argument>mkdir -p target/maven-archiver &amp;&amp; touch target/maven-archiver/pom.properties &amp;&amp;
-                  chmod -R u=rwX,go=rX target/maven-archiver &amp;&amp;
-                  if [ -d target/classes ]; then chmod -R u=rwX,go=rX target/classes; fi</argument>
-              </arguments>
+              <target>
+                <touch file="target/maven-archiver/pom.properties" mkdirs="true"/>
+                <setpermissions mode="755" nonPosixMode="pass">
+                  <dirset dir="target" includes="classes/** maven-archiver/**"/>
+                  <fileset dir="target" includes="classes/**">
+                    <executable/>
+                  </fileset>
+                </setpermissions>
+                <setpermissions mode="644" nonPosixMode="pass">
+                  <fileset dir="target" includes="classes/** maven-archiver/**">
+                    <not>
+                      <executable/>
+                    </not>
+                  </fileset>
+                </setpermissions>
+              </target>
             </configuration>
           </execution>
         </executions>
@@ -1042,6 +1056,7 @@
         <enforcer.skip>true</enforcer.skip>
         <packages.skip>true</packages.skip>
         <exec.skip>true</exec.skip>
+        <maven.antrun.skip>true</maven.antrun.skip>
         <mdep.skip>true</mdep.skip>
       </properties>
       <build>
@@ -1155,6 +1170,20 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+
+    <!-- Other systems build only the jars, which need no shell. This profile is the last, so that it overrides the others. -->
+    <profile>
+      <id>not-linux</id>
+      <activation>
+        <os>
+          <name>!linux</name>
+        </os>
+      </activation>
+      <properties>
+        <packages.skip>true</packages.skip>
+        <guard.skip>true</guard.skip>
+      </properties>
     </profile>
   </profiles>
 </project>

@@ -276,7 +276,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>false</skip>
+              <skip>${guard.skip}</skip>
               <executable>sh</executable>
               <arguments>
                 <argument>${project.basedir}/src/main/c/build</argument>

@@ -79,24 +79,23 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
+        <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
             <id>rename-in-native-image</id>
             <phase>process-classes</phase>
             <goals>
-              <goal>exec</goal>
+              <goal>run</goal>
             </goals>
             <configuration>
-              <executable>sh</executable>
-              <arguments>
-                <argument>-ec</argument>
-                <argument>to=target/classes/META-INF/native-image/dev.coordinator
-                  rm -rf $to; mkdir -p $to
-                  cp -R target/netty/META-INF/native-image/io.netty/. $to
-                  find $to -type f -exec sed -i 's/io\.netty\./${shaded}.&amp;/g' {} +</argument>
-              </arguments>
+              <target>
+                <property name="renamed" location="target/classes/META-INF/native-image/dev.coordinator"/>
+                <delete dir="${renamed}"/>
+                <copy todir="${renamed}">
+                  <fileset dir="target/netty/META-INF/native-image/io.netty"/>
+                </copy>
+                <replace dir="${renamed}" token="io.netty." value="${shaded}.io.netty." encoding="UTF-8"/>
+              </target>
             </configuration>
           </execution>
         </executions>

@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.module.ModuleFinder;
 import java.lang.module.ModuleReference;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -85,6 +87,16 @@ final class ShadedClientIT {
                             || name.matches("META-INF/(licences|native-image/dev.coordinator)/.+")
                             || name.matches(
                                     "META-INF/services/(dev.coordinator.client.shaded|reactor.blockhound)\\..+"));
+        }
+    }
+
+    @Test
+    void theSettingsForNativeImagesNameTheRenamedClasses() throws Exception {
+        try (FileSystem content = FileSystems.newFileSystem(jar)) {
+            assertThat(Files.readString(content.getPath(
+                            "META-INF/native-image/dev.coordinator/netty-buffer/native-image.properties")))
+                    .contains("dev.coordinator.client.shaded.io.netty.buffer.")
+                    .doesNotContain("=io.netty.", ",io.netty.");
         }
     }
 
