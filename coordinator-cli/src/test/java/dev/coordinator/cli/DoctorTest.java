@@ -11,12 +11,15 @@ import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.Finding;
+import dev.coordinator.v1.Host;
 import dev.coordinator.v1.Instance;
+import dev.coordinator.v1.ListHostsResponse;
 import dev.coordinator.v1.ListInstancesResponse;
 import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeRole;
+import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.Severity;
@@ -72,6 +75,29 @@ class DoctorTest {
                 .startsWith("{ \"problems\": \"1\", \"warnings\": \"")
                 .contains("\"findings\": [{ \"level\": \"problem\", \"check\": \"primary\", \"where\": \"pool"
                         + " billing\",");
+    }
+
+    @Test
+    void aHostWithOnlyLostInstancesIsNamedIfAPoolNeedsAttention() {
+        answer("n1");
+        node.answers(PoolServiceGrpc.getListPoolsMethod(), question -> ListPoolsResponse.getDefaultInstance());
+        node.answers(
+                OverviewServiceGrpc.getListHostsMethod(),
+                question -> ListHostsResponse.newBuilder()
+                        .addHosts(Host.newBuilder().setName("dead").setLost(2))
+                        .addHosts(Host.newBuilder().setName("alive").setLost(1).setLive(1))
+                        .addHosts(Host.newBuilder().setName("retired").setInstances(1))
+                        .build());
+        assertThat(cli.run("doctor", "--observe", "1ms").out()).doesNotContain("host dead");
+
+        node.answers(
+                PoolServiceGrpc.getListPoolsMethod(),
+                question ->
+                        ListPoolsResponse.newBuilder().addPools(Samples.VACANT).build());
+
+        assertThat(cli.run("doctor", "--observe", "1ms").out())
+                .contains("warning  host dead: is down")
+                .doesNotContain("host alive", "host retired");
     }
 
     @Test

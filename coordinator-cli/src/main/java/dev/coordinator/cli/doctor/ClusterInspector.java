@@ -10,6 +10,9 @@ import dev.coordinator.cli.doctor.ClockRateProbe.ClockRateMeasurement;
 import dev.coordinator.cli.doctor.InspectionData.PoolReadResult;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.Consistency;
+import dev.coordinator.v1.Host;
+import dev.coordinator.v1.ListHostsRequest;
+import dev.coordinator.v1.ListHostsResponse;
 import dev.coordinator.v1.ListSitesRequest;
 import dev.coordinator.v1.ListSitesResponse;
 import dev.coordinator.v1.OverviewServiceGrpc;
@@ -74,7 +77,26 @@ public final class ClusterInspector {
                 between,
                 clock,
                 pools,
-                readSites(second));
+                readSites(second),
+                readHosts(second, pools));
+    }
+
+    /** Hosts only explain the findings of pools. Without a quorum no instance can check in, so all would seem down. */
+    private List<Host> readHosts(ClusterStatus status, PoolReadResult pools) {
+        boolean needsAttention =
+                pools.pools().stream().anyMatch(pool -> PoolChecks.severityOf(pool) != Finding.Severity.OK);
+        if (!needsAttention || !QuorumStatus.of(status.nodes()).hasQuorum()) {
+            return List.of();
+        }
+        return Optional.ofNullable(status.endpointsByNode().get(status.leaderId()))
+                .flatMap(leader -> cluster.callNode(
+                                leader,
+                                OverviewServiceGrpc.getListHostsMethod(),
+                                ListHostsRequest.getDefaultInstance(),
+                                cluster.timeout())
+                        .response())
+                .map(ListHostsResponse::getHostsList)
+                .orElse(List.of());
     }
 
     private ClusterStatus collect() {

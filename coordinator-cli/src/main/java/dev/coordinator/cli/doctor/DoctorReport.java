@@ -50,6 +50,7 @@ public record DoctorReport(List<CheckFinding> entries) {
             new DoctorCheck("access", AccessChecks::sameRules),
             new DoctorCheck("backup", BackupChecks::age),
             new DoctorCheck("largest-caller", BudgetChecks::largestCaller),
+            new DoctorCheck("host-down", PoolChecks::hostsDown),
             new DoctorCheck("pools-readable", PoolChecks::readability));
 
     /** A finding with the name of its check. */

@@ -4,6 +4,7 @@ import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
 import dev.coordinator.cli.doctor.ClockRateProbe.ClockRateMeasurement;
 import dev.coordinator.cli.doctor.InspectionData.PoolReadResult;
+import dev.coordinator.v1.Host;
 import dev.coordinator.v1.ListSitesResponse;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.Pool;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
  * @param elapsed minimum time between the two statuses
  * @param clock empty if there was no leader with a quorum whose clock could be read twice
  * @param sites with the verdicts on their loss; empty if no node names a site, or none has answered
+ * @param hosts of the instances; empty if no pool needs attention, or the leader has not listed them
  */
 public record InspectionData(
         Instant time,
@@ -37,11 +39,13 @@ public record InspectionData(
         Duration elapsed,
         Optional<ClockRateMeasurement> clock,
         PoolReadResult pools,
-        ListSitesResponse sites) {
+        ListSitesResponse sites,
+        List<Host> hosts) {
 
     public InspectionData {
         earlier = List.copyOf(earlier);
         later = List.copyOf(later);
+        hosts = List.copyOf(hosts);
     }
 
     /** The quorum status, from the second status of the nodes. */

@@ -61,6 +61,18 @@ final class PoolChecks {
                 .orElse(0);
     }
 
+    /** Hosts on which no instance checks in any more. One of them can explain the findings of many pools. */
+    static Stream<Finding> hostsDown(InspectionData data) {
+        return data.hosts().stream()
+                .filter(host -> host.getLive() == 0 && host.getLost() > 0)
+                .map(host -> Finding.warning(
+                        "host " + host.getName(),
+                        "is down or can't reach the cluster: " + Formats.count(host.getLost(), "instance")
+                                + " lost, and none checks in",
+                        "check the host and its network; to see the effects: coordctl history --host "
+                                + host.getName()));
+    }
+
     /** That of its worst finding. */
     static Finding.Severity severityOf(Pool pool) {
         return findings(List.of(pool), false)

@@ -461,7 +461,8 @@ class DoctorChecksTest {
                 Duration.ZERO,
                 Optional.empty(),
                 PoolReadResult.failed("unread"),
-                sites.build());
+                sites.build(),
+                List.of());
 
         assertThat(NodeChecks.reachability(data))
                 .singleElement()
@@ -504,6 +505,7 @@ class DoctorChecksTest {
                 Duration.ofSeconds(2),
                 clock,
                 reading,
-                sites.build());
+                sites.build(),
+                List.of());
     }
 }

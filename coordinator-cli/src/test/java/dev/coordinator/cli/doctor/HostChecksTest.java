@@ -73,6 +73,7 @@ final class HostChecksTest {
                 Duration.ofSeconds(2),
                 Optional.empty(),
                 noPools,
-                ListSitesResponse.getDefaultInstance());
+                ListSitesResponse.getDefaultInstance(),
+                List.of());
     }
 }
