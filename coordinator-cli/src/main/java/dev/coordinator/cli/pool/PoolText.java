@@ -10,6 +10,7 @@ import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.cli.text.TextWidth;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Alarm;
+import dev.coordinator.v1.CandidateVerdict;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
 import dev.coordinator.v1.Finding;
@@ -167,8 +168,12 @@ public final class PoolText {
     /** "app-2 (chosen), app-3 (lower priority)". */
     static String ranking(Change change) {
         return change.getCandidatesList().stream()
-                .map(each -> each.getInstanceId() + " (" + Formats.fromEnum(each.getVerdict()) + ")")
+                .map(each -> each.getInstanceId() + " (" + verdict(each.getVerdict()) + ")")
                 .collect(Collectors.joining(", "));
+    }
+
+    private static String verdict(CandidateVerdict verdict) {
+        return verdict == CandidateVerdict.CANDIDATE_VERDICT_LIVE_SHORTER ? "joined later" : Formats.fromEnum(verdict);
     }
 
     /** Time and description of a change: one line, more if the terminal is narrow. */

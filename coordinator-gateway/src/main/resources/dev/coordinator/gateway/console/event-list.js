@@ -64,12 +64,12 @@ function entry(group, now) {
 /** @type {(group: EventGroup, now: number) => HTMLElement} */
 function briefEntry(group, now) {
   const [latest] = group.events;
-  const line = [severity(group), group.pool && [h('strong', {}, group.pool), ' '], label(group)];
+  const line = [severity(group), group.pool && [h('strong', { class: 'pool-name', title: group.pool }, group.pool), ' '], label(group)];
   const aside = h('time', { datetime: group.lastTime }, localTime(group.lastTime).slice(11, 16));
   const link = group.count === 1 ? timelineLink(latest, 'Timeline') : h('a', { href: toEvents(group) }, counted(group.count, 'event'));
   return foldedItem(
     { key: keyOf(group), tone: toneOf(group.severity), line, aside },
-    h('p', {}, group.text),
+    h('p', {}, group.pool && `${group.pool}: `, group.text),
     !group.pool && latest && h('p', {}, `Latest: ${latest.pool}: ${latest.text}`),
     output(group),
     h('small', {}, period(group, now), group.host && ` · host ${group.host}`, ' · ', link),

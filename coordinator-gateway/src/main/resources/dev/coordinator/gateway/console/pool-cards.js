@@ -22,7 +22,7 @@ const TIMING_SOURCES = {
   TIMING_SOURCE_DEFAULT: 'default lease',
   TIMING_SOURCE_OPERATOR: 'lease set by an operator',
   TIMING_SOURCE_APPLICATION: 'lease stated by the application',
-  TIMING_SOURCE_NODE: 'lease of the development node, or of the TTL cap',
+  TIMING_SOURCE_NODE: 'lease set by dev --lease-ttl or cluster cap-ttl',
 };
 
 /**
@@ -169,13 +169,16 @@ export function withoutSteps(changes) {
   });
 }
 
+/** @param {string} verdict */
+const verdictText = (verdict) => (verdict === 'CANDIDATE_VERDICT_LIVE_SHORTER' ? 'joined later' : words(verdict, 'CANDIDATE_VERDICT_'));
+
 /**
  * "Ranking: app-2 (chosen), app-3 (lower priority)".
  *
  * @param {Change} change
  */
 export function ranking(change) {
-  const ranked = change.candidates.map((each) => `${each.instanceId} (${words(each.verdict, 'CANDIDATE_VERDICT_')})`);
+  const ranked = change.candidates.map((each) => `${each.instanceId} (${verdictText(each.verdict)})`);
   return kindOf(change) === 'GRANTED' && ranked.length > 1 && h('small', {}, `Ranking: ${ranked.join(', ')}`);
 }
 

@@ -3,7 +3,7 @@
 /** @import {Pool, Settings, Suspension, Tone} from './types.js' */
 
 import { exact, roughAtMost } from './durations.js';
-import { severityClass } from './format.js';
+import { severityClass, words } from './format.js';
 
 /**
  * Text of a pause or cordon: "by alice@laptop from 10.0.0.5: disk swap; for another 40m".
@@ -18,7 +18,7 @@ export function suspension(value) {
 }
 
 /**
- * Titles of the findings, the most urgent first; without any, "healthy".
+ * Titles of the findings, the most urgent first; without any, the state, as in `coordctl pools`: "held".
  *
  * @param {Pool} pool
  * @returns {{word: string, tone: Tone}[]}
@@ -27,7 +27,7 @@ export function summary(pool) {
   const found = pool.findings.filter((each) => each.title);
   return found.length > 0
     ? found.map((each) => ({ word: each.title, tone: severityClass(each.severity) }))
-    : [{ word: 'healthy', tone: 'good' }];
+    : [{ word: words(pool.state, 'POOL_STATE_'), tone: 'good' }];
 }
 
 /**

@@ -267,7 +267,7 @@ final class ConsoleActionsIT {
         browser.type("dialog input[name=reason]", "network works");
         confirm();
         browser.awaitText(".notice", "Automatic failover is resumed for " + pool + ". a is primary.");
-        browser.awaitText(".state", "healthy");
+        browser.awaitText(".state", "held");
     }
 
     @Test

@@ -171,6 +171,18 @@ final class ConsoleEventsIT {
     }
 
     @Test
+    void aLongPoolNameLeavesRoomForItsEvent() throws Exception {
+        open("#/");
+        browser.awaitText(".latest", "nightly job failed");
+
+        assertThat(browser.holds("""
+                [document.querySelector('.latest .pool-name')].every((name) => {
+                  name.textContent = 'cron-'.repeat(40);
+                  return name.offsetWidth < name.parentElement.offsetWidth / 2;
+                })""")).isTrue();
+    }
+
+    @Test
     void aRunSaysThatItReachedItsTimeLimitOrHowToGetItsErrorOutput() throws Exception {
         open("#/");
         browser.awaitText(".latest", "report time limit reached: report");

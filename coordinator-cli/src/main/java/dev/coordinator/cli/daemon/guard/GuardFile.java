@@ -61,8 +61,8 @@ final class GuardFile implements ProgramGuard.NativeGuard {
      * @throws IOException if it runs in none of them. The message is the end of a sentence
      */
     static GuardFile find(Path jar, Path stateRoot, StateRoots roots, Time time) throws IOException {
-        byte[] content = RunResources.GUARD.orElseThrow(
-                () -> new IOException("this build of coordctl has no guard for " + RunResources.MACHINE));
+        byte[] content = RunResources.GUARD.orElseThrow(() -> new IOException("this build of coordctl has no guard for "
+                + RunResources.MACHINE + " (building it needs a C compiler such as gcc)"));
         GuardFile guard = new GuardFile(content, jar, roots.candidatesFrom(stateRoot), time);
         Path unused = guard.file();
         return guard;

@@ -173,7 +173,10 @@ public final class PoolFindings {
         } else if (pool.live() == 0) {
             problem(
                     PoolCheck.NO_PRIMARY,
-                    "no primary: none of " + count(pool.instances(), "instance") + " is running" + paused,
+                    (pool.instances() == 1
+                                    ? "no primary: its only instance is not running"
+                                    : "no primary: none of " + count(pool.instances(), "instance") + " is running")
+                            + paused,
                     "start an instance; to see when each last checked in: coordctl instances " + name);
         } else {
             problem(
@@ -417,7 +420,8 @@ public final class PoolFindings {
                         PoolCheck.GUARD_STAND_IN,
                         "a shell stand-in replaces the native guard, so processes that detach or lose their parent can"
                                 + " outlive the lease; " + text,
-                        "remove that cause, and restart coordctl on the host"));
+                        "if the build has no guard, install a release, or build with a C compiler such as gcc; otherwise"
+                                + " correct what the host reports. Then restart coordctl there"));
     }
 
     private void checkStarts() {
