@@ -2,7 +2,8 @@
 # Demo of Coordinator on one machine: builds it, starts three nodes, an agent and a pool, and shows a failover.
 # Usage: deploy/quickstart.sh --help
 #
-# Needs Linux, bash 4, GNU coreutils, a JDK and Maven. /proc shows whether a process to be stopped belongs to the demo.
+# Needs Linux, bash 4 with GNU coreutils or bash 5 with BusyBox, a JDK and Maven.
+# /proc shows whether a process to be stopped belongs to the demo.
 
 # This is a bash script, but only sh has the same path on every system. The caller's shell settings must not change the script.
 # So sh starts it again with `bash -p`, which ignores BASH_ENV, options and exported functions.
@@ -92,7 +93,31 @@ while (($#)); do
   esac
   shift
 done
-dir=$(realpath -m -- "$dir")
+
+if [[ ${BASH_VERSINFO[5]} != *linux* || ! -r /proc/self/stat ]] || ((BASH_VERSINFO[0] < 4)); then
+  cat >&2 <<'EOF'
+quickstart: The demo needs Linux with /proc, and bash 4 or later. Start one node instead:
+  mvn package -DskipTests
+  deploy/bin/coordinator-server dev --lease-ttl 10s
+See docs/guide/platforms.md.
+EOF
+  exit 1
+fi
+
+# Absolute path without links, also if it doesn't exist yet. The realpath of BusyBox has no option for that.
+resolve() {
+  local path=$1 parent
+  [[ $path == /* ]] || path=$PWD/$path
+  if realpath "$path" 2>/dev/null; then return; fi
+  parent=$(resolve "$(dirname "$path")")
+  while [[ $path == */ ]]; do path=${path%/}; done
+  case ${path##*/} in
+    .) printf '%s\n' "$parent" ;;
+    ..) dirname "$parent" ;;
+    *) printf '%s\n' "${parent%/}/${path##*/}" ;;
+  esac
+}
+dir=$(resolve "$dir")
 marker=$dir/.coordinator-quickstart
 
 # Variables and profiles of the caller must not change the settings of the demo.
@@ -136,7 +161,13 @@ fail() {
 }
 
 now_millis() {
-  date +%s%3N
+  if ((BASH_VERSINFO[0] >= 5)); then printf '%d' $((${EPOCHREALTIME//[!0-9]/} / 1000)); else date +%s%3N; fi
+}
+
+# millis_of 2026-03-02T02:41:17.250. The date of BusyBox knows neither the T nor fractions.
+millis_of() {
+  local whole=${1%.*}
+  printf '%s%s' "$(date -d "${whole/T/ }" +%s)" "${1##*.}"
 }
 
 # 3456 is "3.4 s", and 78 is "0.07 s".
@@ -579,7 +610,7 @@ show_failover() {
   mark_logs
   kill_hard "$killed"
   await $((lease_seconds + 60)) "another instance becomes primary" has_primary
-  took=$(($(date -d "${line%% *}" +%s%3N) - killed_at))
+  took=$(($(millis_of "${line%% *}") - killed_at))
   show "$primary became primary $(seconds "$took") later, epoch $epoch. The lease lasts $lease_seconds s."
   # Nothing else ends a lease that early.
   if [[ -z $unwatched ]] && ((took < lease_seconds * 1000 / 2)); then
@@ -704,9 +735,9 @@ install() {
 
 need_space() {
   local megabytes=$1 folder=$2 what=$3 free
-  free=$(df --output=avail -m -- "$folder" | tail -n 1)
+  free=$(($(stat -f -c '%a * %S' -- "$folder") >> 20))
   ((free >= megabytes)) ||
-    fail "Only ${free// /} MB are free in $folder; $what needs about $megabytes MB." "Free space and run this again."
+    fail "Only $free MB are free in $folder; $what needs about $megabytes MB." "Free space and run this again."
 }
 
 build_if_needed() {
@@ -773,12 +804,6 @@ check_ports() {
   done
   ((${#busy[@]} == 0)) || fail "Ports are in use. Nothing was started." "${busy[@]}" \
     "Stop these processes, or choose other ports: --port-base 17400"
-}
-
-check_machine() {
-  ((BASH_VERSINFO[0] >= 4)) || fail "bash $BASH_VERSION is too old; 4 or later is needed."
-  [[ -r /proc/self/stat ]] || fail "This script needs /proc, which only Linux has." \
-    "On other systems, start one node: deploy/bin/coordinator-server dev"
 }
 
 # --- The folder -------------------------------------------------------------------------------------------------------
@@ -881,7 +906,6 @@ show_next_steps() {
 
 start() {
   local alive began
-  check_machine
   choose_ports
   open_folder
   lock

@@ -63,6 +63,45 @@ final class LaunchScriptsTest {
         assertThat(chosen.status()).isEqualTo(ServerExitStatus.USAGE);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"coordinator-server", "coordctl"})
+    void onAnotherSystemJavaStartsWithoutTuning(String name) throws Exception {
+        Ended ended = runChanged("bin/" + name, "${BASH_VERSINFO[5]}", "arm64-apple-darwin24", "run", "--help");
+
+        assertThat(ended.status()).isZero();
+        assertThat(ended.output()).endsWith(".jar run --help\n").doesNotContain("-XX:");
+    }
+
+    @Test
+    void withoutProcTheHelpOfRunReachesJava() throws Exception {
+        Ended ended = runChanged("bin/coordctl", "/proc/", "/nonexistent/", "run", "--help");
+
+        assertThat(ended.status()).isZero();
+        assertThat(ended.output()).endsWith(".jar run --help\n").hasLineCount(1);
+    }
+
+    @Test
+    void onAnotherSystemTheQuickstartSaysWhatToRunInstead() throws Exception {
+        Ended ended = runChanged("quickstart.sh", "${BASH_VERSINFO[5]}", "arm64-apple-darwin24", "--stop");
+
+        assertThat(ended.status()).isOne();
+        assertThat(ended.output()).contains("needs Linux", "coordinator-server dev");
+    }
+
+    /** Runs a copy of a script in which a text is replaced. Its Java only prints the arguments. */
+    private Ended runChanged(String script, String text, String replacement, String... arguments) throws Exception {
+        Path java = fakeJava(folder, "17.0.1").resolve("bin/java");
+        Files.writeString(java, Files.readString(java).replace("'ran 17.0.1'", "\"$@\""));
+        Files.createFile(Files.createDirectories(folder.resolve("lib/server")).resolve("coordinator-server-1.jar"));
+        Files.createFile(folder.resolve("lib/coordctl.jar"));
+        Path copy = Files.writeString(
+                folder.resolve(script),
+                Files.readString(Path.of("..", "deploy", script)).replace(text, replacement));
+        List<String> command = new ArrayList<>(List.of("sh", copy.toString()));
+        command.addAll(List.of(arguments));
+        return run(Map.of("JAVA_HOME", folder.toString()), command.toArray(String[]::new));
+    }
+
     private static Path fakeJava(Path home, String version) throws Exception {
         Path java =
                 Files.writeString(Files.createDirectories(home.resolve("bin")).resolve("java"), """

@@ -3,6 +3,7 @@ package dev.coordinator.system.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.coordinator.testing.InstalledTools;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -75,6 +76,42 @@ class QuickstartIT {
         assertThat(folder).doesNotExist();
         assertThat(instances).allMatch(instance -> instance.info().commandLine().isEmpty(), "has ended");
         assertThat(leftProcesses()).isEmpty();
+    }
+
+    @Test
+    void theDemoWorksWithTheToolsOfBusyBox() throws Exception {
+        Path tools = Files.createDirectory(parent.resolve("tools"));
+        String busybox = InstalledTools.require("busybox").toString();
+        assertThat(end(List.of(busybox, "--install", "-s", tools.toString())).status())
+                .isZero();
+        Files.createDirectories(parent.resolve("deploy/bin"));
+        for (String script : List.of("quickstart.sh", "bin/coordctl", "bin/coordinator-server")) {
+            String text = Files.readString(SCRIPT.resolveSibling(script));
+            assertThat(text).contains("{/bin,/usr/bin}");
+            Path copy = Files.writeString(
+                    parent.resolve("deploy/" + script), text.replace("{/bin,/usr/bin}", "'" + tools + "'"));
+            assertThat(copy.toFile().setExecutable(true)).isTrue();
+        }
+        for (String part : List.of("clients", "coordinator-cli", "coordinator-server")) {
+            Files.createSymbolicLink(parent.resolve(part), Path.of("..", part).toRealPath());
+        }
+        folder = parent.resolve("new/folder");
+
+        Ended ended = end(List.of(
+                "env",
+                "PATH=" + tools,
+                "JAVA_HOME=" + System.getProperty("java.home"),
+                parent + "/deploy/quickstart.sh",
+                "--dir",
+                folder.toString(),
+                "--no-build",
+                "--port-base",
+                Integer.toString(portBase)));
+
+        assertThat(ended.status()).as(ended.printed()).isZero();
+        assertThat(ended.printed())
+                .containsPattern("became primary \\d+\\.\\d+ s later")
+                .contains("so the agent ended its lease");
     }
 
     private static String instance(MatchResult primary) {
