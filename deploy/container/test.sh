@@ -180,6 +180,21 @@ await "it starts if other users can write its archive" is_healthy alone
 ! uses_archive || fail "the node uses an archive that other users can write"
 stop alone TERM 143
 
+# --- A development node ---------------------------------------------------------------------------------------------------
+
+# Like a published port, 127.0.0.9 doesn't reach a node that listens on 127.0.0.1.
+arguments=(coordinator-server dev --data /var/lib/coordinator)
+start dev
+await "a development node starts" curl -fsS http://127.0.0.1:7402/readyz
+! curl -fs http://127.0.0.9:7402/readyz || fail "the development node listens on other addresses by default"
+stop dev TERM 143
+arguments+=(--all-interfaces)
+start dev
+await "on request, it serves HTTP on other addresses" curl -fsS -H 'Host: localhost:7402' http://127.0.0.9:7402/v1/pools
+await "and gRPC" inside dev coordctl --endpoints 127.0.0.9:7400 check-in demo a
+stop dev TERM 143
+arguments=()
+
 # --- Three nodes --------------------------------------------------------------------------------------------------------
 
 nodes='[{id: n1, raft: "127.0.0.1:7401", api: "127.0.0.1:7400"},

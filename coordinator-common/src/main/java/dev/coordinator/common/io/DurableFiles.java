@@ -112,7 +112,18 @@ public final class DurableFiles {
 
     /** Makes the names in a directory durable, which syncing its files does not. */
     public static void syncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+        syncExisting(directory);
+    }
+
+    /**
+     * Syncs a file or directory without opening it for writing. Does nothing on Windows, which can't do that, and
+     * therefore runs only development nodes.
+     */
+    public static void syncExisting(Path path) throws IOException {
+        if (OperatingSystem.current() == OperatingSystem.WINDOWS) {
+            return;
+        }
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }

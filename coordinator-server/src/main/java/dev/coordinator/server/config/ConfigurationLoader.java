@@ -4,6 +4,7 @@ import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ConfigKeys.ConfigKey;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
+import dev.coordinator.server.config.NodeConfiguration.WebConsoleMode;
 import dev.coordinator.server.config.NodeListFormat.NodeList;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,21 +57,28 @@ public final class ConfigurationLoader {
         return validate(settings, errors);
     }
 
-    /** Configuration for development without DNS. */
+    /** Configuration for development on loopback, without DNS. */
     public static NodeConfiguration development(
             Path dataDir, int apiPort, int httpPort, int raftPort, String clusterId) {
-        return development(dataDir, apiPort, httpPort, raftPort, 0, clusterId);
+        return development(dataDir, apiPort, httpPort, raftPort, 0, clusterId, false);
     }
 
     /**
-     * Configuration for development: a cluster of one node that only this machine can reach, with all defaults.
+     * Configuration for development: a cluster of one node, with all defaults.
      *
      * @param httpPort 0: no HTTP
      * @param dnsPort 0: no DNS
+     * @param onAllInterfaces whether other machines can reach the API, HTTP and DNS. Raft stays on loopback
      * @throws IllegalArgumentException if a port is invalid or used twice
      */
     public static NodeConfiguration development(
-            Path dataDir, int apiPort, int httpPort, int raftPort, int dnsPort, String clusterId) {
+            Path dataDir,
+            int apiPort,
+            int httpPort,
+            int raftPort,
+            int dnsPort,
+            String clusterId,
+            boolean onAllInterfaces) {
         HostPort api = new HostPort(DEV_HOST, apiPort);
         HostPort raft = new HostPort(DEV_HOST, raftPort);
         ConfigErrors errors = new ConfigErrors(DEV_NODE);
@@ -79,8 +87,14 @@ public final class ConfigurationLoader {
         settings.set(ConfigKeys.DATA_DIR, dataDir);
         settings.set(ConfigKeys.CLUSTER_ID, clusterId);
         settings.set(ConfigKeys.NODES, new NodeList(List.of(new ClusterNode(DEV_NODE, raft, api))));
-        settings.set(ConfigKeys.HTTP_LISTEN, loopback(httpPort));
-        settings.set(ConfigKeys.DNS_LISTEN, loopback(dnsPort));
+        String host = onAllInterfaces ? "0.0.0.0" : DEV_HOST;
+        settings.set(ConfigKeys.HTTP_LISTEN, unlessOff(host, httpPort));
+        settings.set(ConfigKeys.DNS_LISTEN, unlessOff(host, dnsPort));
+        if (onAllInterfaces) {
+            settings.set(ConfigKeys.API_LISTEN, new HostPort(host, apiPort));
+            settings.set(ConfigKeys.INSECURE, true);
+            settings.set(ConfigKeys.HTTP_CONSOLE, WebConsoleMode.ON);
+        }
         try {
             return validate(settings, errors);
         } catch (ConfigurationException e) {
@@ -88,8 +102,8 @@ public final class ConfigurationLoader {
         }
     }
 
-    private static Optional<HostPort> loopback(int port) {
-        return port == 0 ? Optional.empty() : Optional.of(new HostPort(DEV_HOST, port));
+    private static Optional<HostPort> unlessOff(String host, int port) {
+        return port == 0 ? Optional.empty() : Optional.of(new HostPort(host, port));
     }
 
     /** Creates a cluster id: 128 random bits as 32 hexadecimal digits. */

@@ -4,6 +4,7 @@ import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.lease.StatedLease;
 import dev.coordinator.server.api.call.DefaultLease;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
@@ -67,6 +68,12 @@ public final class DevCommand implements Callable<Integer> {
                     + " With 10s, a trial fails over in seconds. Default: 120s.")
     private @Nullable String leaseTtl;
 
+    @CommandLine.Option(
+            names = "--all-interfaces",
+            description = "Listen on all network interfaces, so that a container can publish the ports. There is no TLS"
+                    + " and no authentication: every caller may do everything.")
+    private boolean onAllInterfaces;
+
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
@@ -111,10 +118,12 @@ public final class DevCommand implements Callable<Integer> {
         out.printf(
                 "Development node listens on %s. Data: %s%n",
                 configuration.api().listen(), configuration.node().dataDir());
-        out.printf("Try: coordctl --endpoints %s status%n", configuration.api().listen());
+        HostPort local = configuration.self().api();
+        out.printf("Try: coordctl --endpoints %s status%n", local);
         configuration
                 .http()
                 .listen()
+                .map(http -> new HostPort(local.host(), http.port()))
                 .ifPresent(http -> out.printf(
                         "Or:  curl -X POST http://%s/v1/pools/billing/instances/a:checkIn%n"
                                 + "Web console: http://%s/%n",
@@ -124,7 +133,7 @@ public final class DevCommand implements Callable<Integer> {
                 .listen()
                 .ifPresent(dns -> out.printf(
                         "DNS: dig @%s -p %d billing.primary.%s%n",
-                        dns.host(), dns.port(), configuration.dns().zone()));
+                        local.host(), dns.port(), configuration.dns().zone()));
         if (leaseTtl == null) {
             out.println("A failover takes up to 2 minutes. For seconds, start it with --lease-ttl 10s.");
         }
@@ -133,7 +142,8 @@ public final class DevCommand implements Callable<Integer> {
 
     private NodeConfiguration configuration(Path folder) {
         try {
-            return ConfigurationLoader.development(folder, apiPort, httpPort, raftPort, dnsPort, CLUSTER);
+            return ConfigurationLoader.development(
+                    folder, apiPort, httpPort, raftPort, dnsPort, CLUSTER, onAllInterfaces);
         } catch (IllegalArgumentException refused) {
             throw new CommandLine.ParameterException(spec.commandLine(), refused.getMessage(), refused);
         }

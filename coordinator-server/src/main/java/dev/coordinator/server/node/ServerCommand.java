@@ -1,10 +1,12 @@
 package dev.coordinator.server.node;
 
+import dev.coordinator.common.io.OperatingSystem;
 import dev.coordinator.server.api.backup.BackupFile;
 import dev.coordinator.server.api.call.DefaultLease;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.config.NodeConfiguration;
+import dev.coordinator.server.node.command.CommandException;
 import dev.coordinator.server.node.command.ConfigurationOptions;
 import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.node.command.ServerInvocation;
@@ -106,6 +108,10 @@ public final class ServerCommand implements Callable<Integer>, ServerInvocation 
     @Override
     public Integer call() throws Exception {
         NodeConfiguration loaded = configuration.load(spec);
+        if (OperatingSystem.current() == OperatingSystem.WINDOWS) {
+            throw new CommandException(
+                    ServerExitStatus.USAGE, "a node of a cluster needs Linux; on Windows, use: coordinator-server dev");
+        }
         StartupChecks.requireAuditFile(loaded);
         LoggingSetup.apply(loaded.log());
         return new NodeRunner(loaded, DefaultLease.NONE, time)

@@ -2,6 +2,7 @@ package dev.coordinator.server.raft;
 
 import com.google.common.annotations.VisibleForTesting;
 import dev.coordinator.common.io.DurableFiles;
+import dev.coordinator.common.io.OperatingSystem;
 import dev.coordinator.server.raft.RaftNode.RaftStartException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -108,7 +109,7 @@ final class NativeLibraries {
      */
     @VisibleForTesting
     static void requireSafeForRoot(Path folder) throws IOException {
-        if (!ROOT.equals(System.getProperty("user.name"))) {
+        if (OperatingSystem.current() == OperatingSystem.WINDOWS || !ROOT.equals(System.getProperty("user.name"))) {
             return;
         }
         Path library = folder.toAbsolutePath().resolve(Environment.getJniLibraryFileName("rocksdbjni"));

@@ -95,9 +95,7 @@ final class SnapshotFiles {
     static InputStream open(Path snapshot) throws IOException {
         for (String ours : List.of(NAME, SnapshotMetadata.NAME, SnapshotChecksum.NAME)) {
             if (!ours.equals(SnapshotChecksum.NAME) || Files.exists(snapshot.resolve(ours))) {
-                try (FileChannel file = FileChannel.open(snapshot.resolve(ours), StandardOpenOption.READ)) {
-                    file.force(true);
-                }
+                DurableFiles.syncExisting(snapshot.resolve(ours));
             }
         }
         DurableFiles.syncDirectory(snapshot);

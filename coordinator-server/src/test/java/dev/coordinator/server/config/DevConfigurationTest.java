@@ -17,6 +17,16 @@ import org.junit.jupiter.api.Test;
 final class DevConfigurationTest {
 
     @Test
+    void onRequestAllPortsButRaftListenOnAllInterfaces() {
+        NodeConfiguration dev = ConfigurationLoader.development(Path.of("data"), 1, 2, 3, 4, "c1", true);
+
+        assertThat(dev.api().listen()).isEqualTo(new HostPort("0.0.0.0", 1));
+        assertThat(dev.http().listen()).contains(new HostPort("0.0.0.0", 2));
+        assertThat(dev.raft().listen()).isEqualTo(new HostPort("127.0.0.1", 3));
+        assertThat(dev.dns().listen()).contains(new HostPort("0.0.0.0", 4));
+    }
+
+    @Test
     void devIsASingleNodeOnLoopbackWithTheDefaults() {
         NodeConfiguration dev = ConfigurationLoader.development(
                 Path.of("data"),
