@@ -9,6 +9,7 @@ import dev.coordinator.cli.command.ErrorReporter;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.GlobalOptions;
 import dev.coordinator.cli.text.JsonObjectBuilder;
+import dev.coordinator.common.io.OperatingSystem;
 import dev.coordinator.common.launch.MissingClassArchive;
 import dev.coordinator.common.launch.Preloader;
 import dev.coordinator.common.text.SpellingSuggestion;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.logging.LogManager;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -117,6 +119,7 @@ public final class Coordctl {
                     .setUsageHelpWidth(USAGE_WIDTH)
                     .setColorScheme(CommandLine.Help.defaultColorScheme(
                             environment.layout().colours() ? Ansi.ON : Ansi.OFF))
+                    .setExecutionStrategy(new SystemRequirements(OperatingSystem.current()))
                     .setExecutionExceptionHandler((failure, command, parsed) ->
                             errorReporter.report(failure).code())
                     .setParameterExceptionHandler(onParameterError);
@@ -216,6 +219,9 @@ public final class Coordctl {
     /** Error messages for invalid command lines, with a suggestion for a mistyped word. */
     static final class ParseErrorMessages {
 
+        /** These are no typos. By its spelling, "leader" would lead to 'leave', which ends a lease. */
+        private static final Set<String> ASKS_FOR_A_ROLE = Set.of("leader", "leaders", "lease", "leases", "primary");
+
         private ParseErrorMessages() {}
 
         /** Returns one or two sentences on one line. */
@@ -231,6 +237,10 @@ public final class Coordctl {
 
         /** "Unknown command 'stauts'. Did you mean 'status'?" */
         static String unknownCommand(CommandLine group, String word) {
+            if (group.getParent() == null && ASKS_FOR_A_ROLE.contains(word)) {
+                return "Unknown command '" + word
+                        + "'. 'pools' shows the primary of each pool, and 'status' the leader of the cluster.";
+            }
             List<String> known = visibleCommands(group.getCommandSpec());
             return "Unknown command '" + word + "'." + suggestion(SpellingSuggestion.of(word, known));
         }

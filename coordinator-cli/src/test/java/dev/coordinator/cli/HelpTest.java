@@ -182,6 +182,8 @@ class HelpTest {
         "pol, pool",
         "help pol, pool",
         "stauts, status",
+        "leader, status",
+        "lease orders, pools",
         "swichover orders, switchover",
         "cluster remve n1, remove",
         "pool ste orders --failback, set",

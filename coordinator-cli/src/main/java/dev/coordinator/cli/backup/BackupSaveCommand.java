@@ -6,6 +6,7 @@ import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.OutputTarget;
+import dev.coordinator.cli.command.PrivateFiles;
 import dev.coordinator.cli.command.ProgressBar;
 import dev.coordinator.cli.command.ReadOptions;
 import dev.coordinator.cli.command.UsageException;
@@ -14,6 +15,7 @@ import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.common.io.DurableFiles;
+import dev.coordinator.common.io.OperatingSystem;
 import dev.coordinator.v1.BackupServiceGrpc;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.ConfirmBackupRequest;
@@ -97,6 +99,9 @@ public final class BackupSaveCommand extends CliCommand {
         target.requireNoTerminal();
         boolean streams = target.isStream();
         requireValidOptions(streams);
+        if (!streams) {
+            PrivateFiles.requireSupport(OperatingSystem.current());
+        }
         ProgressBar progress = new ProgressBar(context);
         try (ClusterClient cluster = context.clusterClient()) {
             findRespondingNode(cluster);

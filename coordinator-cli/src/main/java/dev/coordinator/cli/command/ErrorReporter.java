@@ -35,6 +35,9 @@ public final class ErrorReporter {
         if (failure instanceof UsageException) {
             context.printError(String.valueOf(failure.getMessage()));
             return ExitStatus.USAGE;
+        } else if (failure instanceof UnsupportedSystemException) {
+            context.printError(String.valueOf(failure.getMessage()));
+            return ExitStatus.FAILED;
         } else if (failure instanceof ClusterUnavailableException clusterUnavailableException) {
             return reportUnavailable(clusterUnavailableException);
         } else if (failure instanceof OutcomeUnknownException unknown) {

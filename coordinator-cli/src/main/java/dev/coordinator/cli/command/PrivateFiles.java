@@ -1,5 +1,6 @@
 package dev.coordinator.cli.command;
 
+import dev.coordinator.common.io.OperatingSystem;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
@@ -14,8 +15,17 @@ public final class PrivateFiles {
 
     private PrivateFiles() {}
 
+    /** Refuses a system on which coordctl can't keep other users from reading a file. */
+    public static void requireSupport(OperatingSystem system) {
+        if (system == OperatingSystem.WINDOWS) {
+            throw new UnsupportedSystemException(
+                    "This command needs Linux or macOS, because it can't protect its secret files on Windows.");
+        }
+    }
+
     /** Creates a file. Never replaces one, and deletes it if it could not be written completely. */
     public static void create(Path file, byte[] content) throws IOException {
+        requireSupport(OperatingSystem.current());
         try (SeekableByteChannel channel = Files.newByteChannel(
                 file,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
