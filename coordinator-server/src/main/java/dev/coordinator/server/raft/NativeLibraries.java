@@ -57,7 +57,8 @@ final class NativeLibraries {
         Path folder = Optional.ofNullable(System.getenv("ROCKSDB_SHAREDLIB_DIR"))
                 .filter(given -> !given.isBlank())
                 .map(Path::of)
-                .orElseGet(() -> data.resolve(NAME));
+                .orElseGet(() -> data.resolve(NAME))
+                .toAbsolutePath();
         List<String> reasons = new ArrayList<>();
         if (loadFrom(folder, reasons)) {
             loaded = true;

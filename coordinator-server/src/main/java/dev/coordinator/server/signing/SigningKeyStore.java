@@ -1,6 +1,7 @@
 package dev.coordinator.server.signing;
 
 import dev.coordinator.common.io.DurableFiles;
+import dev.coordinator.common.io.OperatingSystem;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.signing.KeyRing.ProposedKey;
@@ -199,8 +200,13 @@ public final class SigningKeyStore {
             List<String> lines = new ArrayList<>(List.of(HEAD));
             keys.forEach(key -> lines.add(key.toText()));
             lines.add(checksum(lines));
-            DurableFiles.writeAtomically(
-                    file, (String.join("\n", lines) + "\n").getBytes(StandardCharsets.US_ASCII), "rw-------");
+            byte[] content = (String.join("\n", lines) + "\n").getBytes(StandardCharsets.US_ASCII);
+            if (OperatingSystem.current() == OperatingSystem.WINDOWS) {
+                // Only a development node runs there, and it signs for every caller anyway.
+                DurableFiles.writeAtomically(file, content);
+            } else {
+                DurableFiles.writeAtomically(file, content, "rw-------");
+            }
         }
 
         private static String checksum(List<String> lines) {

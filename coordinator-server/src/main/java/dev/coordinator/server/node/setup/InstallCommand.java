@@ -4,6 +4,7 @@ import static dev.coordinator.server.node.setup.NodeInstallPlanner.refusal;
 import static dev.coordinator.server.node.setup.NodeInstallPlanner.restoreTime;
 
 import dev.coordinator.common.io.DurableFiles;
+import dev.coordinator.common.io.OperatingSystem;
 import dev.coordinator.common.text.NodeFile;
 import dev.coordinator.server.api.backup.BackupFile;
 import dev.coordinator.server.cluster.StorageId;
@@ -146,6 +147,9 @@ public final class InstallCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         LoggingSetup.applyToCommand();
+        if (OperatingSystem.current() != OperatingSystem.LINUX) {
+            throw usage("'install' needs Linux.");
+        }
         if (!List.of("text", "json").contains(output)) {
             throw usage("--output must be text or json, not '" + output + "'.");
         }

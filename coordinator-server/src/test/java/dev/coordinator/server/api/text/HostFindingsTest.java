@@ -84,6 +84,7 @@ final class HostFindingsTest {
         assertThat(finding("daemon-stays").getRemedy())
                 .contains("--daemons=stop", "--daemons=keep", "# daemons: stop", "# daemons: keep");
         assertThat(finding("guard-stand-in").getText()).contains("outlive the lease", "on a: reason of a");
+        assertThat(finding("guard-stand-in").getRemedy()).contains("C compiler");
     }
 
     @Test

@@ -11,6 +11,7 @@ import dev.coordinator.server.replication.StateReader.ReadCallback;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.CordonRequest;
 import dev.coordinator.v1.Finding;
+import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.PauseRequest;
 import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.SwitchOverRequest;
@@ -55,6 +56,17 @@ final class PoolFindingsTest {
         assertFindings(0, "WARNING renewal: a is overdue with its check-in; its lease ends in 50s");
         node.log.pass(60_000);
         assertFindings(0, "PROBLEM primary: no primary: none of 2 instances is running");
+    }
+
+    @Test
+    void aSingleLostInstanceIsNotCounted() {
+        node.leases().checkIn(checkIn("single", "a", 13, 1).build());
+        node.log.pass(130_000);
+
+        assertThat(node.pools()
+                        .getPool(GetPoolRequest.newBuilder().setPool("single").build())
+                        .toString())
+                .contains("no primary: its only instance is not running");
     }
 
     @Test
