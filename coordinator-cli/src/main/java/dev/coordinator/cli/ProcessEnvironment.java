@@ -5,6 +5,7 @@ import dev.coordinator.cli.command.Environment;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.TzVariable;
 import dev.coordinator.cli.text.TextLayout;
+import dev.coordinator.common.io.OperatingSystem;
 import dev.coordinator.time.Time;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
@@ -35,7 +36,8 @@ public final class ProcessEnvironment {
 
     private static final Path KERNEL_HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
-    private static final Path OUTPUT = Path.of("/proc/self/fd/1");
+    private static final Path OUTPUT =
+            Path.of(OperatingSystem.current() == OperatingSystem.LINUX ? "/proc/self/fd/1" : "/dev/fd/1");
 
     /** Bits of a file mode, see stat(2). */
     private static final int FILE_TYPE = 0170000;

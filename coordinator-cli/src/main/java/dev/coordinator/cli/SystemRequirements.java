@@ -42,6 +42,10 @@ final class SystemRequirements implements IExecutionStrategy {
         if (CommandTopic.HOST.commands().contains(name) && !onlyReadsCrontab) {
             throw new UnsupportedSystemException("'coordctl " + name + "' needs Linux.");
         }
+        if (system == OperatingSystem.WINDOWS && name.equals("top")) {
+            throw new UnsupportedSystemException(
+                    "'coordctl top' needs Linux or macOS; use the web console or 'coordctl watch'.");
+        }
         if (WITH_SECRET_FOLDER.contains(name)) {
             PrivateFiles.requireSupport(system);
         }

@@ -106,7 +106,7 @@ public final class PoolCommand extends CliCommand {
             case TIMING_SOURCE_DEFAULT -> "the defaults";
             case TIMING_SOURCE_OPERATOR -> "set by an operator";
             case TIMING_SOURCE_APPLICATION -> "stated by the application; coordctl pool set overrides it";
-            case TIMING_SOURCE_NODE -> "the default of a development node, or the TTL cap of the cluster";
+            case TIMING_SOURCE_NODE -> "set by dev --lease-ttl or cluster cap-ttl";
             case TIMING_SOURCE_UNSPECIFIED, UNRECOGNIZED -> "";
         };
     }
