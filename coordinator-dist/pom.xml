@@ -158,6 +158,28 @@
         </executions>
       </plugin>
       <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- target/README.md begins with commands that the archive has. -->
+            <id>readme</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <loadfile property="readme.start" srcFile="src/assembly/readme-start.md" encoding="UTF-8"/>
+                <copy file="../README.md" todir="target" overwrite="true"/>
+                <replaceregexp file="target/README.md" flags="s" encoding="UTF-8" replace="${readme.start}"
+                               match="&lt;!-- The archive .*End of the replaced part\. --&gt;\n"/>
+                <replace file="target/README.md" token="deploy/bin/" value="bin/" encoding="UTF-8"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <configuration>

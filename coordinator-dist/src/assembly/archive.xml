@@ -223,7 +223,6 @@
       <outputDirectory>.</outputDirectory>
       <includes>
         <include>LICENSE</include>
-        <include>README.md</include>
         <include>CHANGELOG.md</include>
         <include>SECURITY.md</include>
       </includes>
@@ -233,6 +232,10 @@
   </fileSets>
 
   <files>
+    <file>
+      <source>target/README.md</source>
+      <fileMode>0644</fileMode>
+    </file>
     <file>
       <source>../coordinator-cli/src/main/resources/dev/coordinator/cli/completion/coordctl.bash</source>
       <outputDirectory>share/bash-completion/completions</outputDirectory>

@@ -144,6 +144,13 @@ final class DistributionIT {
         assertThat(product.file(name)).isNotEmptyFile();
     }
 
+    @Test
+    void theReadmeBeginsWithCommandsOfTheArchive() throws Exception {
+        assertThat(Files.readString(product.file("README.md")))
+                .contains("```sh\nbin/coordinator-server dev", "## Guarantees and limits")
+                .doesNotContain("quickstart.sh", "deploy/bin", "mvn ");
+    }
+
     /** Code generators include google/protobuf themselves. */
     @Test
     void importsOfTheProtosAreInTheirFolder() throws Exception {
