@@ -18,7 +18,7 @@ final class EmbeddedNode implements NodeIncarnation {
 
     EmbeddedNode(Path data, NodeAddresses at, String clusterId) throws IOException {
         NodeConfiguration configuration = ConfigurationLoader.development(
-                data, at.apiPort(), at.httpPort(), at.raftPort(), at.dnsPort(), clusterId);
+                data, at.apiPort(), at.httpPort(), at.raftPort(), at.dnsPort(), clusterId, false);
         if (!DataDirectory.hasData(data)) {
             DataDirectory.bootstrap(
                     data, clusterId, new NodeId(configuration.node().id()));
