@@ -18,7 +18,7 @@ esac
 unset BASH_COMPAT CDPATH EXECIGNORE FUNCNEST GLOBIGNORE POSIXLY_CORRECT TMOUT
 export -n BASHOPTS SHELLOPTS
 # Basic tools come from the system, even if the PATH lacks them or has other programs of these names.
-for tool in {/bin,/usr/bin}/{cat,cp,date,dirname,env,grep,id,mkdir,mv,nohup,readlink,realpath,rm,sed,setsid,sleep,stat,tail,timeout,tr}; do [[ ! -x $tool ]] || hash -p "$tool" "${tool##*/}"; done
+for tool in {/bin,/usr/bin}/{cat,cp,date,dirname,env,grep,id,mkdir,mv,readlink,realpath,rm,sed,setsid,sleep,stat,tail,timeout,tr}; do [[ ! -x $tool ]] || hash -p "$tool" "${tool##*/}"; done
 set -euo pipefail
 
 usage() {
@@ -235,7 +235,7 @@ launch() {
   shift
   culprit=$name
   log_start[$name]=$(log_lines "$name")
-  (cd "$dir" && exec nohup "$@" </dev/null >>"$dir/log/$name.log" 2>&1) &
+  (cd "$dir" && trap '' HUP && exec "$@" </dev/null >>"$dir/log/$name.log" 2>&1) &
   pid=$!
   disown "$pid"
   # Recorded before anything can fail, so that it is always stopped.
