@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Benchmark of thousands of instances that connect with mutual TLS within a short time. It fails if a lease is lost, or
  * instances stay without service.
  *
- * <p>{@code docs/operate/sizing.md} says how it is run: {@code -Plong -Drun=storm}
+ * <p>Run it with {@code -Plong -Drun=storm}
  */
 @Tag("storm")
 final class ConnectionStormFigures {

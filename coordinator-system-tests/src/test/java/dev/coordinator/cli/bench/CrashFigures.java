@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * nodes with TLS, and default settings. It fails if work overlaps, or if the wrong instance follows.
  *
  * <p>It runs in rounds. Each starts a successor in every pool, on all processors, and then kills the primaries one at a
- * time. {@code docs/guide/failover.md} says how it is run: {@code -Plong -Drun=crash}
+ * time. {@code docs/reference/figures.md} says how it is run: {@code -Plong -Drun=crash}
  */
 @Tag("crash")
 final class CrashFigures {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Benchmark of what a smaller footprint could cost: CPU time under the load of a site, peak throughput, the time of a
  * handover, and many connections at once. This release and an earlier one take turns, both installed, with mutual TLS and default settings. Asserts no time.
  *
- * <p>{@code docs/operate/sizing.md} says how it is run: {@code -Plong -Drun=footprint}
+ * <p>{@code docs/reference/figures.md} says how it is run: {@code -Plong -Drun=footprint}
  */
 @Tag("footprint")
 final class ReleaseSpeedFigures {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * that a change in the machine's speed affects both, and grow from size to size. It fails if a response is no renewal, a
  * lease is lost, or instances stay without service.
  *
- * <p>{@code docs/operate/sizing.md} says how it is run: {@code -Plong -Drun=site}
+ * <p>{@code docs/reference/figures.md} says how it is run: {@code -Plong -Drun=site}
  */
 @Tag("site")
 final class SiteFigures {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Benchmark of how long check-ins fail when the leader of a resting cluster is lost, beside an earlier release. The two
  * clusters take turns. It also measures the CPU time that the detection of such a loss costs at rest. Prints the figures and asserts no time.
  *
- * <p>{@code docs/operate/reliability.md} says how it is run: {@code -Plong -Drun=leader-loss}
+ * <p>{@code docs/reference/figures.md} says how it is run: {@code -Plong -Drun=leader-loss}
  */
 @Tag("leader-loss")
 final class LeaderLossFigures {
