@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.startcheck;
 
 import dev.coordinator.cli.daemon.guard.GuardedService;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 
 /** The need for a service or container that is safe, and has its gate. */
@@ -20,6 +21,12 @@ public record ServiceNeed(GuardedService service) implements StartNeed {
     @Override
     public String subject() {
         return service.subject();
+    }
+
+    /** It runs several commands for each member. On a busy host, a project alone takes seconds. */
+    @Override
+    public Duration timeout() {
+        return Duration.ofSeconds(30);
     }
 
     @Override
