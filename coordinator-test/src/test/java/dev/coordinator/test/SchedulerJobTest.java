@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryTask;
+import dev.coordinator.testing.FullTier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,6 +52,7 @@ final class SchedulerJobTest {
     }
 
     @Test
+    @FullTier("waits in real time until another thread blocks")
     void theFirstJobOfASchedulerWaitsUntilTheTestMovesTheTime() throws Exception {
         Membership a = cluster.client("a").join(Member.of("billing", "a"));
         FutureTask<Boolean> call = new FutureTask<>(() -> a.runIfPrimary(epoch -> {}));

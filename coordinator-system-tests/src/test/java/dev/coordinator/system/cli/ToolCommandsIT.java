@@ -74,10 +74,11 @@ class ToolCommandsIT {
 
     /** They change the host, so {@code deploy/package/test} runs them on machines of its own. */
     @Test
-    @RunsCommands({"install", "uninstall"})
-    void installAndUninstallRejectWhatTheyCannotDo() {
+    @RunsCommands({"install", "uninstall", "force-start"})
+    void theCommandsForAHostRejectWhatTheyCannotDo() {
         terminal.expect(2, "connection file can't be read", "install", "missing.connection", "--unit", "web");
-        terminal.expect(2, "Give one of --unit", "uninstall");
+        terminal.expect(2, "Give --pool", "uninstall");
+        terminal.expect(2, "--epoch must be at least 0", "force-start", "orders", "--epoch", "-1");
     }
 
     @Test
