@@ -1074,7 +1074,7 @@
       </build>
     </profile>
 
-    <!-- mvn -B verify -Plong -Drun=NAME: one long run, and no other test. CONTRIBUTING.md describes them. -->
+    <!-- mvn -B verify -Plong -Drun=NAME: one long run, and no other test. See contributing/long-runs.md. -->
     <profile>
       <id>long</id>
       <properties>
