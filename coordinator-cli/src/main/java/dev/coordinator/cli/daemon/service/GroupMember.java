@@ -38,7 +38,11 @@ public sealed interface GroupMember permits FloatingAddress, SystemdUnit, Engine
         return List.of();
     }
 
-    /** @param isLast whether no member waits for it, so that it may still be starting afterwards */
+    /**
+     * Starts it behind the open gate.
+     *
+     * @param isLast whether no member waits for it, so that it may still be starting afterwards
+     */
     void start(MemberPlan plan, boolean isLast) throws IOException;
 
     ServiceState state() throws IOException;

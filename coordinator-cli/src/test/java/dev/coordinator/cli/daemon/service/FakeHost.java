@@ -86,7 +86,7 @@ public final class FakeHost implements HostCommands {
         missing.add(name);
     }
 
-    /** @param lifetime as {@code ip} shows it */
+    /** The lifetime has the form in which {@code ip} shows it. */
     public FakeHost addAddress(String device, String address, String lifetime) throws IOException {
         Files.createDirectories(root.resolve("sys/class/net").resolve(device));
         return answer(
