@@ -74,6 +74,25 @@ final class ShadedClientIT {
     }
 
     @Test
+    void aRedeploymentFreesTheClassLoader() throws Exception {
+        Path certificate = folder.resolve("n.crt");
+        try (GrantingNode node = GrantingNode.atPort(selfSigned(certificate))) {
+            String output = run(
+                    javaTool("java"),
+                    "-XX:TieredStopAtLevel=1",
+                    "-XX:SoftRefLRUPolicyMSPerMB=0",
+                    "-cp",
+                    "target/test-classes",
+                    ApplicationServer.class.getName(),
+                    jar.toString(),
+                    certificate.toString(),
+                    "tls:" + node.endpoint());
+
+            assertThat(output.lines()).containsExactly("primary 7", "primary 7", "collected");
+        }
+    }
+
+    @Test
     void itContainsNothingOutsideItsOwnPackages() throws IOException {
         try (JarFile content = new JarFile(jar.toFile())) {
             assertThat(content.stream().filter(entry -> !entry.isDirectory()).map(ZipEntry::getName))

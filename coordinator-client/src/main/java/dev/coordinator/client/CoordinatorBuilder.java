@@ -45,6 +45,7 @@ public final class CoordinatorBuilder {
     }
 
     CoordinatorBuilder(List<Endpoint> endpoints) {
+        BundledNetty.configure();
         this.endpoints = EndpointList.validate(endpoints);
     }
 
@@ -140,6 +141,7 @@ public final class CoordinatorBuilder {
         ClientSites sites = sites();
         if (network.isEmpty()) {
             TransportCheck.require(endpoints, credentials);
+            BundledNetty.releaseThread();
         }
         return new Coordinator(this, sites, new ClientEventLoop(time), new SecureRandom());
     }

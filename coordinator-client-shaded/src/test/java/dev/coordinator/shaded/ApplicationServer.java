@@ -1,0 +1,37 @@
+package dev.coordinator.shaded;
+
+import java.lang.ref.WeakReference;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.Arrays;
+
+/** Server that deploys {@link Application} twice, and prints whether the first one is collected: {@code JAR ARGUMENT…}. */
+final class ApplicationServer {
+
+    private ApplicationServer() {}
+
+    public static void main(String[] arguments) throws Exception {
+        WeakReference<ClassLoader> first = deploy(arguments);
+        // Java 17 caches the record class that was linked last, so the latest deployment stays.
+        WeakReference<ClassLoader> unused = deploy(arguments);
+        for (int attempt = 0; attempt < 50 && !first.refersTo(null); attempt++) {
+            Thread.sleep(500);
+            System.gc();
+        }
+        System.out.println(first.refersTo(null) ? "collected" : "still loaded");
+    }
+
+    private static WeakReference<ClassLoader> deploy(String[] arguments) throws Exception {
+        URL[] classPath = {
+            Path.of(arguments[0]).toUri().toURL(),
+            ApplicationServer.class.getProtectionDomain().getCodeSource().getLocation()
+        };
+        ClassLoader loader = new URLClassLoader(classPath, ClassLoader.getPlatformClassLoader());
+        Method main = loader.loadClass(Application.class.getName()).getMethod("main", String[].class);
+        main.setAccessible(true);
+        main.invoke(null, (Object) Arrays.copyOfRange(arguments, 1, arguments.length));
+        return new WeakReference<>(loader);
+    }
+}

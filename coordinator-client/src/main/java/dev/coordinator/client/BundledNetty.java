@@ -1,0 +1,35 @@
+package dev.coordinator.client;
+
+import io.netty.util.concurrent.FastThreadLocal;
+
+/**
+ * The copy of Netty in {@code coordinator-client-shaded}. It must not keep the class loader of an application in memory after
+ * a redeployment. An application's own Netty is left alone.
+ */
+final class BundledNetty {
+
+    /** The build of that jar renames this property together with the classes. */
+    private static final String JFR_ENABLED = "io.netty.jfr.enabled";
+
+    private static final boolean IS_BUNDLED = JFR_ENABLED.startsWith(BundledNetty.class.getPackageName());
+
+    private BundledNetty() {}
+
+    /** Call it before Netty is loaded, which would add a permanent listener to Java's Flight Recorder. */
+    static void configure() {
+        try {
+            if (IS_BUNDLED && System.getProperty(JFR_ENABLED) == null) {
+                System.setProperty(JFR_ENABLED, "false");
+            }
+        } catch (SecurityException forbidden) {
+            // The client works all the same.
+        }
+    }
+
+    /** Removes what Netty has stored in the current thread, which may outlive the application. */
+    static void releaseThread() {
+        if (IS_BUNDLED) {
+            FastThreadLocal.removeAll();
+        }
+    }
+}
