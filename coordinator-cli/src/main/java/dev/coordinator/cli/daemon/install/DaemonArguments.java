@@ -29,7 +29,8 @@ final class DaemonArguments {
         try {
             return new DaemonArguments(parser.parseArgs(words.toArray(String[]::new)));
         } catch (ParameterException e) {
-            throw new UsageException(e.getMessage() + ". See: coordctl " + parser.getCommandName() + " --help");
+            throw new UsageException(e.getMessage() + ". See: coordctl install --help, and coordctl "
+                    + parser.getCommandName() + " --help");
         }
     }
 

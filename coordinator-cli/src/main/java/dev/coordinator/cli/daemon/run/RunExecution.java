@@ -98,7 +98,8 @@ final class RunExecution {
                 },
                 time);
         ProgramGuard guard = runConfig.guard().get();
-        unit.ifPresent(notifier -> notifier.start(() -> supervisor.isEnding() ? "Stopping" : role()));
+        unit.ifPresent(
+                notifier -> notifier.start(() -> supervisor.isEnding() ? "Stopping" : role() + forcedWork(runConfig)));
         if (!mayBegin(supervisor, runConfig)) {
             return supervisor.signalExitStatus();
         }
@@ -185,6 +186,15 @@ final class RunExecution {
     synchronized void update(Member changed) {
         member = changed;
         joined.ifPresent(membership -> membership.update(changed));
+    }
+
+    private static String forcedWork(RunConfig runConfig) {
+        return runConfig
+                .program()
+                .service()
+                .filter(service -> service.plan().gate().isForced())
+                .map(service -> "; the service runs here without a lease, by force-start")
+                .orElse("");
     }
 
     private synchronized String role() {

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.service;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -19,6 +20,15 @@ public record ServiceGate(String name) {
     /** The file, which has the variables of the lease. */
     public String lease() {
         return folder() + "/lease";
+    }
+
+    /** Whether {@code force-start} has opened it. */
+    public boolean isForced() {
+        try {
+            return Files.readAllLines(Path.of(lease())).contains("COORDINATOR_FORCED=1");
+        } catch (IOException shut) {
+            return false;
+        }
     }
 
     public boolean isOpen() {
