@@ -166,6 +166,7 @@
     <jdeb.skip>${packages.skip}</jdeb.skip>
     <manual.skip>${packages.skip}</manual.skip>
     <guard.skip>false</guard.skip>
+    <permissions.skip>false</permissions.skip>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <axe.version>4.10.2</axe.version>
@@ -826,6 +827,7 @@
               <goal>run</goal>
             </goals>
             <configuration>
+              <skip>${permissions.skip}</skip>
               <target>
                 <touch file="target/maven-archiver/pom.properties" mkdirs="true"/>
                 <setpermissions mode="755" nonPosixMode="pass">
@@ -1057,6 +1059,7 @@
         <packages.skip>true</packages.skip>
         <exec.skip>true</exec.skip>
         <maven.antrun.skip>true</maven.antrun.skip>
+        <permissions.skip>true</permissions.skip>
         <mdep.skip>true</mdep.skip>
       </properties>
       <build>
@@ -1183,6 +1186,7 @@
       <properties>
         <packages.skip>true</packages.skip>
         <guard.skip>true</guard.skip>
+        <permissions.skip>true</permissions.skip>
       </properties>
     </profile>
   </profiles>
