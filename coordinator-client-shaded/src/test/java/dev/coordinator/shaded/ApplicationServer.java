@@ -1,5 +1,6 @@
 package dev.coordinator.shaded;
 
+import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Method;
 import java.net.URL;
@@ -10,6 +11,8 @@ import java.util.Arrays;
 /** Server that deploys {@link Application} twice, and prints whether the first one is collected: {@code JAR ARGUMENT…}. */
 final class ApplicationServer {
 
+    private static final ReferenceQueue<ClassLoader> COLLECTED = new ReferenceQueue<>();
+
     private ApplicationServer() {}
 
     public static void main(String[] arguments) throws Exception {
@@ -17,8 +20,8 @@ final class ApplicationServer {
         // Java 17 caches the record class that was linked last, so the latest deployment stays.
         WeakReference<ClassLoader> unused = deploy(arguments);
         for (int attempt = 0; attempt < 50 && !first.refersTo(null); attempt++) {
-            Thread.sleep(500);
             System.gc();
+            COLLECTED.remove(500);
         }
         System.out.println(first.refersTo(null) ? "collected" : "still loaded");
     }
@@ -32,6 +35,6 @@ final class ApplicationServer {
         Method main = loader.loadClass(Application.class.getName()).getMethod("main", String[].class);
         main.setAccessible(true);
         main.invoke(null, (Object) Arrays.copyOfRange(arguments, 1, arguments.length));
-        return new WeakReference<>(loader);
+        return new WeakReference<>(loader, COLLECTED);
     }
 }
