@@ -117,7 +117,10 @@ final class AuditLog implements Audit {
         }
     }
 
-    /** The line after the event name. Text from callers is quoted and stays on its line. */
+    /**
+     * The line after the event name. Text from callers is quoted and stays on its line: quotes and backslashes are
+     * escaped with a backslash, and control characters become {@code ?}.
+     */
     static String line(AuditEntry entry) {
         StringBuilder line = new StringBuilder();
         append(line, "principal", entry.principal());
