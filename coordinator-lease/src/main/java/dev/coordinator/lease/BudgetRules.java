@@ -15,6 +15,11 @@ import java.util.Optional;
  * <em>work</em> of a pool may use a reserve above the budget, which callers share by the same formula: its checkpoints, its
  * reports, and instances with which it <em>regains</em> its former size. The <em>decisions</em> of operators have room of
  * their own above that.
+ *
+ * <p>The reserve also admits a replacement that comes early or late, or is up to twice as large. When the state is a
+ * tenth above the budget, evictions are refused, and other operations no longer record who requested them. In a full
+ * cluster, an instance remembers only its last two replaced processes. An older one can join again, unless it was
+ * evicted or holds the lease.
  */
 public final class BudgetRules {
     /** Field that a refusal names. */

@@ -8,7 +8,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Schedule of a pool, for one switchover at most: sets, cancels and runs it. */
+/**
+ * Schedule of a pool, for one switchover at most: sets, cancels and runs it.
+ *
+ * <p>A change of a wall clock doesn't move the switchover, but time without a leader delays it.
+ */
 final class SwitchoverSchedule {
 
     private final ApplyContext context;

@@ -19,6 +19,10 @@ import java.util.stream.Stream;
 /**
  * Report with the findings of all checks.
  *
+ * <p>A check says {@code ok} only if it has seen everything. So {@code versions}, {@code lag}, {@code disk-latency} and
+ * {@code certificates} have no such line while a node doesn't respond. {@code site-loss} warns if instances name more
+ * than 100 sites without nodes. The report lists up to 10,000 pools with problems, and as many with warnings.
+ *
  * @param entries the worst first, then in the order of the checks
  */
 public record DoctorReport(List<CheckFinding> entries) {

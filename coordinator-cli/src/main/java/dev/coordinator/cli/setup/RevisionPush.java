@@ -35,6 +35,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The folder only says where to begin. Each node responds with the cluster's list of nodes, and a push is complete when
  * every node on the newest list has confirmed it.
+ *
+ * <p>No node changes if the revision has an untrusted signature, another cluster id or a revoked token, if it doesn't
+ * descend from a node's revision, or if it would lock out the operator or a node. A node with an expired certificate or
+ * edited rules doesn't hold up the others. Nor does a silent node, unless they still lack {@code --replace-ca switch}
+ * or {@code finish}.
+ *
+ * <p>A node that the folder lacks gets the access rules, but no new certificate. A node that the cluster lacks doesn't
+ * count. Each node also gets its own private key, which it never passes on.
  */
 final class RevisionPush {
 

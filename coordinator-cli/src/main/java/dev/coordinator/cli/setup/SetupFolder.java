@@ -38,6 +38,10 @@ import java.util.stream.Stream;
 /**
  * The operator's folder of {@code coordctl setup}: the inventory, the CA and the certificates in {@code pki}, and one
  * file for each machine.
+ *
+ * <p>{@code setup.json} lists the nodes, and the callers with their tokens. {@code revisions.txt} has the last 1,000
+ * revisions. {@code removed.txt} has the removed names, and the first 12 digits of the hash of each revoked token. A
+ * command that changes the folder waits up to five minutes for {@code setup.lock}.
  */
 final class SetupFolder {
 

@@ -21,6 +21,9 @@ import java.util.Optional;
  * Value of the checkpoint of a job. {@code docs/reference/job-records.md} defines its JSON, which nodes and other
  * clients read too. {@link PastRuns} adds the fields that only inform operators.
  *
+ * <p>A record is invalid unless its numbers are whole and between 0 and 2^53, its times lie before the year 10000, a
+ * {@code result} has a {@code due}, and the ranges of {@code used} don't overlap.
+ *
  * @param next the due time that the job waits for. Each earlier one was started or counted as missed. During a run with
  *     a fixed delay it is the time of that run, because the next one is not known yet
  * @param epoch of the primary that wrote it; 0: unknown

@@ -19,6 +19,10 @@ import java.util.Optional;
  * never touches a pause.
  *
  * <p>The methods that make a request return the checkpoints to change; none if the request is in effect already.
+ *
+ * <p>A request never gives way to another write, because the job would then ignore it. A pause takes 47 bytes, plus the
+ * names of the job and the operator, and the reason. A resume has room for nine pauses. A further one is merged with
+ * the last, so the due times between those two are skipped as well.
  */
 public final class PendingRequests {
 

@@ -3,7 +3,11 @@ package dev.coordinator.job.internal;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Mark by which a primary recognizes a record from a backup: its epoch is more than 2^32 below that of the primary. */
+/**
+ * Mark by which a primary recognizes a record from a backup: its epoch is more than 2^32 below that of the primary.
+ *
+ * <p>If the gap would be smaller, the restore sets the record's epoch to 1.
+ */
 public final class RestoreMark {
 
     private static final long RESTORE_STEP = 1L << 32;

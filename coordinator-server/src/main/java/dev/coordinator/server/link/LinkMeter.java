@@ -14,6 +14,8 @@ import java.util.Optional;
  *
  * <p>A lost packet, a handshake or a busy machine only ever make a request slower. So the round trip is the shortest of
  * the latest ones.
+ *
+ * <p>A node sends a request to the Raft address of each other node every two seconds.
  */
 public final class LinkMeter {
 

@@ -19,6 +19,10 @@ import java.util.stream.Stream;
  * <p>That is certain in two cases: the leader remains and reaches a majority, or a majority reach each other. It is not
  * enough that one node reaches a majority: one of these may have a longer log, and deny its vote.
  *
+ * <p>No direction of a needed link may be down; one that is unknown counts as the other does. A node knows only the
+ * links that the nodes it reaches have reported. So a leader that is cut off from some nodes may forecast no quorum,
+ * while another node finds one.
+ *
  * @param survivors the voters that run with their data and are not lost
  * @param roundTrip if the quorum is kept, the longest round trip that a commit needs with the best leader
  */

@@ -25,6 +25,10 @@ import java.util.stream.Stream;
  *
  * <p>Time counts only while the process runs, so a paused machine is not stalled when it resumes. A rest between two
  * checks may hide a pause too. So it counts only for work that proves slow afterwards.
+ *
+ * <p>With the default timeout, a peer is healthy after 30 s without slow work. 2 s are enough if this node hangs
+ * completely: a thread or a commit for 2.5 s, or a write for 10 s. The only node of a cluster is never stalled, and
+ * loading a snapshot is no slow work.
  */
 public final class ProgressRule {
 

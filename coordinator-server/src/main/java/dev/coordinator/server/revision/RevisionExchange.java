@@ -47,6 +47,8 @@ import org.slf4j.LoggerFactory;
  * <p>A node on a new machine may have the file of an outdated copy of the folder, with any number. So the response also
  * has the revision if the rules differ. The new node takes it if at least half of the others have these rules, and its
  * own history lacks it.
+ *
+ * <p>A node that starts waits up to 2 s for this exchange before it serves clients.
  */
 public final class RevisionExchange {
 

@@ -35,6 +35,8 @@ import org.slf4j.LoggerFactory;
  * <p>A revision that comes with this node's key is installed completely or not at all. Of any other, the access rules are
  * always installed, and the certificates as far as they work here: it may lack this node's new key, and a caller must not
  * stay locked out because of that.
+ *
+ * <p>It writes the same files as {@code install}. After a crash, the node completes them before it reads them.
  */
 public final class RevisionInstaller {
 

@@ -20,6 +20,9 @@ import javax.security.auth.x500.X500Principal;
  * Certificates that a listener sends, in the order that TLS requires: its own, each followed by its issuer's. In files
  * the order varies, and some contain duplicates, old intermediates or roots that are not needed.
  *
+ * <p>Of two copies of an intermediate, the one that is valid for longer is sent. An expired certificate above the
+ * listener's issuer is left out, unless the trusted CAs show that it is needed.
+ *
  * @param alternatives sent after them, for clients of other roots: copies of an issuer that another authority has signed
  * @param leftOut the upper end of the chain in the file, from its first expired certificate
  */

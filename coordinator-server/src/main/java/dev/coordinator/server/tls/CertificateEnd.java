@@ -4,7 +4,14 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Validity of one certificate on which a listener depends. */
+/**
+ * Validity of one certificate on which a listener depends.
+ *
+ * <p>A node ignores an expired CA beside a valid one, unless the expired CA has issued its chain.
+ *
+ * <p>A CA remains a warning in {@code doctor} if the node also trusts one that lasts longer, because it may be unused.
+ * The alert can't tell.
+ */
 public record CertificateEnd(CertificateUse use, String subject, Instant notBefore, Instant notAfter) {
 
     private static final Duration MAX_WARNING = Duration.ofDays(30);

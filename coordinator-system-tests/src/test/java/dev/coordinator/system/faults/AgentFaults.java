@@ -17,6 +17,9 @@ import java.util.Optional;
  *
  * <p>The victim is primary of two pools. The short lease of the contested pool shows whether a successor comes too
  * early. The lease of its steady pool outlasts the fault, so it shows whether a death was noticed.
+ *
+ * <p>Primaries and agents are killed and frozen, connections are closed, process ids are reused, and forks outlive
+ * their parent. In plans from a seed, half of the steps also have faults of the cluster.
  */
 final class AgentFaults {
 

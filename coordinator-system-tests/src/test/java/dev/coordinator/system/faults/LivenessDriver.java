@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 /**
  * Process that runs {@link LivenessCase}s on one cluster, and repairs it between them. It ends at the first case that
  * fails. {@link LivenessRun} starts it.
+ *
+ * <p>Nothing is repaired until a healthy node leads, and each healthy node has answered check-ins for 2 s. A case also
+ * fails if its failure had no effect: a cut lost no packet, or a hung disk held up no call.
  */
 public final class LivenessDriver {
 

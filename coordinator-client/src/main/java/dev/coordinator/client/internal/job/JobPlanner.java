@@ -25,6 +25,12 @@ import java.util.Set;
  * <p>Invariants, whatever the clocks do: A due time starts only if it is not in {@link UsedTimes}, and is added with its
  * start; only an interrupted run is repeated. {@link JobRecord#next} passes a due time only if that is started or
  * counted as missed, or lies within a pause.
+ *
+ * <p>The delay of a {@code fixedDelay} job begins again after a requested run. If the delay has passed during a pause,
+ * the resume starts a run at once. A new job first runs after its {@code initialDelay}, which a restart doesn't begin
+ * again.
+ *
+ * <p>When the schedule changes, a run that is already due is kept.
  */
 final class JobPlanner {
 

@@ -46,6 +46,9 @@ import java.util.stream.Collectors;
  * #finish} before the lease is released. A run without that call counts as interrupted.
  *
  * <p>It also describes the job to the cluster, and reports its failed, interrupted and missed runs.
+ *
+ * <p>If the record can't be written, no run starts, and the log says why: the pool's checkpoints are full, or an
+ * upgrade is not finalized. After an unreadable record, the job continues with the next due time.
  */
 public final class JobRunner {
 

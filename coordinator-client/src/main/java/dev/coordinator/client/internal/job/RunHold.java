@@ -15,6 +15,8 @@ import java.util.function.Supplier;
  * <p>Holding a run back is pointless while older work keeps the pool busy anyway, and would lose due times. So runs still
  * start while work continues that began before the hold: a run of another job, or one of this job in the background. That
  * ends as soon as a run that began within the hold is itself still in the background, because the job would never be idle.
+ *
+ * <p>If several due times then pass until the handover, all but the latest count as missed.
  */
 final class RunHold {
 

@@ -6,6 +6,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Memory in which all sessions of a node remember their instances. Sessions may repeat the same ids, or keep those that
  * the cluster has forgotten, so the budget of the state doesn't limit it. Safe for use by any thread.
+ *
+ * <p>All sessions of a node together use at most a sixth of its heap. Further instances are served too, but they
+ * receive no nudges and must send full check-ins.
  */
 final class SessionMemory {
     /** The entries of one instance in the tables of its session and of the nudges, without its names. */

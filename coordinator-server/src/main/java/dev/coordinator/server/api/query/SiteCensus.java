@@ -28,6 +28,8 @@ import java.util.TreeSet;
 /**
  * Count of nodes, instances and primaries by site, and of the pools that depend on a single site. Names that differ only
  * in case are one site, which is shown as its first node or instance spells it.
+ *
+ * <p>Pools without a primary and without any candidate aren't counted.
  */
 public final class SiteCensus implements PoolScanner.PoolVisitor {
 

@@ -12,7 +12,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Findings about the budget of the state, and about the heap of a node. The supplied alerts use the same thresholds. */
+/**
+ * Findings about the budget of the state, and about the heap of a node. The supplied alerts use the same thresholds.
+ *
+ * <p>In a cluster that has no budget yet, a node warns of the budget that {@code finalize-upgrade} will set.
+ */
 public final class MemoryFindings {
     private static final int BUDGET_WARNING_PERCENT = 70;
 

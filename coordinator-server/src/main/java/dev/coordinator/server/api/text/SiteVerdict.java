@@ -17,7 +17,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What the loss of a site would mean, in one sentence for people, with the remedy. */
+/**
+ * What the loss of a site would mean, in one sentence for people, with the remedy.
+ *
+ * <p>Several spellings of a site make its verdict at least a warning, because site preferences and drains match a name
+ * exactly. Voters whose site is unknown count as one more site: nodes learn a site only from a response, and forget it
+ * when they restart.
+ */
 public final class SiteVerdict {
 
     private static final int MAX_NAMED = 3;

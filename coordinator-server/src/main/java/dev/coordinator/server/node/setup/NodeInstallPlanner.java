@@ -18,8 +18,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides what {@code install} does with a node file, or refuses it. It reads and writes no file. Its rules are the table
- * "Node files" in {@code docs/reference/setup-files.md}.
+ * Decides what {@code install} does with a node file, or refuses it. It reads and writes no file.
+ *
+ * <p>A token that the file lacks is revoked, unless {@code access.yaml} was edited and the folder has never had that
+ * token. {@code --overwrite} installs a file that doesn't descend from the node's revision, but other nodes replace it
+ * again if a later revision of the same folder was pushed.
  */
 final class NodeInstallPlanner {
 

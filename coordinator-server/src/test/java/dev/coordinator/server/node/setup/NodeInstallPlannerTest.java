@@ -34,7 +34,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 /**
- * The table "Node files" of {@code docs/reference/setup-files.md}, without files. Each test changes some fields of the
+ * The rules by which {@code install} accepts or refuses a node file. Each test changes some fields of the
  * usual case: n1 is installed with revision 1, and gets revision 2, which adds the caller billing.
  */
 final class NodeInstallPlannerTest {

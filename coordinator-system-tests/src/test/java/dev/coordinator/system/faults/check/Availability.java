@@ -15,7 +15,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Checks that the cluster serves whenever it can. The last phase of a history is its end. */
+/**
+ * Checks that the cluster serves whenever it can. The last phase of a history is its end.
+ *
+ * <p>The bound applies to each node of a healthy, connected majority, and after a fault to all nodes that run. For
+ * guarantee 6, a response counts as failed if it took more than a third of the check-in interval.
+ */
 public final class Availability {
 
     /**
