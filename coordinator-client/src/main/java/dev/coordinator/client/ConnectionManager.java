@@ -35,9 +35,6 @@ import java.util.stream.Collectors;
  *
  * <p>It never gives up, and the remaining lease decides when it switches. That is why coordctl's requests, which have a
  * time limit, don't use it.
- *
- * <p>It waits for a silent node for a third of the check-in interval. After responses that took more than 0.5 s, it
- * waits three times as long as those took.
  */
 final class ConnectionManager implements ConnectionListener {
 

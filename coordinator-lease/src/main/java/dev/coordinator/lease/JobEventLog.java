@@ -9,9 +9,9 @@ import java.util.List;
  * Rules for the changes in a pool's history that tell of runs of its jobs. They have room of their own there, so they
  * never displace a change of the lease. A job that fails often displaces only its own.
  *
- * <p>Similar events are merged sooner if all 16 events of the pool are from the last hour. If more than 16 jobs of one
- * pool keep failing, the limit doesn't hold. A run that is interrupted, repeated and interrupted again within an hour
- * has only one event.
+ * <p>A job has at most {@link #MAX_RECENT_SIMILAR} similar events in an hour, and fewer if all events of its pool are
+ * that recent. This limit fails if more than {@link #MAX_EVENTS} jobs of one pool keep failing. A run that is
+ * interrupted twice within an hour has only one event.
  */
 final class JobEventLog {
 

@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #nextDeadline} returns the next deadline. Processing a pool before its deadline has no effect, so it does not matter
  * how often that is done (S8).
- *
- * <p>A pool never forgets an instance early that holds the lease, is cordoned, was evicted, is the target of a
- * switchover, or was the last primary of a paused pool.
  */
 final class Pool {
 

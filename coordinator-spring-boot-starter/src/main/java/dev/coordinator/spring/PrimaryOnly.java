@@ -46,7 +46,8 @@ public @interface PrimaryOnly {
      * limit. May contain placeholders.
      *
      * <p>After this time the thread is interrupted, and the instance is unelectable in the pool until the method has
-     * ended. The lease isn't renewed meanwhile, and is released only after the method has ended.
+     * ended. The lease isn't renewed meanwhile, and is released only after the method has ended. With {@code
+     * coordinator.enabled=false}, the thread is only interrupted.
      */
     String maxDuration() default "";
 

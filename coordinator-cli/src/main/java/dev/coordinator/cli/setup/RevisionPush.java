@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>No node changes if the revision has an untrusted signature, another cluster id or a revoked token, if it doesn't
  * descend from a node's revision, or if it would lock out the operator or a node. A node with an expired certificate or
- * edited rules doesn't hold up the others. Nor does a silent node, unless they still lack {@code --replace-ca switch}
- * or {@code finish}.
+ * edited rules doesn't hold up the others. Nor does a silent node, unless the others still lack
+ * {@code --replace-ca switch} or {@code finish}.
  *
  * <p>A node that the folder lacks gets the access rules, but no new certificate. A node that the cluster lacks doesn't
  * count. Each node also gets its own private key, which it never passes on.

@@ -16,11 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Folder into which class archives are written automatically, one for each path and version of Java.
- *
- * <p>Before a new archive is written, those are deleted that were not used for 30 days.
- */
+/** Folder into which class archives are written automatically, one for each path and version of Java. */
 final class ClassArchiveCache {
 
     /** Enough for coordctl and a node of two releases. */

@@ -23,7 +23,7 @@ import java.util.Optional;
  * Class archive that the launch script has named, but has not found or could not use. This class decides whether it is
  * written for later starts, and starts the {@link ClassArchiveWriter}.
  *
- * <p>Writing takes 5 or 10 s of CPU time, at the lowest priority.
+ * <p>Writing takes 5 to 10 s of CPU time.
  *
  * <p>Java crashes on a damaged archive, so the script doesn't use one that was cut off or changed.
  */

@@ -3,9 +3,7 @@ package dev.coordinator.gateway.http;
 /**
  * How long a check-in may wait, so that it shares a commit with others.
  *
- * <p>Only a long poll with a {@code wait} of 5 s or more may be delayed. It is routine if the previous one on its
- * connection has just ended without a change, and the node had asked for a pause of at least 16.5 s. If it changes
- * {@code electable} or {@code holding_epoch}, it doesn't wait at all.
+ * <p>Only a long poll with a {@code wait} of 5 s or more may be delayed.
  */
 public enum Patience {
     /** Its caller needs the response. */

@@ -41,9 +41,6 @@ import org.jspecify.annotations.Nullable;
  * and an unsigned token is never valid.
  *
  * <p>Each key is judged alone. If one unusable key voided a set, the keys that the issuer has withdrawn would stay valid.
- *
- * <p>A node uses the first 256 keys of an issuer. Up to 32 of them may lack a key id ({@code kid}). A token without a
- * {@code kid} is checked against at most 32 keys. Keys with {@code "use": "enc"} are ignored.
  */
 final class IssuerKeys {
 

@@ -22,8 +22,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Cache of the keys that an issuer publishes at a URL. They are fetched periodically, and early for a token with an
  * unknown key. After a failure the previous keys stay in use. Thread-safe; no method waits for a fetch.
- *
- * <p>An unknown key causes a fetch at most every 5 s.
  */
 final class RemoteKeySet {
 

@@ -13,12 +13,6 @@ import java.time.Duration;
  *
  * <p>Nodes need not agree on the timeout. Heartbeats keep the interval that the {@linkplain #base base} gives them, and no
  * read or lease relies on the time for which a node leads.
- *
- * <p>From a round trip of 40 ms on, the timeout is 1 s plus six round trips. It returns to the base when all links are
- * below 30 ms.
- *
- * <p>If a round trip exceeds 40 % of the timeout, no leader lasts over that link even without lost packets, and the
- * verdicts don't count the link.
  */
 public final class ElectionTimeout {
 

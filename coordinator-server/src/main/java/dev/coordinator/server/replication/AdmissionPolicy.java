@@ -10,8 +10,6 @@ import dev.coordinator.lease.Command.ReportedEpoch;
  * standbys. Renewals and check-ins that report or release a lease are rejected last. Each sender may queue at most as
  * much as is still free for the others.
  *
- * <p>These steps begin when the queue is 50 %, 75 %, 90 % and 100 % full.
- *
  * @param commands maximum number, those in flight included
  * @param bytes approximate maximum size, those in flight included
  */

@@ -7,10 +7,7 @@ import java.time.Instant;
 /**
  * Validity of one certificate on which a listener depends.
  *
- * <p>A node ignores an expired CA beside a valid one, unless the expired CA has issued its chain.
- *
- * <p>A CA remains a warning in {@code doctor} if the node also trusts one that lasts longer, because it may be unused.
- * The alert can't tell.
+ * <p>An expired {@link CertificateUse#OTHER_AUTHORITY} beside a valid CA causes no warning.
  */
 public record CertificateEnd(CertificateUse use, String subject, Instant notBefore, Instant notAfter) {
 

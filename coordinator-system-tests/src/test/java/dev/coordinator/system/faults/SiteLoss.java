@@ -16,9 +16,7 @@ import java.util.Set;
  * Three sites with one node each, of which one is lost. The link between the other two is the slowest, and begins to lose
  * packets once the site is gone: until then, the third node would hide that. The clients are in those two sites.
  *
- * <p>The nodes have TLS and default settings, and the third is a witness. The links to the lost site have a round trip
- * of 80 ms. That site has the leader, unless it is that of the witness. The clients don't know the sites, so they may
- * use the distant node. The run fails if the term rises by more than two, or if a client loses its lease.
+ * <p>The nodes have TLS and default settings. The clients don't know the sites, so they may use the distant node.
  *
  * @param lost the node whose site is lost
  * @param clientHosts they alternate between the two remaining sites, in such a way that each language is in both

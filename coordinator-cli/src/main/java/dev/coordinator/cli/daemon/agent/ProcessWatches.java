@@ -25,6 +25,8 @@ import java.util.function.Consumer;
  * Incarnations that have declared that they end with their process. When the kernel confirms the exit of such a
  * process, an {@link ExitReport} ends its incarnation. Nothing else does: a watch doesn't depend on any connection.
  * Thread-safe.
+ *
+ * <p>Watches exist only in memory. A restarted agent watches a process again from its next check-in.
  */
 final class ProcessWatches implements AutoCloseable {
 

@@ -23,6 +23,9 @@ import java.util.function.Consumer;
 /**
  * Check-in stream that all instances of this host share. Requests are sent in the order in which they arrive. At most
  * {@link #MAX_WAITING} requests wait for a response; further ones are rejected. Confined to the agent's event loop.
+ *
+ * <p>A check-in that was sent fails with {@code OUTCOME_UNKNOWN} if the node fails or ends the stream, for example
+ * because the agent's token was replaced. The client then repeats it with a higher {@code seq}.
  */
 final class SharedSession {
 

@@ -33,6 +33,8 @@ import java.util.stream.Stream;
  *
  * <p>It has its own failover, because it must not block, and must know that a node is connected before it sends a
  * request: the agent never repeats one. Some minutes after a failover it returns to the first node, if that serves.
+ *
+ * <p>A watch notices a silent node only by the keepalive of the channel, within 40 s.
  */
 final class UpstreamConnection {
 

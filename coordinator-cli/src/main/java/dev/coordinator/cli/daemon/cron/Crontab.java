@@ -26,6 +26,9 @@ import java.util.stream.Stream;
  * <p>The name decides in which pool a job runs and which record it continues. So every host and every release must
  * compute the same name, wherever the line stands in the file. Where releases differ, {@link CrontabReader} chooses.
  *
+ * <p>A wrong line or variable never renames another job. If a host can't tell which name a job had, it rejects that
+ * job's line too, until the file is corrected.
+ *
  * @param jobs in the order of the file
  * @param warnings about lines that don't do here what their author may expect
  * @param rejections the lines that define no job because they are wrong, in the order of the file

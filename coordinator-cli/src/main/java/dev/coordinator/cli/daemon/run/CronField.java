@@ -56,6 +56,7 @@ enum CronField {
                 last = max; // As in sat-sun.
             }
             if (first > last) {
+                // In cronie, such a range is empty, so the job silently never runs.
                 throw new IllegalArgumentException("the " + label + " '" + item + "' runs backwards; write two ranges,"
                         + " such as " + first + "-" + max + "," + min + "-" + last);
             }

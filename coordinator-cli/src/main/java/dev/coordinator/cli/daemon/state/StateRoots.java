@@ -25,6 +25,9 @@ import java.util.stream.Stream;
 /**
  * Choice of the root of a {@link StateDirectory}. A program can't run without files for its lock and its checkpoints, so
  * a temporary directory stands in for one that is missing or can't be used.
+ *
+ * <p>If only one of two processes uses the substitute, they share no lock. The second one then starts, and the old
+ * lease has to expire.
  */
 public final class StateRoots {
 

@@ -47,8 +47,7 @@ import java.util.stream.Collectors;
  *
  * <p>It also describes the job to the cluster, and reports its failed, interrupted and missed runs.
  *
- * <p>If the record can't be written, no run starts, and the log says why: the pool's checkpoints are full, or an
- * upgrade is not finalized. After an unreadable record, the job continues with the next due time.
+ * <p>No run starts while the record can't be written, for example because the pool's checkpoints are full.
  */
 public final class JobRunner {
 

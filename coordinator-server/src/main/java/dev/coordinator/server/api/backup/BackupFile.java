@@ -38,8 +38,8 @@ import java.util.zip.CRC32C;
  * Backup file: eight bytes of magic, then records. Each record has its length in four bytes before it and its CRC-32C
  * in four bytes after it.
  *
- * <p>The magic is {@code COORDBAK}. Integers are big-endian. A record is a {@code BackupRecord} of at most 1 MiB, and
- * the last one contains the SHA-256 of the state.
+ * <p>Integers are big-endian. Each record is a {@code BackupRecord}, and the last one contains the SHA-256 of the
+ * state.
  */
 public final class BackupFile {
 

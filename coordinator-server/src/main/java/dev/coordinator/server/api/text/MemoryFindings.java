@@ -12,11 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Findings about the budget of the state, and about the heap of a node. The supplied alerts use the same thresholds.
- *
- * <p>In a cluster that has no budget yet, a node warns of the budget that {@code finalize-upgrade} will set.
- */
+/** Findings about the budget of the state, and about the heap of a node. The supplied alerts use the same thresholds. */
 public final class MemoryFindings {
     private static final int BUDGET_WARNING_PERCENT = 70;
 

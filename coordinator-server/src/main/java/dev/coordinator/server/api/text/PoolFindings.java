@@ -28,12 +28,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Everything about a pool that an operator should know or repair, with a remedy.
- *
- * <p>For flapping, the causes {@code EXPIRED}, {@code PROCESS_DIED}, {@code SUPERSEDED} and {@code UNELECTABLE} count
- * as failures of the primary. {@code LEFT} and {@code RELEASED} each count as a third of one.
- */
+/** Everything about a pool that an operator should know or repair, with a remedy. */
 public final class PoolFindings {
 
     /** Dual claims are kept as long as the pool, but reported only for this time. */
