@@ -132,7 +132,7 @@
     <long.crash>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</long.crash>
     <long.faults>${test.jit}</long.faults>
     <long.figures>-XX:TieredStopAtLevel=1</long.figures>
-    <long.footprint>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms4g -Xmx4g</long.footprint>
+    <long.footprint>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</long.footprint>
     <long.full-cluster>-XX:TieredStopAtLevel=1 -Xmx2g</long.full-cluster>
     <long.fuzz>-XX:+UseParallelGC</long.fuzz>
     <long.grant>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</long.grant>

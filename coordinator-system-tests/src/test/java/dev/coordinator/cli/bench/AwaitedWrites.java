@@ -55,7 +55,7 @@ final class AwaitedWrites implements AutoCloseable {
         clusters.etcd().addresses().forEach(node -> etcd.add(open(node, clusters.credentials())));
     }
 
-    /** Without etcd, so only for {@link #usePool}. */
+    /** Without etcd, so only for {@link #obtainGrant}. */
     AwaitedWrites(NodeCluster nodes, ChannelCredentials credentials) {
         for (String node : nodes.endpoints()) {
             sessions.add(new Session(open(node, credentials)));
@@ -88,7 +88,7 @@ final class AwaitedWrites implements AutoCloseable {
     }
 
     /** Measures one grant, one write and one handover, in a pool that only this round uses. */
-    void usePool(int round, Latencies latencies) throws InterruptedException {
+    private void usePool(int round, Latencies latencies) throws InterruptedException {
         String pool = poolOf(round);
         Session first = sessions.get(round % 3);
         Session second = sessions.get((round + 1 + round / 3 % 2) % 3);

@@ -6,7 +6,6 @@ import dev.coordinator.cli.bench.BenchReport.LatencyFormat;
 import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
 import dev.coordinator.time.Time;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
@@ -17,19 +16,11 @@ final class PeakLoad {
 
     private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("peers.warm-up", 5));
     private static final Duration MEASURED = Duration.ofSeconds(Integer.getInteger("peers.measured", 5));
-    private static final Duration TURN = Duration.ofMillis(500);
-    private static final int TURNS = 30;
     private static final int POOLS = 1_000;
     static final int INSTANCES = 3 * POOLS;
     private static final int CONNECTIONS = 4;
 
-    private final String label;
     private int measurements;
-
-    /** @param label beginning of each printed line */
-    PeakLoad(String label) {
-        this.label = label;
-    }
 
     /** Prints and returns the responses per second. */
     double measure(String server, int inFlight, LoadGenerator.ClientFactory clientFactory) {
@@ -54,42 +45,13 @@ final class PeakLoad {
             double perSecond = latencyRecorder.responses() / (double) MEASURED.toSeconds();
             System.out.printf(
                     Locale.ROOT,
-                    "%s %-11s %4d in flight: %7.0f/s, p50 %s, p99 %s%n",
-                    label,
+                    "PEERS %-11s %4d in flight: %7.0f/s, p50 %s, p99 %s%n",
                     server,
                     inFlight,
                     perSecond,
                     LatencyFormat.of(latencyRecorder.percentile(50)),
                     LatencyFormat.of(latencyRecorder.percentile(99)));
             return perSecond;
-        }
-    }
-
-    /**
-     * Returns the renewals per second of each of these clusters. They take short turns, because the speed of a virtual
-     * machine can change by a third within seconds.
-     */
-    double[] measureInTurns(int inFlight, List<LoadGenerator.ClientFactory> clusters) {
-        List<LoadGenerator> generators = new ArrayList<>();
-        try {
-            List<SimulatedInstance> all = new ArrayList<>();
-            for (LoadGenerator.ClientFactory cluster : clusters) {
-                List<SimulatedInstance> instances = newInstances();
-                all.addAll(instances);
-                generators.add(warmUp(instances, inFlight, cluster));
-            }
-            double[] perSecond = new double[clusters.size()];
-            for (int turn = 0; turn < TURNS; turn++) {
-                for (int cluster = 0; cluster < perSecond.length; cluster++) {
-                    long responses =
-                            run(generators.get(cluster), TURN, inFlight).responses();
-                    perSecond[cluster] += responses * 1e3 / TURN.toMillis() / TURNS;
-                }
-            }
-            assertThat(all).as("instances that have sent renewals").allMatch(SimulatedInstance::hasHandle);
-            return perSecond;
-        } finally {
-            generators.forEach(LoadGenerator::close);
         }
     }
 

@@ -44,7 +44,7 @@ final class PeerFigures {
     Path folder;
 
     private final ComparisonTable table = new ComparisonTable("PEERS", "etcd");
-    private final PeakLoad load = new PeakLoad("PEERS");
+    private final PeakLoad load = new PeakLoad();
     private ComparedClusters clusters;
     private EtcdNodes etcd;
     private Process echo;

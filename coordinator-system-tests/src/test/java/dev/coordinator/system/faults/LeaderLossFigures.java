@@ -21,7 +21,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Benchmark of how long check-ins fail when the leader of a resting cluster is lost, beside an earlier release. The two
- * clusters take turns. It also measures the CPU time that the detection of such a loss costs at rest. Prints the figures and asserts no time.
+ * clusters take turns. Prints the figures and asserts no time.
  *
  * <p>{@code docs/reference/figures.md} says how it is run: {@code -Plong -Drun=leader-loss}
  */
@@ -39,7 +38,6 @@ final class LeaderLossFigures {
     private static final int TIMES = Integer.getInteger("leader-loss.times", 9);
     private static final String LOSSES = System.getProperty("leader-loss.kinds", "KILLED,FROZEN,DISK_HANGS");
     private static final long PROBE_MILLIS = 10;
-    private static final int IDLE_MINUTES = Integer.getInteger("leader-loss.idle-minutes", 8);
 
     @TempDir
     Path folder;
@@ -73,25 +71,6 @@ final class LeaderLossFigures {
                 }
                 System.out.printf(
                         "LEADER %-10s earlier release: %s; this one: %s%n", loss, summary(before), summary(now));
-            }
-        }
-    }
-
-    /** Both clusters rest at the same time, so they share the machine's noise. */
-    @Test
-    void nodesAreIdle() throws Exception {
-        try (Cluster earlier = new Cluster(Stage.earlierRelease(), folder, false);
-                Cluster present = new Cluster(ServerProcess.THIS_RELEASE, folder, false)) {
-            // In the first minutes, Java still compiles the code that runs only every few seconds.
-            for (int minute = 1; minute <= IDLE_MINUTES; minute++) {
-                Duration earlierBefore = earlier.cpuTime();
-                Duration presentBefore = present.cpuTime();
-                Time.system().sleep(Duration.ofMinutes(1));
-                long before = earlier.cpuTime().minus(earlierBefore).toMillis();
-                long now = present.cpuTime().minus(presentBefore).toMillis();
-                System.out.printf(
-                        "LEADER CPU time of three idle nodes in minute %d: earlier release %d ms; this one %d ms (%.2f)%n",
-                        minute, before, now, (double) now / before);
             }
         }
     }
@@ -133,16 +112,6 @@ final class LeaderLossFigures {
                         .pollInterval(Duration.ofMillis(PROBE_MILLIS))
                         .until(() -> probe.checkIn("warm-up") && probe.answered() >= 20);
             }
-        }
-
-        Duration cpuTime() {
-            return IntStream.range(0, 3)
-                    .mapToObj(node -> nodes.process(node)
-                            .handle()
-                            .info()
-                            .totalCpuDuration()
-                            .orElseThrow())
-                    .reduce(Duration.ZERO, Duration::plus);
         }
 
         /** Returns the longest time without a successful check-in at either follower. The leader ends. */

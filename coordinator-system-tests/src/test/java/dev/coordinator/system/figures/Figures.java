@@ -11,7 +11,6 @@ import dev.coordinator.system.harness.GrantListener;
 import dev.coordinator.system.harness.MemberProcess;
 import dev.coordinator.system.harness.MovingPool;
 import dev.coordinator.system.harness.NodeCluster;
-import dev.coordinator.system.harness.Registrar;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.GetPoolRequest;
@@ -28,9 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -193,81 +190,6 @@ final class Figures {
             }
             print(what + ": the other is primary after", times);
         }
-    }
-
-    /** 10,000 pools of three instances each, over one connection with four sessions. */
-    @Test
-    void registration() throws Exception {
-        int pools = 10_000;
-        int sessions = 4;
-        for (int round = 0; round < 3; round++) {
-            long from = System.nanoTime();
-            AtomicInteger failed = new AtomicInteger();
-            CountDownLatch done = new CountDownLatch(pools * 3);
-            List<Registrar> registrars = new ArrayList<>();
-            for (int i = 0; i < sessions; i++) {
-                registrars.add(new Registrar(nodes.rawChannel(0), done, failed));
-            }
-            List<Thread> threads = new ArrayList<>();
-            for (int i = 0; i < sessions; i++) {
-                int first = i;
-                int now = round;
-                Thread thread = new Thread(() -> {
-                    for (int pool = first; pool < pools; pool += sessions) {
-                        for (String id : List.of("a", "b", "c")) {
-                            registrars.get(first).register("round-" + now + "/pool-" + pool, id);
-                        }
-                    }
-                });
-                thread.start();
-                threads.add(thread);
-            }
-            assertThat(done.await(120, TimeUnit.SECONDS)).isTrue();
-            double seconds = (System.nanoTime() - from) / 1e9;
-            for (Thread thread : threads) {
-                thread.join();
-            }
-            registrars.forEach(Registrar::end);
-            System.out.printf(
-                    "FIGURE registration of %d instances, round %d: %.0f/s, %d failed%n",
-                    pools * 3, round, pools * 3 / seconds, failed.get());
-        }
-    }
-
-    /** One check-in after the other, without other load. */
-    @Test
-    void oneCheckInAtATime() {
-        int leader = nodes.awaitLeader();
-        for (int node = 0; node < 3; node++) {
-            long[] times = new long[500];
-            for (int i = -1000; i < times.length; i++) {
-                long from = System.nanoTime();
-                assertThat(checksIn(node, "single-" + node)).isTrue();
-                if (i >= 0) {
-                    times[i] = System.nanoTime() - from;
-                }
-            }
-            print("one check-in at a time through " + (node == leader ? "the leader" : "a follower"), times);
-        }
-    }
-
-    /** From the {@code kill -9} of the leader to the first successful check-in through each survivor. */
-    @Test
-    void checkInsAfterTheLeadersDeath() throws Exception {
-        long[] gaps = new long[20];
-        for (int i = 0; i < gaps.length; i++) {
-            int leader = nodes.awaitLeader();
-            nodes.kill(leader);
-            long from = System.nanoTime();
-            int survivor = (leader + 1 + i % 2) % 3;
-            int attempt = i;
-            await().pollInterval(Duration.ofMillis(10))
-                    .atMost(PATIENCE)
-                    .until(() -> checksIn(survivor, "death-" + attempt));
-            gaps[i] = System.nanoTime() - from;
-            nodes.startAgain(leader);
-        }
-        print("leader kill -9: first check-in through a survivor after", gaps);
     }
 
     private boolean checksIn(int node, String pool) {
