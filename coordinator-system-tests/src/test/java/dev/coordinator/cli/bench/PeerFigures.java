@@ -3,6 +3,7 @@ package dev.coordinator.cli.bench;
 import dev.coordinator.cli.bench.CheckInClient.SessionCheckInClient;
 import dev.coordinator.cli.bench.CheckInClient.UnaryCheckInClient;
 import dev.coordinator.cli.bench.LoadOptions.NodeSelection;
+import dev.coordinator.system.harness.CpuQuota;
 import dev.coordinator.testing.FreePorts;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -45,6 +46,7 @@ final class PeerFigures {
 
     private final ComparisonTable table = new ComparisonTable("PEERS", "etcd");
     private final PeakLoad load = new PeakLoad();
+    private CpuQuota quota;
     private ComparedClusters clusters;
     private EtcdNodes etcd;
     private Process echo;
@@ -52,6 +54,7 @@ final class PeerFigures {
 
     @BeforeEach
     void start() throws Exception {
+        quota = new CpuQuota(CpuQuota.HALF_A_CORE);
         clusters = new ComparedClusters(folder);
         etcd = clusters.etcd();
         int port = FreePorts.draw();
@@ -66,6 +69,9 @@ final class PeerFigures {
                 .redirectOutput(folder.resolve("echo.log").toFile())
                 .start();
         etcd.grant(PeakLoad.INSTANCES);
+        quota.limit(clusters.own().processes());
+        quota.limit(etcd.processes());
+        System.out.println("PEERS " + quota);
     }
 
     @AfterEach
@@ -73,6 +79,7 @@ final class PeerFigures {
         table.printMedians();
         clusters.close();
         echo.destroyForcibly().waitFor();
+        quota.close();
     }
 
     @Test

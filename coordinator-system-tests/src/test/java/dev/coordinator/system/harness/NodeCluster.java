@@ -86,6 +86,11 @@ public final class NodeCluster {
         return node(node).process();
     }
 
+    /** The processes of the running nodes. */
+    public List<ProcessHandle> processes() {
+        return alive().stream().map(node -> process(node).handle()).toList();
+    }
+
     public String clusterId() {
         return files.clusterId();
     }
