@@ -8,7 +8,6 @@ import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.NodeCluster;
-import dev.coordinator.system.harness.ServerProcess;
 import dev.coordinator.time.Time;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -19,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.awaitility.core.ConditionTimeoutException;
 
 /** Three nodes in processes of their own, to be measured. */
@@ -29,15 +27,12 @@ final class BenchNodes {
 
     private static final int COUNT = 3;
 
-    private final Path folder;
-    private final Map<String, String> environment;
     private final NodeCluster nodes;
 
-    /** @param environment additional environment variables of the nodes */
-    BenchNodes(Path folder, Map<String, String> environment) throws IOException, InterruptedException {
-        this.folder = folder;
-        this.environment = environment;
+    /** Starts the nodes of a built checkout, with additional environment variables. */
+    BenchNodes(Path release, Path folder, Map<String, String> environment) throws IOException, InterruptedException {
         this.nodes = ClusterSpec.nodes(COUNT)
+                .ofRelease(release)
                 .withoutHttp()
                 .withEnvironment(environment)
                 .launch(folder);
@@ -49,17 +44,6 @@ final class BenchNodes {
             nodes.stop();
             throw neverReady;
         }
-    }
-
-    /** Starts another process. The caller must end it. */
-    Process launch(String log, String... command) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(
-                        ProcessBuilder.Redirect.appendTo(folder.resolve(log).toFile()));
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        builder.environment().putAll(environment);
-        return builder.start();
     }
 
     List<String> addresses(NodeSelection nodeSelection) {
@@ -85,11 +69,7 @@ final class BenchNodes {
 
     /** Process ids of the running nodes. */
     List<Long> pids() {
-        return IntStream.range(0, COUNT)
-                .mapToObj(nodes::process)
-                .filter(ServerProcess::isAlive)
-                .map(process -> process.handle().pid())
-                .toList();
+        return nodes.processes().stream().map(ProcessHandle::pid).toList();
     }
 
     /** Opens a connection for the load worker with this number. */

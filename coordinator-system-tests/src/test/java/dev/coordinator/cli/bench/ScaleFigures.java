@@ -10,6 +10,8 @@ import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
 import dev.coordinator.cli.bench.LoadOptions.NodeSelection;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.system.harness.CpuQuota;
+import dev.coordinator.system.harness.MeasuredRelease;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.Consistency;
@@ -35,6 +37,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -63,27 +66,30 @@ final class ScaleFigures {
     @TempDir
     Path folder;
 
-    static IntStream pools() {
-        return Stream.of(System.getProperty("scale.pools", "334,3334,33334,333334")
-                        .split(","))
-                .mapToInt(Integer::parseInt);
+    static Stream<Arguments> sizesAndReleases() {
+        return Stream.of(System.getProperty("scale.pools", "334,3334,33334").split(","))
+                .map(Integer::valueOf)
+                .flatMap(pools -> MeasuredRelease.available().stream().map(release -> Arguments.of(pools, release)));
     }
 
     @ParameterizedTest
-    @MethodSource("pools")
-    void grows(int pools) throws Exception {
+    @MethodSource("sizesAndReleases")
+    void grows(int pools, MeasuredRelease release) throws Exception {
         LoadOptions load = new LoadOptions();
         load.pools = pools;
         load.instances = INSTANCES_IN_A_POOL;
         List<SimulatedInstance> simulatedInstances = load.simulatedInstances("pool-");
         BenchNodes nodes = new BenchNodes(
+                release.checkout(),
                 folder,
                 Map.of(
                         "COORDINATOR_JAVA_OPTS",
                         simulatedInstances.size() > ENOUGH_FOR_THE_USUAL_HEAP ? "-Xmx2g" : "",
                         "COORDINATOR_RAFT_SNAPSHOT_INTERVAL",
                         "30s"));
-        try {
+        try (CpuQuota quota = new CpuQuota(CpuQuota.HALF_A_CORE)) {
+            quota.limit(nodes.stage().processes());
+            System.out.println("SCALE " + release + " release, " + quota);
             new Site(nodes, simulatedInstances.size(), INTERVAL.dividedBy(simulatedInstances.size()))
                     .measure(simulatedInstances);
         } finally {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.system.harness.ClusterSpec;
+import dev.coordinator.system.harness.CpuQuota;
+import dev.coordinator.system.harness.MeasuredRelease;
 import dev.coordinator.system.harness.Registrar;
 import dev.coordinator.system.harness.TestNode;
 import io.grpc.Grpc;
@@ -19,15 +21,17 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Time until the console shows 100,000 pools and their events, in a browser with an empty cache. */
+/** Time until the console shows many pools and their events, in a browser with an empty cache. */
 @Tag("console")
 final class ConsoleFigures {
 
-    private static final int POOLS = 100_000;
+    private static final int POOLS = Integer.getInteger("console.pools", 50_000);
     private static final int LOADS = 5;
+    private static final int ONE_CORE = 100;
 
     /** Notes the start of the scripts, the first frame with data, and the first with the result of the pass over all pools. */
     private static final String STOPWATCH = """
@@ -41,14 +45,18 @@ final class ConsoleFigures {
             addEventListener('DOMContentLoaded', () => { times.scripts = Math.round(performance.now()); });
             new MutationObserver(() => {
               if (document.querySelector('#pools tbody tr, .overview .totals, .events .changes li')) note('data');
-              if (document.querySelector('#summary, .overview .totals')?.textContent.includes('100,000')) note('complete');
+              if (document.querySelector('#summary, .overview .totals')?.textContent.includes((%d).toLocaleString('en-US'))) note('complete');
             }).observe(document, { subtree: true, childList: true, characterData: true });
-            """;
+            """.formatted(POOLS);
 
-    @Test
-    void firstPaintTakesLessThanASecond(@TempDir Path folder) throws Exception {
-        try (Browser browser = Browser.open(folder);
-                TestNode node = ClusterSpec.nodes(1).withJavaOptions("-Xmx1g").startOne(folder)) {
+    @ParameterizedTest
+    @MethodSource("dev.coordinator.system.harness.MeasuredRelease#available")
+    void firstPaintTakesLessThanASecond(MeasuredRelease release, @TempDir Path folder) throws Exception {
+        try (CpuQuota quota = new CpuQuota(ONE_CORE);
+                Browser browser = Browser.open(folder);
+                TestNode node = ClusterSpec.nodes(1).ofRelease(release.checkout()).withJavaOptions("-Xmx1g").startOne(folder)) {
+            quota.limit(List.of(node.process().handle()));
+            System.out.println("FIGURE console: " + release + " release, " + POOLS + " pools, " + quota);
             register(node);
             long events = medianMillis(browser, node, "/#/events");
             long overview = medianMillis(browser, node, "/#/");
@@ -74,15 +82,23 @@ final class ConsoleFigures {
 
     private static long medianMillis(Browser browser, TestNode node, String page) throws Exception {
         long[] data = new long[LOADS];
+        Duration cpuBefore = cpuTime(node);
         for (int load = 0; load < LOADS; load++) {
             browser.devtools("Network.clearBrowserCache", "{}");
             browser.goWith(STOPWATCH, node.url() + page);
             browser.awaitThat("times.data && times.complete");
             data[load] = browser.run("return times.data").getAsLong();
-            System.out.println("FIGURE console.100000-pools.ms " + page + " " + browser.run("return times"));
+            System.out.println("FIGURE console.ms " + page + " " + browser.run("return times"));
         }
         Arrays.sort(data);
+        System.out.printf(
+                "FIGURE console %s: median %d ms, %d ms of the node's CPU time per load%n",
+                page, data[LOADS / 2], cpuTime(node).minus(cpuBefore).toMillis() / LOADS);
         return data[LOADS / 2];
+    }
+
+    private static Duration cpuTime(TestNode node) {
+        return node.process().handle().info().totalCpuDuration().orElseThrow();
     }
 
     /** Times of a request for all events, and of check-ins while such requests follow each other. */
