@@ -10,6 +10,7 @@ import dev.coordinator.system.harness.ServerProcess;
 import io.grpc.ChannelCredentials;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettySslContextChannelCredentials;
+import io.netty.handler.ssl.OpenSslContextOption;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 
@@ -31,7 +33,7 @@ final class ComparedClusters implements AutoCloseable {
         own = startOwn(folder);
         try {
             credentials = credentials(own.tls());
-            etcd = new EtcdNodes(Files.createTempDirectory(folder, "etcd"), Optional.of(own.tls()));
+            etcd = new EtcdNodes(Files.createTempDirectory(folder, "etcd"), Optional.of(own.tls()), Map.of());
         } catch (IOException | RuntimeException failed) {
             own.stop();
             throw failed;
@@ -64,6 +66,8 @@ final class ComparedClusters implements AutoCloseable {
         return NettySslContextChannelCredentials.create(
                 GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.OPENSSL)
                         .protocols("TLSv1.3")
+                        // As Java's own TLS. A post-quantum key exchange would cost more.
+                        .option(OpenSslContextOption.GROUPS, new String[] {"x25519"})
                         .trustManager(InsecureTrustManagerFactory.INSTANCE)
                         .keyManager(files.certificate().toFile(), files.key().toFile())
                         .build());

@@ -68,7 +68,7 @@ final class ComparisonTable {
         return pairs.stream().mapToDouble(figure).sorted().toArray();
     }
 
-    private static double median(double[] sorted) {
+    static double median(double[] sorted) {
         return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }
 }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -33,8 +34,13 @@ final class EtcdNodes implements AutoCloseable {
 
     private final Optional<ClientTls> tls;
 
-    /** @param tls files for mutual TLS, of the nodes and their clients; empty: plain text */
-    EtcdNodes(Path folder, Optional<ClientTls> tls) throws IOException {
+    /**
+     * Starts the nodes, and waits for a leader.
+     *
+     * @param tls files for mutual TLS, of the nodes and their clients; empty: plain text
+     * @param environment additional environment variables of the nodes
+     */
+    EtcdNodes(Path folder, Optional<ClientTls> tls, Map<String, String> environment) throws IOException {
         this.tls = tls;
         List<Integer> peers =
                 IntStream.range(0, COUNT).mapToObj(node -> FreePorts.draw()).toList();
@@ -53,15 +59,18 @@ final class EtcdNodes implements AutoCloseable {
                     "--initial-advertise-peer-urls=" + url(peers.get(node)),
                     "--initial-cluster=" + cluster));
             tls.ifPresent(files -> command.addAll(tlsOptions(files)));
-            processes.add(new ProcessBuilder(command)
+            ProcessBuilder builder = new ProcessBuilder(command)
                     .redirectErrorStream(true)
-                    .redirectOutput(folder.resolve("etcd-" + node + ".log").toFile())
-                    .start());
+                    .redirectOutput(folder.resolve("etcd-" + node + ".log").toFile());
+            builder.environment().putAll(environment);
+            processes.add(builder.start());
         }
+        try {
         await("a leader of etcd")
                 .atMost(PATIENCE)
                 .ignoreExceptions()
                 .until(() -> addresses().stream().anyMatch(this::leads));
+} catch (RuntimeException failed) { close(); throw failed; }
     }
 
     private String url(int port) {

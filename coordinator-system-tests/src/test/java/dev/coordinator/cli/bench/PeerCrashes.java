@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -35,7 +36,7 @@ final class PeerCrashes {
      * at ages that are spread over one period of renewal.
      */
     static List<Duration> etcdElections(int kills, Path folder) throws IOException, InterruptedException {
-        try (EtcdNodes etcd = new EtcdNodes(folder, Optional.empty());
+        try (EtcdNodes etcd = new EtcdNodes(folder, Optional.empty(), Map.of());
                 TimedProcess.Group processes = new TimedProcess.Group()) {
             String endpoints = "--endpoints=" + String.join(",", etcd.addresses());
             List<TimedProcess> leaders = new ArrayList<>();
