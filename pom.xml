@@ -147,7 +147,7 @@
     <long.revocation>-XX:+UseParallelGC</long.revocation>
     <long.scale>-XX:TieredStopAtLevel=1 -Xmx2g</long.scale>
     <long.screenshots>${test.jit}</long.screenshots>
-    <long.site>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms4g -Xmx4g</long.site>
+    <long.site>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</long.site>
     <long.site-layouts>${test.jit}</long.site-layouts>
     <long.soak>-XX:+UseParallelGC</long.soak>
     <long.storm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms2g -Xmx2g</long.storm>

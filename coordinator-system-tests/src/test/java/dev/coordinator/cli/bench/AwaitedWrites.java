@@ -2,7 +2,6 @@ package dev.coordinator.cli.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
@@ -26,6 +25,7 @@ import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 
 /**
  * Measures what somebody waits for, one request at a time: a grant, a checkpoint write and a handover, and a committed
@@ -50,14 +50,15 @@ final class AwaitedWrites implements AutoCloseable {
         }
     }
 
-    AwaitedWrites(ComparedClusters clusters) {
-        this(clusters.own(), clusters.credentials());
-        clusters.etcd().addresses().forEach(node -> etcd.add(open(node, clusters.credentials())));
+    AwaitedWrites(ContenderNodes own, ContenderNodes etcdNodes) throws SSLException {
+        this(own.addresses(), ComparedClusters.credentials(own.tls()));
+        ChannelCredentials credentials = ComparedClusters.credentials(etcdNodes.tls());
+        etcdNodes.addresses().forEach(node -> etcd.add(open(node, credentials)));
     }
 
     /** Without etcd, so only for {@link #obtainGrant}. */
-    AwaitedWrites(NodeCluster nodes, ChannelCredentials credentials) {
-        for (String node : nodes.endpoints()) {
+    AwaitedWrites(List<String> nodes, ChannelCredentials credentials) {
+        for (String node : nodes) {
             sessions.add(new Session(open(node, credentials)));
         }
     }

@@ -30,7 +30,7 @@ final class ComparedClusters implements AutoCloseable {
     private final ChannelCredentials credentials;
 
     ComparedClusters(Path folder) throws IOException, InterruptedException {
-        own = startOwn(folder);
+        own = startOwn(ServerProcess.THIS_RELEASE, folder);
         try {
             credentials = credentials(own.tls());
             etcd = new EtcdNodes(Files.createTempDirectory(folder, "etcd"), Optional.of(own.tls()), Map.of());
@@ -40,12 +40,7 @@ final class ComparedClusters implements AutoCloseable {
         }
     }
 
-    /** Starts only the nodes of Coordinator. */
-    static NodeCluster startOwn(Path folder) throws IOException, InterruptedException {
-        return startOwn(ServerProcess.THIS_RELEASE, folder);
-    }
-
-    /** @param release a built checkout, or the root of an installed release */
+    /** Starts only the nodes of Coordinator, from a built checkout or the root of an installed release. */
     static NodeCluster startOwn(Path release, Path folder) throws IOException, InterruptedException {
         return ownNodes(release).start(Files.createTempDirectory(folder, "nodes"));
     }
