@@ -150,7 +150,7 @@
     <long.site>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</long.site>
     <long.site-layouts>${test.jit}</long.site-layouts>
     <long.soak>-XX:+UseParallelGC</long.soak>
-    <long.storm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms2g -Xmx2g</long.storm>
+    <long.storm>${test.jit} -Xms2g -Xmx2g -XX:+AlwaysPreTouch -Dio.netty.leakDetection.level=disabled</long.storm>
     <long.upgrade>${test.jit}</long.upgrade>
 
     <!-- The checks of -Pfull: format, duplicate classes, and the comparison of the public Java types with the releases. -->

@@ -11,6 +11,7 @@ import io.grpc.ChannelCredentials;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettySslContextChannelCredentials;
 import io.netty.handler.ssl.OpenSslContextOption;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
@@ -56,16 +57,19 @@ final class ComparedClusters implements AutoCloseable {
      * With BoringSSL, and without a check of the nodes' certificates. Otherwise this process would be the slowest part
      * of every measurement. The work of the nodes is the same.
      */
-    static ChannelCredentials credentials(ClientTls tls) throws SSLException {
+    static SslContext tlsContext(ClientTls tls) throws SSLException {
         ClientTls.Own files = tls.own().orElseThrow();
-        return NettySslContextChannelCredentials.create(
-                GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.OPENSSL)
+        return                 GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.OPENSSL)
                         .protocols("TLSv1.3")
                         // As Java's own TLS. A post-quantum key exchange would cost more.
                         .option(OpenSslContextOption.GROUPS, new String[] {"x25519"})
-                        .trustManager(InsecureTrustManagerFactory.INSTANCE)
+                        .endpointIdentificationAlgorithm(null).trustManager(InsecureTrustManagerFactory.INSTANCE)
                         .keyManager(files.certificate().toFile(), files.key().toFile())
-                        .build());
+                        .build();
+    }
+
+    static ChannelCredentials credentials(ClientTls tls) throws SSLException {
+        return NettySslContextChannelCredentials.create(tlsContext(tls));
     }
 
     static SiteConnections siteConnections(List<String> addresses, ChannelCredentials credentials) {

@@ -1,6 +1,5 @@
 package dev.coordinator.cli.bench;
 
-import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.system.harness.MeasuredRelease;
 import dev.coordinator.system.harness.ServerProcess;
 import java.io.IOException;
@@ -9,7 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLException;
 
 /** Product that a benchmark of a site measures, with the settings of its nodes and clients. */
 enum Contender {
@@ -51,13 +49,12 @@ enum Contender {
         return Files.exists(root) ? root : ComparedReleases.installEarlier(root).root();
     }
 
-    /** Returns the clients for one {@link Site}. They share no TLS session with those of another site. */
-    SiteInstance.Connector clients(List<String> addresses, ClientTls tls) throws SSLException {
-        SiteConnections connections = ComparedClusters.siteConnections(addresses, ComparedClusters.credentials(tls));
+    /** Returns the clients for one {@link Site}. */
+    SiteInstance.Connector clients(ChannelOpener channels) {
         return switch (this) {
-            case PRESENT, EARLIER -> connections::session;
-            case ETCD, ETCD_ONE_THREAD -> (instance, node, loop, listener) -> new EtcdSiteClient(connections.channel(instance, node, loop), loop, listener);
-            case ETCD_PATIENT, ETCD_ONE_THREAD_PATIENT -> new PatientEtcdClients(connections);
+            case PRESENT, EARLIER -> (instance, node, loop, listener) -> new CheckInClient.SessionCheckInClient(channels.open(instance, node, loop), loop, listener);
+            case ETCD, ETCD_ONE_THREAD -> (instance, node, loop, listener) -> new EtcdSiteClient(channels.open(instance, node, loop), loop, listener);
+            case ETCD_PATIENT, ETCD_ONE_THREAD_PATIENT -> new PatientEtcdClients(channels);
         };
     }
 }

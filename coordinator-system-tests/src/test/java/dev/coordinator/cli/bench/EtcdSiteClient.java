@@ -23,7 +23,7 @@ final class EtcdSiteClient implements CheckInClient {
     private final EventLoop loop;
     private final ResponseListener listener;
     private @Nullable ClientCall<byte[], byte[]> keepAlives;
-    private boolean isCampaigning;
+    private @Nullable ClientCall<byte[], byte[]> campaign;
 
     EtcdSiteClient(ManagedChannel channel, EventLoop loop, ResponseListener listener) {
         this.channel = channel;
@@ -55,9 +55,8 @@ final class EtcdSiteClient implements CheckInClient {
                 ComparisonProtocol.isKept(answer)
                         ? renewed
                         : renewed.toBuilder().setRole(Role.ROLE_SUPERSEDED).build());
-        if (!isCampaigning) {
-            isCampaigning = true;
-            callOnce(ComparisonProtocol.campaign(), ComparisonProtocol.campaign(instance.pool(), lease), elected -> {});
+        if (campaign == null) {
+            campaign =            callOnce(ComparisonProtocol.campaign(), ComparisonProtocol.campaign(instance.pool(), lease), elected -> {});
         }
         listener.onResponse(instance);
     }
@@ -70,10 +69,11 @@ final class EtcdSiteClient implements CheckInClient {
                 .build();
     }
 
-    private void callOnce(MethodDescriptor<byte[], byte[]> method, byte[] request, Consumer<byte[]> answers) {
+    private ClientCall<byte[], byte[]> callOnce(MethodDescriptor<byte[], byte[]> method, byte[] request, Consumer<byte[]> answers) {
         ClientCall<byte[], byte[]> call = call(method, answers);
         call.sendMessage(request);
         call.halfClose();
+        return call;
     }
 
     private ClientCall<byte[], byte[]> call(MethodDescriptor<byte[], byte[]> method, Consumer<byte[]> answers) {
@@ -88,13 +88,23 @@ final class EtcdSiteClient implements CheckInClient {
                     @Override
                     public void onClose(Status status, Metadata trailers) {
                         if (!status.isOk()) {
-                            loop.execute(() -> listener.onDisconnected(CheckInClient.label(status)));
+                            loop.execute(() -> failed(call, status));
                         }
                     }
                 },
                 new Metadata());
         call.request(Integer.MAX_VALUE);
         return call;
+    }
+
+    /** If this client is used again, it repeats the call. */
+    private void failed(ClientCall<byte[], byte[]> call, Status status) {
+        if (call == keepAlives) {
+            keepAlives = null;
+        } else if (call == campaign) {
+            campaign = null;
+        }
+        listener.onDisconnected(CheckInClient.label(status));
     }
 
     @Override

@@ -50,7 +50,8 @@ final class GrowingSite {
         System.setOut(System.err); // For the log.
         ClientTls tls = ClientTls.trusting(Path.of(arguments[1])).showing(Path.of(arguments[2]), Path.of(arguments[3]));
         List<String> nodes = List.of(arguments).subList(4, arguments.length);
-        GrowingSite site = new GrowingSite(Contender.valueOf(arguments[0]).clients(nodes, tls));
+        SiteConnections connections = ComparedClusters.siteConnections(nodes, ComparedClusters.credentials(tls));
+        GrowingSite site = new GrowingSite(Contender.valueOf(arguments[0]).clients(connections::channel));
         Gson gson = new Gson();
         try (BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             requests.lines().forEach(request -> responses.println(gson.toJson(site.respond(request))));

@@ -8,22 +8,22 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Clients of etcd that keep their connection after a timeout, with its streams and its pending request. A timeout then
- * costs the nodes nothing. Only an error makes such a client connect again.
+ * costs the nodes nothing. They connect again only if the node has closed the connection.
  */
 final class PatientEtcdClients implements SiteInstance.Connector {
 
-    private final SiteConnections connections;
+    private final ChannelOpener channels;
     private final Map<Integer, KeptConnection> byInstance = new ConcurrentHashMap<>();
 
-    PatientEtcdClients(SiteConnections connections) {
-        this.connections = connections;
+    PatientEtcdClients(ChannelOpener channels) {
+        this.channels = channels;
     }
 
     @Override
     public CheckInClient connect(int instance, int node, EventLoop loop, ResponseListener listener) {
         KeptConnection kept = byInstance.get(instance);
-        if (kept == null || kept.isBroken) {
-            kept = new KeptConnection(connections.channel(instance, node, loop), loop, listener);
+        if (kept == null || kept.channel.isShutdown()) {
+            kept = new KeptConnection(channels.open(instance, node, loop), loop, listener);
             byInstance.put(instance, kept);
         }
         kept.listener = listener;
@@ -33,12 +33,13 @@ final class PatientEtcdClients implements SiteInstance.Connector {
     /** Connection that serves one attempt of an instance after the other. Confined to its event loop. */
     private static final class KeptConnection implements CheckInClient, ResponseListener {
 
+        private final ManagedChannel channel;
         private final EtcdSiteClient client;
         private ResponseListener listener;
         private boolean isPending;
-        private boolean isBroken;
 
         KeptConnection(ManagedChannel channel, EventLoop loop, ResponseListener listener) {
+            this.channel = channel;
             this.listener = listener;
             this.client = new EtcdSiteClient(channel, loop, this);
         }
@@ -64,14 +65,13 @@ final class PatientEtcdClients implements SiteInstance.Connector {
 
         @Override
         public void onDisconnected(String why) {
-            isBroken = true;
-            client.close();
+            isPending = false;
             listener.onDisconnected(why);
         }
 
         @Override
         public void close() {
-            // The connection stays. When the site ends, its event loop closes the socket, and onDisconnected follows.
+            // The connection stays. When the site ends, its event loop closes the socket.
         }
     }
 }

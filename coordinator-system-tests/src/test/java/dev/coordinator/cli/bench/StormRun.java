@@ -23,7 +23,7 @@ final class StormRun {
     /** The storm then begins while the connected instances renew for the first time. */
     private static final Duration CALM = Duration.ofSeconds(20);
 
-    private static final int WARM_UP_INSTANCES = 1_000;
+    private static final int WARM_UP_INSTANCES = 900;
 
     private final StormCase storm;
     private final Contender contender;
@@ -95,7 +95,7 @@ final class StormRun {
      * @param attemptNanos receives the number of each instance that tries to connect, with the time of its first attempt
      */
     private Site startSite(String prefix, int count, Duration ramp, int maxConnecting, Map<Integer, Long> attemptNanos) throws SSLException {
-        SiteInstance.Connector clients = contender.clients(nodes.addresses(), nodes.tls());
+        SiteInstance.Connector clients = contender.clients(LeanChannel.opener(nodes.addresses(), ComparedClusters.tlsContext(nodes.tls())));
         SiteInstance.Connector recording = (instance, node, loop, listener) -> {
             attemptNanos.putIfAbsent(instance, System.nanoTime());
             return clients.connect(instance, node, loop, listener);
