@@ -59,13 +59,14 @@ final class ComparedClusters implements AutoCloseable {
      */
     static SslContext tlsContext(ClientTls tls) throws SSLException {
         ClientTls.Own files = tls.own().orElseThrow();
-        return                 GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.OPENSSL)
-                        .protocols("TLSv1.3")
-                        // As Java's own TLS. A post-quantum key exchange would cost more.
-                        .option(OpenSslContextOption.GROUPS, new String[] {"x25519"})
-                        .endpointIdentificationAlgorithm(null).trustManager(InsecureTrustManagerFactory.INSTANCE)
-                        .keyManager(files.certificate().toFile(), files.key().toFile())
-                        .build();
+        return GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.OPENSSL)
+                .protocols("TLSv1.3")
+                // As Java's own TLS. A post-quantum key exchange would cost more.
+                .option(OpenSslContextOption.GROUPS, new String[] {"x25519"})
+                .endpointIdentificationAlgorithm(null)
+                .trustManager(InsecureTrustManagerFactory.INSTANCE)
+                .keyManager(files.certificate().toFile(), files.key().toFile())
+                .build();
     }
 
     static ChannelCredentials credentials(ClientTls tls) throws SSLException {

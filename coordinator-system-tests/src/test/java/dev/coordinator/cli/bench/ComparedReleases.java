@@ -15,12 +15,14 @@ record ComparedReleases(InstalledRelease earlier, InstalledRelease present) {
     static ComparedReleases install(Path folder) throws IOException {
         return new ComparedReleases(
                 installEarlier(folder.resolve("earlier")),
-                InstalledRelease.unpack(ServerProcess.THIS_RELEASE, folder.resolve("present")).withClassArchives());
+                InstalledRelease.unpack(ServerProcess.THIS_RELEASE, folder.resolve("present"))
+                        .withClassArchives());
     }
 
     static InstalledRelease installEarlier(Path folder) throws IOException {
         InstalledRelease earlier = InstalledRelease.unpack(MeasuredRelease.EARLIER.checkout(), folder);
-        boolean createsArchives = !String.valueOf(earlier.archive().getFileName()).matches(WITHOUT_CLASS_ARCHIVES);
+        boolean createsArchives =
+                !String.valueOf(earlier.archive().getFileName()).matches(WITHOUT_CLASS_ARCHIVES);
         return createsArchives ? earlier.withClassArchives() : earlier;
     }
 }

@@ -25,10 +25,14 @@ enum Contender {
     static List<Contender> chosenBy(String property, Contender... etcdVariants) {
         String names = System.getProperty(property, "");
         if (!names.isEmpty()) {
-            return Stream.of(names.split(",")).map(Contender::valueOf).distinct().toList();
+            return Stream.of(names.split(","))
+                    .map(Contender::valueOf)
+                    .distinct()
+                    .toList();
         }
         boolean hasEarlier = MeasuredRelease.available().contains(MeasuredRelease.EARLIER);
-        return Stream.concat(hasEarlier ? Stream.of(PRESENT, EARLIER) : Stream.of(PRESENT), Stream.of(etcdVariants)).toList();
+        return Stream.concat(hasEarlier ? Stream.of(PRESENT, EARLIER) : Stream.of(PRESENT), Stream.of(etcdVariants))
+                .toList();
     }
 
     boolean isEtcd() {
@@ -52,8 +56,12 @@ enum Contender {
     /** Returns the clients for one {@link Site}. */
     SiteInstance.Connector clients(ChannelOpener channels) {
         return switch (this) {
-            case PRESENT, EARLIER -> (instance, node, loop, listener) -> new CheckInClient.SessionCheckInClient(channels.open(instance, node, loop), loop, listener);
-            case ETCD, ETCD_ONE_THREAD -> (instance, node, loop, listener) -> new EtcdSiteClient(channels.open(instance, node, loop), loop, listener);
+            case PRESENT, EARLIER ->
+                (instance, node, loop, listener) ->
+                        new CheckInClient.SessionCheckInClient(channels.open(instance, node, loop), loop, listener);
+            case ETCD, ETCD_ONE_THREAD ->
+                (instance, node, loop, listener) ->
+                        new EtcdSiteClient(channels.open(instance, node, loop), loop, listener);
             case ETCD_PATIENT, ETCD_ONE_THREAD_PATIENT -> new PatientEtcdClients(channels);
         };
     }

@@ -18,13 +18,16 @@ import java.util.function.IntSupplier;
  * @param tls files of their clients
  * @param leader finds the number of the node that leads
  */
-record ContenderNodes(List<ProcessHandle> processes, List<String> addresses, ClientTls tls, IntSupplier leader, Runnable stop) implements AutoCloseable {
+record ContenderNodes(
+        List<ProcessHandle> processes, List<String> addresses, ClientTls tls, IntSupplier leader, Runnable stop)
+        implements AutoCloseable {
 
     static final int COUNT = 3;
 
     static ContenderNodes ofCoordinator(Path release, Path folder) throws IOException, InterruptedException {
         NodeCluster nodes = ComparedClusters.startOwn(release, folder);
-        return new ContenderNodes(nodes.processes(), List.of(nodes.endpoints()), nodes.tls(), nodes::awaitLeader, nodes::stop);
+        return new ContenderNodes(
+                nodes.processes(), List.of(nodes.endpoints()), nodes.tls(), nodes::awaitLeader, nodes::stop);
     }
 
     static ContenderNodes ofEtcd(Map<String, String> environment, Path parent) throws IOException {
@@ -34,7 +37,12 @@ record ContenderNodes(List<ProcessHandle> processes, List<String> addresses, Cli
         ClientTls tls = ClientTls.trusting(authority.writeTo(folder, "ca.crt"))
                 .showing(folder.resolve("client.crt"), folder.resolve("client.key"));
         EtcdNodes nodes = new EtcdNodes(folder, Optional.of(tls), environment);
-        return new ContenderNodes(nodes.processes(), nodes.addresses(), tls, () -> nodes.addresses().indexOf(nodes.leader()), nodes::close);
+        return new ContenderNodes(
+                nodes.processes(),
+                nodes.addresses(),
+                tls,
+                () -> nodes.addresses().indexOf(nodes.leader()),
+                nodes::close);
     }
 
     ProcessHandle follower() {
@@ -44,7 +52,8 @@ record ContenderNodes(List<ProcessHandle> processes, List<String> addresses, Cli
     /** The CPU time of all nodes together, since their start. */
     Duration cpuTime() {
         return processes.stream()
-                .map(node -> node.info().totalCpuDuration().orElseThrow(() -> new IllegalStateException("a node has ended")))
+                .map(node ->
+                        node.info().totalCpuDuration().orElseThrow(() -> new IllegalStateException("a node has ended")))
                 .reduce(Duration.ZERO, Duration::plus);
     }
 

@@ -66,11 +66,14 @@ final class EtcdNodes implements AutoCloseable {
             processes.add(builder.start());
         }
         try {
-        await("a leader of etcd")
-                .atMost(PATIENCE)
-                .ignoreExceptions()
-                .until(() -> addresses().stream().anyMatch(this::leads));
-} catch (RuntimeException failed) { close(); throw failed; }
+            await("a leader of etcd")
+                    .atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> addresses().stream().anyMatch(this::leads));
+        } catch (RuntimeException failed) {
+            close();
+            throw failed;
+        }
     }
 
     private String url(int port) {

@@ -56,7 +56,8 @@ final class EtcdSiteClient implements CheckInClient {
                         ? renewed
                         : renewed.toBuilder().setRole(Role.ROLE_SUPERSEDED).build());
         if (campaign == null) {
-            campaign =            callOnce(ComparisonProtocol.campaign(), ComparisonProtocol.campaign(instance.pool(), lease), elected -> {});
+            campaign = callOnce(
+                    ComparisonProtocol.campaign(), ComparisonProtocol.campaign(instance.pool(), lease), elected -> {});
         }
         listener.onResponse(instance);
     }
@@ -69,7 +70,8 @@ final class EtcdSiteClient implements CheckInClient {
                 .build();
     }
 
-    private ClientCall<byte[], byte[]> callOnce(MethodDescriptor<byte[], byte[]> method, byte[] request, Consumer<byte[]> answers) {
+    private ClientCall<byte[], byte[]> callOnce(
+            MethodDescriptor<byte[], byte[]> method, byte[] request, Consumer<byte[]> answers) {
         ClientCall<byte[], byte[]> call = call(method, answers);
         call.sendMessage(request);
         call.halfClose();

@@ -103,7 +103,8 @@ final class GrantStepFigures {
                 .withJavaOptions(agent)
                 .start(folder);
         List<Grant> grants = new ArrayList<>();
-        try (AwaitedWrites writes = new AwaitedWrites(List.of(nodes.endpoints()), ComparedClusters.credentials(nodes.tls()))) {
+        try (AwaitedWrites writes =
+                new AwaitedWrites(List.of(nodes.endpoints()), ComparedClusters.credentials(nodes.tls()))) {
             for (int round = 0; round < WARM_UP_GRANTS + GRANTS; round++) {
                 long began = AwaitedWrites.afterPause();
                 writes.obtainGrant(round);

@@ -35,7 +35,14 @@ final class GrowingSite {
     private int instances;
 
     /** The {@link SiteTotals} of all steps together. */
-    record InstanceCounts(int started, int served, int primaries, int lostLeases, int interruptions, int waiting, List<String> unexpected) {}
+    record InstanceCounts(
+            int started,
+            int served,
+            int primaries,
+            int lostLeases,
+            int interruptions,
+            int waiting,
+            List<String> unexpected) {}
 
     /** The check-ins since the end of the previous phase. */
     record PhaseCheckIns(long responses, double p99Millis, Map<String, Long> failures) {}
@@ -93,7 +100,9 @@ final class GrowingSite {
                 sum(SiteTotals::lostLeases),
                 sum(SiteTotals::interruptions),
                 sum(SiteTotals::waiting),
-                steps.stream().flatMap(step -> step.totals().unexpected().stream()).toList());
+                steps.stream()
+                        .flatMap(step -> step.totals().unexpected().stream())
+                        .toList());
     }
 
     private int sum(ToIntFunction<SiteTotals> count) {

@@ -56,7 +56,9 @@ final class LeanCall<Q, A> extends ClientCall<Q, A> {
         });
         handshake.addListener(ended -> {
             if (ended.isSuccess()) {
-                var unused = new Http2StreamChannelBootstrap(socket).handler(new ResponseReader(listener)).open(stream);
+                var unused = new Http2StreamChannelBootstrap(socket)
+                        .handler(new ResponseReader(listener))
+                        .open(stream);
             } else {
                 stream.tryFailure(ended.cause());
             }
@@ -74,7 +76,8 @@ final class LeanCall<Q, A> extends ClientCall<Q, A> {
     public void sendMessage(Q message) {
         try (InputStream encoded = method.streamRequest(message)) {
             byte[] bytes = encoded.readAllBytes();
-            write(new DefaultHttp2DataFrame(Unpooled.buffer().writeByte(0).writeInt(bytes.length).writeBytes(bytes)));
+            write(new DefaultHttp2DataFrame(
+                    Unpooled.buffer().writeByte(0).writeInt(bytes.length).writeBytes(bytes)));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -123,7 +126,8 @@ final class LeanCall<Q, A> extends ClientCall<Q, A> {
                 deliverCompleteMessages();
             } else if (frame instanceof Http2HeadersFrame trailers && trailers.isEndStream()) {
                 status = Status.fromCodeValue(trailers.headers().getInt("grpc-status", Status.Code.UNKNOWN.value()))
-                        .withDescription(trailers.headers().get("grpc-message", "").toString());
+                        .withDescription(
+                                trailers.headers().get("grpc-message", "").toString());
                 // Later, because a stream that both sides have ended closes without a reset.
                 context.executor().execute(() -> {
                     var unused = context.close();

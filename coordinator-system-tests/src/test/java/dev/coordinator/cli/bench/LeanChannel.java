@@ -33,7 +33,12 @@ final class LeanChannel extends ManagedChannel {
     private LeanChannel(InetSocketAddress node, SslContext context, EventLoop loop) {
         tls = context.newHandler(ByteBufAllocator.DEFAULT); // Without a host name, it resumes no session.
         tls.setHandshakeTimeoutMillis(0); // The instance decides when to give up.
-        socket = new Bootstrap().group(loop).channel(NioSocketChannel.class).handler(tls).connect(node).channel();
+        socket = new Bootstrap()
+                .group(loop)
+                .channel(NioSocketChannel.class)
+                .handler(tls)
+                .connect(node)
+                .channel();
         socket.pipeline().addLast(new ClosingOnError());
         tls.handshakeFuture().addListener(handshake -> {
             if (handshake.isSuccess()) {
@@ -52,10 +57,13 @@ final class LeanChannel extends ManagedChannel {
     }
 
     private void startHttp2() {
-        socket.pipeline().addLast(
-                Http2FrameCodecBuilder.forClient().gracefulShutdownTimeoutMillis(0).build(),
-                new Http2MultiplexHandler(new ClosingOnError()),
-                new ClosingOnError());
+        socket.pipeline()
+                .addLast(
+                        Http2FrameCodecBuilder.forClient()
+                                .gracefulShutdownTimeoutMillis(0)
+                                .build(),
+                        new Http2MultiplexHandler(new ClosingOnError()),
+                        new ClosingOnError());
     }
 
     @Override

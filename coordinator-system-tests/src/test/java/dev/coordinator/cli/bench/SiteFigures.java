@@ -34,7 +34,8 @@ final class SiteFigures {
 
     private static final int RUNS = Integer.getInteger("site.runs", 3);
     private static final List<Contender> CONTENDERS = Contender.chosenBy("site.contenders", Contender.ETCD);
-    private static final List<Integer> SIZES = Stream.of(System.getProperty("site.instances", "0,150,3000,7500").split(","))
+    private static final List<Integer> SIZES = Stream.of(
+                    System.getProperty("site.instances", "0,150,3000,7500").split(","))
             .map(Integer::valueOf)
             .sorted()
             .toList();
@@ -67,7 +68,10 @@ final class SiteFigures {
 
     @Test
     void steadyLoadAndTheDeathOfAFollower() throws Exception {
-        assertThat(CONTENDERS).as("-Dsite.contenders").contains(Contender.PRESENT).hasSizeGreaterThan(1);
+        assertThat(CONTENDERS)
+                .as("-Dsite.contenders")
+                .contains(Contender.PRESENT)
+                .hasSizeGreaterThan(1);
         for (int run = 0; run < RUNS; run++) {
             try (CpuQuota quota = new CpuQuota(CpuQuota.HALF_A_CORE)) {
                 System.out.println("SITE " + quota);
@@ -132,15 +136,20 @@ final class SiteFigures {
 
     private void measureSteadyLoad(int instances) throws IOException, InterruptedException {
         Map<Contender, Duration> cpuBefore = new EnumMap<>(Contender.class);
-        clusters.forEach((contender, cluster) -> cpuBefore.put(contender, cluster.nodes().cpuTime()));
+        clusters.forEach(
+                (contender, cluster) -> cpuBefore.put(contender, cluster.nodes().cpuTime()));
         Time.system().sleep(MEASURED);
         compare(instances + " instances, CPU in % of a core", cluster -> {
             Duration before = Objects.requireNonNull(cpuBefore.get(cluster.contender()));
             return 100.0 * cluster.nodes().cpuTime().minus(before).toMillis() / MEASURED.toMillis();
         });
-        compare(instances + " instances, MiB per node", cluster -> cluster.nodes().residentMibPerNode());
+        compare(
+                instances + " instances, MiB per node",
+                cluster -> cluster.nodes().residentMibPerNode());
         if (instances > 0) {
-            compare(instances + " instances, p99 of a renewal on time in ms", cluster -> renewals(cluster, instances).p99Millis());
+            compare(
+                    instances + " instances, p99 of a renewal on time in ms",
+                    cluster -> renewals(cluster, instances).p99Millis());
         }
         checks.assertThat(clusterOf(Contender.PRESENT).load().count().primaries())
                 .as("primaries")
@@ -150,7 +159,9 @@ final class SiteFigures {
     private PhaseCheckIns renewals(LoadedCluster cluster, int instances) throws IOException {
         PhaseCheckIns steady = cluster.load().endPhase();
         checkServed(cluster);
-        checks.assertThat(steady.failures()).as("failures of %s", cluster.contender()).isEmpty();
+        checks.assertThat(steady.failures())
+                .as("failures of %s", cluster.contender())
+                .isEmpty();
         checks.assertThat(steady.responses() * 30.0 / MEASURED.toSeconds() / instances)
                 .as("renewals of %s per interval", cluster.contender())
                 .isBetween(0.8, 1.2);
@@ -158,7 +169,8 @@ final class SiteFigures {
     }
 
     private void measureAwaitedWrites() throws IOException, InterruptedException {
-        try (AwaitedWrites writes = new AwaitedWrites(clusterOf(Contender.PRESENT).nodes(), clusterOf(Contender.ETCD).nodes())) {
+        try (AwaitedWrites writes = new AwaitedWrites(
+                clusterOf(Contender.PRESENT).nodes(), clusterOf(Contender.ETCD).nodes())) {
             Latencies latencies = writes.measure();
             Map<String, LatencyRecorder> own = new TreeMap<>(Map.of(
                     "grant", latencies.grants(),
@@ -181,7 +193,9 @@ final class SiteFigures {
         long killed = System.nanoTime();
         await("the instances of the killed node of " + cluster.contender())
                 .atMost(GrowingSite.PATIENCE)
-                .until(cluster.load()::count, now -> now.interruptions() - earlier >= now.started() / 4 && now.waiting() == 0);
+                .until(
+                        cluster.load()::count,
+                        now -> now.interruptions() - earlier >= now.started() / 4 && now.waiting() == 0);
         double seconds = (System.nanoTime() - killed) / 1e9;
         checkServed(cluster);
         return seconds;

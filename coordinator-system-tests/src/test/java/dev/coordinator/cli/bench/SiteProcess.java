@@ -37,7 +37,9 @@ final class SiteProcess implements AutoCloseable {
                 own.certificate().toString(),
                 own.key().toString()));
         command.addAll(nodes.addresses());
-        process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        process = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
     }
 
     /** Starts further instances, in pools of their own, and doesn't wait for them. */

@@ -24,13 +24,20 @@ enum StormCase {
     }
 
     static Stream<StormCase> chosen() {
-        return Stream.of(System.getProperty("storm.cases", "FRESH,OVERLOAD").split(",")).map(StormCase::valueOf);
+        return Stream.of(System.getProperty("storm.cases", "FRESH,OVERLOAD").split(","))
+                .map(StormCase::valueOf);
     }
 
     List<Contender> contenders() {
         return switch (this) {
             case FRESH -> Contender.chosenBy("storm.contenders", Contender.ETCD);
-            case OVERLOAD -> Contender.chosenBy("storm.contenders", Contender.ETCD, Contender.ETCD_ONE_THREAD, Contender.ETCD_PATIENT, Contender.ETCD_ONE_THREAD_PATIENT);
+            case OVERLOAD ->
+                Contender.chosenBy(
+                        "storm.contenders",
+                        Contender.ETCD,
+                        Contender.ETCD_ONE_THREAD,
+                        Contender.ETCD_PATIENT,
+                        Contender.ETCD_ONE_THREAD_PATIENT);
         };
     }
 }

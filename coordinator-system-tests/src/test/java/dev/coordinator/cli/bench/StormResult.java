@@ -14,7 +14,8 @@ import java.util.function.ToDoubleFunction;
  * @param dropped connected instances that have lost their connection, or had no response within their timeout
  * @param unexpected responses that no instance of a healthy pool gets
  */
-record StormResult(int joined, double seconds, long failedAttempts, int dropped, int lostLeases, List<String> unexpected) {
+record StormResult(
+        int joined, double seconds, long failedAttempts, int dropped, int lostLeases, List<String> unexpected) {
 
     static final Comparator<StormResult> BEST_FIRST = Comparator.comparingInt(StormResult::joined)
             .reversed()

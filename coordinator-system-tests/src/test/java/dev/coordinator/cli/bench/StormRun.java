@@ -56,14 +56,16 @@ final class StormRun {
         }
     }
 
-    private StormResult measureArrivals(Site connected, Set<Integer> dropped) throws SSLException, InterruptedException {
+    private StormResult measureArrivals(Site connected, Set<Integer> dropped)
+            throws SSLException, InterruptedException {
         Map<Integer, Long> firstAttempts = new ConcurrentHashMap<>();
         Duration nodesBefore = nodes.cpuTime();
         Duration loadBefore = cpuTimeOfLoad();
         long began = System.nanoTime();
         // No instance waits for another one, so the nodes alone decide whether a check-in times out.
         try (Site arriving = startSite("storm-", storm.arriving, storm.ramp, storm.arriving, firstAttempts)) {
-            LatencyRecorder attempts = arriving.run(TIME_LIMIT, totals -> totals.served() == storm.arriving, part -> {});
+            LatencyRecorder attempts =
+                    arriving.run(TIME_LIMIT, totals -> totals.served() == storm.arriving, part -> {});
             int joined = arriving.totals().served();
             double seconds = (System.nanoTime() - began) / 1e9;
             System.out.printf(
@@ -71,7 +73,11 @@ final class StormRun {
                     "STORM %s %s: all instances had begun after %.1f s; CPU time: load %.1f s, nodes %.1f s; failures: %s%n",
                     storm,
                     contender,
-                    firstAttempts.values().stream().mapToLong(at -> at - began).max().orElse(0) / 1e9,
+                    firstAttempts.values().stream()
+                                    .mapToLong(at -> at - began)
+                                    .max()
+                                    .orElse(0)
+                            / 1e9,
                     cpuTimeOfLoad().minus(loadBefore).toMillis() / 1e3,
                     nodes.cpuTime().minus(nodesBefore).toMillis() / 1e3,
                     attempts.failures());
@@ -85,7 +91,9 @@ final class StormRun {
                     attempts.failed(),
                     dropped.size(),
                     both.stream().mapToInt(SiteTotals::lostLeases).sum(),
-                    both.stream().flatMap(totals -> totals.unexpected().stream()).toList());
+                    both.stream()
+                            .flatMap(totals -> totals.unexpected().stream())
+                            .toList());
         }
     }
 
@@ -94,8 +102,10 @@ final class StormRun {
      *
      * @param attemptNanos receives the number of each instance that tries to connect, with the time of its first attempt
      */
-    private Site startSite(String prefix, int count, Duration ramp, int maxConnecting, Map<Integer, Long> attemptNanos) throws SSLException {
-        SiteInstance.Connector clients = contender.clients(LeanChannel.opener(nodes.addresses(), ComparedClusters.tlsContext(nodes.tls())));
+    private Site startSite(String prefix, int count, Duration ramp, int maxConnecting, Map<Integer, Long> attemptNanos)
+            throws SSLException {
+        SiteInstance.Connector clients =
+                contender.clients(LeanChannel.opener(nodes.addresses(), ComparedClusters.tlsContext(nodes.tls())));
         SiteInstance.Connector recording = (instance, node, loop, listener) -> {
             attemptNanos.putIfAbsent(instance, System.nanoTime());
             return clients.connect(instance, node, loop, listener);
@@ -104,7 +114,9 @@ final class StormRun {
     }
 
     private static void awaitServed(Site site, int count) {
-        await(count + " instances before the storm").atMost(PATIENCE).until(() -> site.totals().served() == count);
+        await(count + " instances before the storm")
+                .atMost(PATIENCE)
+                .until(() -> site.totals().served() == count);
     }
 
     private static Duration cpuTimeOfLoad() {

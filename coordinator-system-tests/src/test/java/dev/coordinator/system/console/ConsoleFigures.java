@@ -54,7 +54,10 @@ final class ConsoleFigures {
     void firstPaintTakesLessThanASecond(MeasuredRelease release, @TempDir Path folder) throws Exception {
         try (CpuQuota quota = new CpuQuota(ONE_CORE);
                 Browser browser = Browser.open(folder);
-                TestNode node = ClusterSpec.nodes(1).ofRelease(release.checkout()).withJavaOptions("-Xmx1g").startOne(folder)) {
+                TestNode node = ClusterSpec.nodes(1)
+                        .ofRelease(release.checkout())
+                        .withJavaOptions("-Xmx1g")
+                        .startOne(folder)) {
             quota.limit(List.of(node.process().handle()));
             System.out.println("FIGURE console: " + release + " release, " + POOLS + " pools, " + quota);
             register(node);

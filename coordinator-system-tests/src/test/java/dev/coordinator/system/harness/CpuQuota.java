@@ -43,7 +43,8 @@ public final class CpuQuota implements AutoCloseable {
     private static boolean hasCpuController() throws IOException {
         Path enabled = VERSION_2.resolve("cgroup.subtree_control");
         return IS_VERSION_1
-                || (Files.exists(enabled) && List.of(Files.readString(enabled).split("\\s", -1)).contains("cpu"));
+                || (Files.exists(enabled)
+                        && List.of(Files.readString(enabled).split("\\s", -1)).contains("cpu"));
     }
 
     /** Gives each of these running processes the quota. */

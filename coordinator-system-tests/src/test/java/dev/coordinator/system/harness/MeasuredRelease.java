@@ -19,7 +19,9 @@ public enum MeasuredRelease {
     }
 
     public Path checkout() {
-        assertThat(available()).as("-Dupgrade.from, a built checkout of an earlier release").contains(this);
+        assertThat(available())
+                .as("-Dupgrade.from, a built checkout of an earlier release")
+                .contains(this);
         return this == EARLIER ? Path.of(EARLIER_CHECKOUT) : ServerProcess.THIS_RELEASE;
     }
 }
