@@ -67,7 +67,7 @@ final class ScaleFigures {
     Path folder;
 
     static Stream<Arguments> sizesAndReleases() {
-        return Stream.of(System.getProperty("scale.pools", "334,3334,33334").split(","))
+        return Stream.of(System.getProperty("scale.pools", "334,3334,10000").split(","))
                 .map(Integer::valueOf)
                 .flatMap(pools -> MeasuredRelease.available().stream().map(release -> Arguments.of(pools, release)));
     }
@@ -89,8 +89,8 @@ final class ScaleFigures {
                         "30s"));
         try (CpuQuota quota = new CpuQuota(CpuQuota.HALF_A_CORE)) {
             quota.limit(nodes.stage().processes());
-            System.out.println("SCALE " + release + " release, " + quota);
-            new Site(nodes, simulatedInstances.size(), INTERVAL.dividedBy(simulatedInstances.size()))
+            System.out.println("SCALE " + quota);
+            new Site(release, nodes, simulatedInstances.size(), INTERVAL.dividedBy(simulatedInstances.size()))
                     .measure(simulatedInstances);
         } finally {
             nodes.stage().stop();
@@ -102,7 +102,7 @@ final class ScaleFigures {
      *
      * @param period between two check-ins
      */
-    private record Site(BenchNodes nodes, int instances, Duration period) {
+    private record Site(MeasuredRelease release, BenchNodes nodes, int instances, Duration period) {
 
         void measure(List<SimulatedInstance> simulatedInstances) throws Exception {
             List<String> leader = nodes.addresses(NodeSelection.leader);
@@ -285,7 +285,11 @@ final class ScaleFigures {
 
         private void print(String format, Object... values) {
             System.out.printf(
-                    Locale.ROOT, "SCALE %,9d instances: %s%n", instances, String.format(Locale.ROOT, format, values));
+                    Locale.ROOT,
+                    "SCALE %s %,9d instances: %s%n",
+                    release,
+                    instances,
+                    String.format(Locale.ROOT, format, values));
         }
     }
 }

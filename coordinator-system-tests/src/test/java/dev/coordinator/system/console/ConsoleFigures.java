@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("console")
 final class ConsoleFigures {
 
-    private static final int POOLS = Integer.getInteger("console.pools", 50_000);
+    private static final int POOLS = Integer.getInteger("console.pools", 20_000);
     private static final int LOADS = 5;
     private static final int ONE_CORE = 100;
 
