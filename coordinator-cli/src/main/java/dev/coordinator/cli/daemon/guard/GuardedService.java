@@ -176,9 +176,10 @@ public final class GuardedService {
     }
 
     private GuardRequest request(List<String> variables, Duration stopTime) {
+        List<String> sockets = guarded.sockets();
         List<String> unitStop = commandFor(
                 guarded.unitsToStop().stream()
-                        .filter(unit -> !guarded.sockets().contains(unit))
+                        .filter(unit -> !sockets.contains(unit))
                         .toList(),
                 systemctl,
                 "stop",

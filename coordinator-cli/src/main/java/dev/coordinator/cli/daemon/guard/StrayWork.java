@@ -33,7 +33,7 @@ public final class StrayWork {
     private final Consumer<String> alerts;
     private final Time time;
     private OptionalLong populatedSince = OptionalLong.empty();
-    private volatile OptionalLong reportedAt = OptionalLong.empty();
+    private OptionalLong reportedAt = OptionalLong.empty();
 
     public StrayWork(GuardedService guarded, Membership membership, Consumer<String> alerts, Time time) {
         this.guarded = guarded;
@@ -57,15 +57,17 @@ public final class StrayWork {
             return;
         }
         alerts.accept("Stopping " + guarded.subject() + ", which was started without a lease.");
-        other.ifPresent(primary -> {
-            reportedAt = OptionalLong.of(time.nanoTime());
-            publish(List.of(guarded.subject() + " had to be stopped at "
-                    + time.instant().truncatedTo(ChronoUnit.SECONDS) + ", while " + primary + " was primary"));
-        });
+        other.ifPresent(this::report);
         if (!guarded.stopWithoutGuard(delay -> true)) {
             alerts.accept("Warning: " + guarded.whyNotEnded() + ".");
         }
         populatedSince = OptionalLong.empty();
+    }
+
+    private synchronized void report(String primary) {
+        reportedAt = OptionalLong.of(time.nanoTime());
+        publish(List.of(guarded.subject() + " had to be stopped at "
+                + time.instant().truncatedTo(ChronoUnit.SECONDS) + ", while " + primary + " was primary"));
     }
 
     private boolean runs() {
@@ -76,8 +78,9 @@ public final class StrayWork {
     }
 
     /** To be called periodically, by any thread. */
-    public void withdrawOldReport() {
+    public synchronized void withdrawOldReport() {
         if (hasPassed(reportedAt, REPORT_DURATION)) {
+            reportedAt = OptionalLong.empty();
             publish(List.of());
         }
     }

@@ -7,6 +7,7 @@ import dev.coordinator.cli.daemon.guard.StrayWork;
 import dev.coordinator.cli.daemon.notify.UnitStatusText;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
+import dev.coordinator.cli.daemon.service.ServiceGate;
 import dev.coordinator.cli.daemon.service.ServicePlan;
 import dev.coordinator.cli.daemon.service.SystemCommands;
 import dev.coordinator.cli.daemon.service.UnitProperties;
@@ -136,10 +137,14 @@ public final class ForceStartCommand extends CliCommand {
         String id = UnitSettings.valueOf(settings, "COORDINATOR_INSTANCE");
         return """
                 COORDINATOR_EPOCH=%d
-                COORDINATOR_FORCED=1
+                %s
                 COORDINATOR_INSTANCE=%s
                 COORDINATOR_POOL=%s
-                """.formatted(epoch, id.isEmpty() ? commands.run("uname", "-n").strip() : id, pool);
+                """.formatted(
+                        epoch,
+                        ServiceGate.FORCED,
+                        id.isEmpty() ? commands.run("uname", "-n").strip() : id,
+                        pool);
     }
 
     /** It fails if a guard has just opened the gate. */

@@ -12,6 +12,9 @@ import java.nio.file.Path;
  */
 public record ServiceGate(String name) {
 
+    /** Line that {@code force-start} adds to the file. */
+    public static final String FORCED = "COORDINATOR_FORCED=1";
+
     /** The folder of the file. It also exists on a standby, so that a container can mount it. */
     public String folder() {
         return "/run/coordctl/" + name.replace("\\", "_");
@@ -25,7 +28,7 @@ public record ServiceGate(String name) {
     /** Whether {@code force-start} has opened it. */
     public boolean isForced() {
         try {
-            return Files.readAllLines(Path.of(lease())).contains("COORDINATOR_FORCED=1");
+            return Files.readAllLines(Path.of(lease())).contains(FORCED);
         } catch (IOException shut) {
             return false;
         }
