@@ -7,8 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -23,6 +26,9 @@ final class CommandReferenceTest {
     private static final Path PAGE = Path.of("..", "docs", "reference", "coordctl.md");
     private static final String BEGIN = "<!-- generated from the commands by CommandReferenceTest -->\n";
     private static final int UNBROKEN = 10_000;
+
+    /** A row up to this length is quicker to read again than to look up. */
+    private static final int LONGEST_REPEATED_ROW = 70;
 
     @Test
     void pageHasEveryCommandAndOption() throws IOException {
@@ -44,11 +50,12 @@ final class CommandReferenceTest {
         all(root)
                 .skip(1)
                 .map(CommandLine::getCommandSpec)
-                .forEach(spec -> lines.add("| [" + shortName(spec) + "](#" + spec.qualifiedName("-") + ") | "
+                .forEach(spec -> lines.add("| " + link(spec) + " | "
                         + cell(List.of(spec.usageMessage().description()[0])) + " |"));
         lines.addAll(List.of("", "## Common options", ""));
         lines.addAll(options(root.getCommandSpec().options()));
-        all(root).skip(1).forEach(command -> lines.addAll(section(command)));
+        Map<String, String> firstCommands = new HashMap<>();
+        all(root).skip(1).forEach(command -> lines.addAll(section(command, firstCommands)));
         return String.join("\n", lines) + "\n";
     }
 
@@ -61,11 +68,12 @@ final class CommandReferenceTest {
                         .flatMap(CommandReferenceTest::all));
     }
 
-    private static String shortName(CommandSpec spec) {
-        return spec.qualifiedName().substring("coordctl ".length());
+    private static String link(CommandSpec spec) {
+        return "[" + spec.qualifiedName().substring("coordctl ".length()) + "](#" + spec.qualifiedName("-") + ")";
     }
 
-    private static List<String> section(CommandLine command) {
+    /** @param firstCommands for each row of an option, the link to the command that has printed it */
+    private static List<String> section(CommandLine command, Map<String, String> firstCommands) {
         CommandSpec spec = command.getCommandSpec();
         List<String> lines = new ArrayList<>(List.of("", "## " + spec.qualifiedName(), ""));
         Stream.of(spec.usageMessage().description())
@@ -76,11 +84,25 @@ final class CommandReferenceTest {
                 .filter(option -> !option.hidden() && !option.inherited())
                 .sorted(Comparator.comparingInt(OptionSpec::order))
                 .toList();
-        if (!spec.positionalParameters().isEmpty() || !own.isEmpty()) {
-            lines.addAll(List.of("", "| argument or option | |", "|---|---|"));
-            spec.positionalParameters()
-                    .forEach(parameter -> lines.add(row("`" + parameter.paramLabel() + "`", parameter)));
-            own.forEach(option -> lines.add(row(names(option), option)));
+        List<String> rows = new ArrayList<>();
+        spec.positionalParameters().forEach(parameter -> rows.add(row("`" + parameter.paramLabel() + "`", parameter)));
+        Map<String, List<String>> describedEarlier = new LinkedHashMap<>();
+        for (OptionSpec option : own) {
+            String row = row(names(option), option);
+            String earlier = row.length() > LONGEST_REPEATED_ROW ? firstCommands.putIfAbsent(row, link(spec)) : null;
+            if (earlier == null) {
+                rows.add(row);
+            } else {
+                describedEarlier
+                        .computeIfAbsent(earlier, link -> new ArrayList<>())
+                        .add(option.longestName());
+            }
+        }
+        describedEarlier.forEach(
+                (link, names) -> rows.add("| `" + String.join("`, `", names) + "` | See " + link + ". |"));
+        if (!rows.isEmpty()) {
+            lines.addAll(List.of("", "| argument | |", "|---|---|"));
+            lines.addAll(rows);
         }
         footer(spec, lines);
         return lines;
