@@ -1,11 +1,15 @@
 package dev.coordinator.server.raft;
 
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
+import com.alipay.sofa.jraft.util.ThreadPoolMetricRegistry;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
+import com.codahale.metrics.NoopMetricRegistry;
+import com.codahale.metrics.Timer;
 import dev.coordinator.server.raft.RaftNode.RaftStartException;
 import java.nio.file.Path;
 import java.security.Security;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadPoolExecutor;
 
@@ -19,6 +23,11 @@ public final class JRaftProcessSetup {
 
     private static final String LARGE_POOL = "1000";
     private static final int GROUP_THREADS = 8;
+    private static final List<String> TIMED_POOLS = List.of(
+            "threadPool.JRAFT_RPC_CLOSURE_EXECUTOR",
+            "scheduledThreadPool.JRaft-Node-ScheduleThreadPool",
+            "scheduledThreadPool.JRaft-Global-ElectionTimer",
+            "scheduledThreadPool.JRaft-Global-StepDownTimer");
 
     private static final Set<String> GROUPS = new HashSet<>();
     private static boolean prepared;
@@ -30,6 +39,7 @@ public final class JRaftProcessSetup {
         if (!prepared) {
             setSystemProperties();
             requireOwnRpcFactory();
+            stopTimingTasks();
             prepared = true;
         }
         if (GROUPS.add(group)) {
@@ -68,6 +78,14 @@ public final class JRaftProcessSetup {
             throw new IllegalStateException(
                     "the RPC factory of JRaft is " + transport.getClass().getName() + ", not "
                             + PeerRpcFactory.class.getName() + ": META-INF/services is incomplete");
+        }
+    }
+
+    /** JRaft records the duration of each heartbeat and timer in a histogram, which nothing here reads. */
+    private static void stopTimingTasks() {
+        Timer none = new NoopMetricRegistry().timer("none");
+        for (String name : TIMED_POOLS) {
+            ThreadPoolMetricRegistry.metricRegistry().timer(name, () -> none);
         }
     }
 
