@@ -8,6 +8,10 @@ import dev.coordinator.cli.command.Environment;
 import dev.coordinator.cli.command.ErrorReporter;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.GlobalOptions;
+import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.daemon.linux.RunRejectedException;
+import dev.coordinator.cli.daemon.run.FailedUnit;
+import dev.coordinator.cli.daemon.run.UnitCommand;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.common.io.OperatingSystem;
 import dev.coordinator.common.launch.MissingClassArchive;
@@ -34,6 +38,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Entry point of the command line tool {@code coordctl}. */
@@ -64,17 +69,22 @@ public final class Coordctl {
     }
 
     private CommandLineSetup withAllCommands() {
-        CommandLineSetup all = new CommandLineSetup((failure, words) -> reportUsageError(failure));
+        CommandLineSetup all = new CommandLineSetup(this::reportUsageError);
         all.commands.addAll(all.root);
         return all;
     }
 
-    private int reportUsageError(ParameterException failure) {
+    private int reportUsageError(ParameterException failure, String[] arguments) {
         CommandContext context = new CommandContext(environment, new GlobalOptions());
-        context.printError(ParseErrorMessages.explain(failure));
+        String reason = ParseErrorMessages.explain(failure);
+        context.printError(reason);
         context.printNotice(
                 "Run '" + failure.getCommandLine().getCommandSpec().qualifiedName() + " --help' for the usage.");
-        return ExitStatus.USAGE.code();
+        if (!FailedUnit.isShippedUnit(context)) {
+            return ExitStatus.USAGE.code();
+        }
+        CommandLineSetup lenient = withAllCommands();
+        return lenient.failUnit(lenient.parseValidOptions(arguments), reason, ExitStatus.USAGE.code());
     }
 
     /** A picocli command line, its options and its context. */
@@ -103,8 +113,38 @@ public final class Coordctl {
             }
         }
 
+        /** Continues after an error, because a later option may name the pool or the cluster. */
+        ParseResult parseValidOptions(String... arguments) {
+            root.getSubcommands()
+                    .values()
+                    .forEach(command -> command.getCommandSpec()
+                            .parser()
+                            .collectErrors(true)
+                            .stopAtPositional(false));
+            root.getCommandSpec().parser().collectErrors(true);
+            return configured().parseArgs(arguments);
+        }
+
+        private int reportFailure(Exception failure, ParseResult parsed) {
+            String reason = String.valueOf(failure.getMessage());
+            if (failure instanceof RunRejectedException rejected) {
+                commandContext.printError(reason);
+                return failUnit(parsed, reason, rejected.status());
+            }
+            int status = new ErrorReporter(commandContext).report(failure).code();
+            return failure instanceof UsageException ? failUnit(parsed, reason, status) : status;
+        }
+
+        /** Returns the exit status. In a unit, it first reports the reason to the cluster. */
+        int failUnit(ParseResult parsed, String reason, int status) {
+            return FailedUnit.isShippedUnit(commandContext)
+                            && parsed.hasSubcommand()
+                            && parsed.subcommand().commandSpec().userObject() instanceof UnitCommand command
+                    ? new FailedUnit(commandContext, command).stay(parsed.originalArgs(), reason, status)
+                    : status;
+        }
+
         CommandLine configured() {
-            ErrorReporter errorReporter = new ErrorReporter(commandContext);
             root.getCommandSpec()
                     .version(VersionCommand.line(environment.version()))
                     .addOption(OptionSpec.builder("--version")
@@ -120,8 +160,7 @@ public final class Coordctl {
                     .setColorScheme(CommandLine.Help.defaultColorScheme(
                             environment.layout().colours() ? Ansi.ON : Ansi.OFF))
                     .setExecutionStrategy(new SystemRequirements(OperatingSystem.current()))
-                    .setExecutionExceptionHandler((failure, command, parsed) ->
-                            errorReporter.report(failure).code())
+                    .setExecutionExceptionHandler((failure, command, parsed) -> reportFailure(failure, parsed))
                     .setParameterExceptionHandler(onParameterError);
         }
     }

@@ -67,6 +67,15 @@ public final class MemberOptions {
         }
     }
 
+    /** Like {@link #member}, but leaves all options out if one of them is wrong. */
+    public Member memberIgnoringErrors(String pool, String instance) {
+        try {
+            return member(pool, instance);
+        } catch (UsageException wrongOption) {
+            return new MemberOptions().member(pool, instance);
+        }
+    }
+
     /** Returns the error for an instance with a value that a node has found invalid. */
     public static UsageException rejection(String message) {
         return new UsageException("The cluster can never accept this instance: " + SanitizedText.of(message) + ".");

@@ -146,10 +146,20 @@ public final class ClusterFixture implements AutoCloseable {
         return coordctl(log, List.of(arguments));
     }
 
+    /** Starts a command with the variable that the units of {@code deploy/systemd} set. */
+    public Process startAsUnit(String log, List<String> arguments) throws IOException {
+        return coordctl(
+                log, Map.of("COORDCTL_ENDPOINTS", nodes.endpointList(), "COORDCTL_SHIPPED_UNIT", "1"), arguments);
+    }
+
     private Process coordctl(String log, List<String> arguments) throws IOException {
+        return coordctl(log, Map.of("COORDCTL_ENDPOINTS", nodes.endpointList()), arguments);
+    }
+
+    private Process coordctl(String log, Map<String, String> environment, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(BIN.resolve("coordctl").toString()));
         command.addAll(arguments);
-        return launch(log, Map.of("COORDCTL_ENDPOINTS", nodes.endpointList()), command.toArray(String[]::new));
+        return launch(log, environment, command.toArray(String[]::new));
     }
 
     private Process launch(String log, Map<String, String> environment, String... command) throws IOException {

@@ -1,16 +1,17 @@
 package dev.coordinator.cli.daemon.cron;
 
 import com.google.common.base.Preconditions;
+import com.google.common.collect.Iterables;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.TzVariable;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
 import dev.coordinator.cli.daemon.guard.DaemonsOption;
-import dev.coordinator.cli.daemon.linux.RunRejectedException;
 import dev.coordinator.cli.daemon.run.JobHost;
 import dev.coordinator.cli.daemon.run.RunLog;
 import dev.coordinator.cli.daemon.run.RunSettings;
+import dev.coordinator.cli.daemon.run.UnitCommand;
 import dev.coordinator.cli.daemon.state.StateOptions;
 import dev.coordinator.cli.join.MemberOptions;
 import dev.coordinator.cli.text.SanitizedText;
@@ -58,7 +59,7 @@ import picocli.CommandLine.Parameters;
             "  coordctl cron --user-column --pool-prefix cron/web /etc/web/cron.d",
             "  coordctl cron --wait-for-jobs 10m --error-lines 5 /etc/billing.cron",
         })
-public final class CronCommand extends CliCommand {
+public final class CronCommand extends CliCommand implements UnitCommand {
 
     /** The name of a pool has at most 253 characters, of which a slash and the job's name need 65. */
     private static final int MAX_PREFIX_LENGTH = 188;
@@ -184,8 +185,12 @@ public final class CronCommand extends CliCommand {
     @Mixin
     private final StateOptions stateOptions = new StateOptions();
 
+    /** The host's name and the time of the crontab, as the start has found them. Both may appear late in a boot. */
+    private Optional<String> hostAtStart = Optional.empty();
+
     @Override
     public Integer call() throws InterruptedException {
+        hostAtStart = Optional.of(describeHost());
         requireRanges();
         Dialect dialect =
                 new Dialect(hasSeconds, hasUserColumn, zone(), Objects.requireNonNullElse(usesToolNames, true));
@@ -200,10 +205,27 @@ public final class CronCommand extends CliCommand {
                             Optional.ofNullable(timeLimit), daemons.declaration(), errorLines, showsCommands),
                     context.time());
             return check ? check(dialect, specs) : runJobs(dialect, specs, log);
-        } catch (RunRejectedException rejected) {
-            context.printError(String.valueOf(rejected.getMessage()));
-            return rejected.status();
         }
+    }
+
+    /** The unit names the crontab last. The parser may have taken the value of a mistyped option for it. */
+    @Override
+    public Member failedMember(List<String> commandLine) {
+        return memberOptions.memberIgnoringErrors(hostPool(Path.of(Iterables.getLast(commandLine))), instanceId());
+    }
+
+    @Override
+    public Path stateRoot() {
+        return stateOptions.root(context);
+    }
+
+    @Override
+    public boolean mayBeRepaired() {
+        return hostAtStart.isPresent() && !hostAtStart.get().equals(describeHost());
+    }
+
+    private String describeHost() {
+        return context.userAtHost() + " " + path.toFile().lastModified();
     }
 
     /** Checks the crontab, and prints its jobs. It needs the option {@code --check}. */
@@ -233,7 +255,7 @@ public final class CronCommand extends CliCommand {
     }
 
     private int runJobs(Dialect dialect, JobSpecs specs, RunLog log) throws InterruptedException {
-        Path stateRoot = stateOptions.root(context);
+        Path stateRoot = stateRoot();
         List<String> earlierPools = JobHost.earlierPools(stateRoot, specs.host());
         boolean hasRunBefore = earlierPools.contains(specs.host().pool());
         boolean wasDirectory = hasRunBefore
@@ -344,20 +366,27 @@ public final class CronCommand extends CliCommand {
         }
     }
 
+    private String hostPool(Path crontab) {
+        if (prefix != null) {
+            return prefix;
+        }
+        Path named = crontab.endsWith(".") || crontab.endsWith("..")
+                ? crontab.toAbsolutePath().normalize()
+                : crontab;
+        return "cron/" + String.valueOf(named.getFileName()).replaceAll("[^A-Za-z0-9._:-]", "_");
+    }
+
+    private String instanceId() {
+        return instance != null ? instance : hostName();
+    }
+
     private Member member() {
-        String pool = prefix != null
-                ? prefix
-                : "cron/"
-                        + String.valueOf((path.endsWith(".") || path.endsWith("..")
-                                                ? path.toAbsolutePath().normalize()
-                                                : path)
-                                        .getFileName())
-                                .replaceAll("[^A-Za-z0-9._:-]", "_");
+        String pool = hostPool(path);
         if (pool.length() > MAX_PREFIX_LENGTH) {
             throw new UsageException(
                     "--pool-prefix must have at most " + MAX_PREFIX_LENGTH + " characters, had " + pool.length() + ".");
         }
-        Member member = memberOptions.member(pool, instance != null ? instance : hostName());
+        Member member = memberOptions.member(pool, instanceId());
         if (member.labels().size() > MAX_LABELS) {
             throw new UsageException("--label may be given at most " + MAX_LABELS + " times.");
         }

@@ -6,6 +6,7 @@ import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.daemon.install.HostUnit.UnitKind;
 import dev.coordinator.cli.daemon.install.Installation.PoolMember;
+import dev.coordinator.cli.daemon.run.FailedUnit;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.UnitProperties;
 import dev.coordinator.time.Time;
@@ -95,7 +96,8 @@ final class JoinWait {
         if (instance.isEmpty()) {
             return pending("has not joined the pool " + member.pool());
         }
-        if (installed.unit().kind() == UnitKind.CRONTAB) {
+        if (installed.unit().kind() == UnitKind.CRONTAB
+                && !instance.get().getUnelectableReason().startsWith(FailedUnit.REASON_PREFIX)) {
             return new JoinOutcome(
                     "", true, "This host has joined the jobs of " + member.pool() + ". See: coordctl jobs");
         }

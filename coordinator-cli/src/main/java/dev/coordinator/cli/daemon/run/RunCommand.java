@@ -2,7 +2,6 @@ package dev.coordinator.cli.daemon.run;
 
 import com.google.common.base.Suppliers;
 import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.TzVariable;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.guard.DelegatedWork;
@@ -12,7 +11,6 @@ import dev.coordinator.cli.daemon.guard.ProgramGuard;
 import dev.coordinator.cli.daemon.guard.ServiceStopTime;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget;
 import dev.coordinator.cli.daemon.linux.HostInfo;
-import dev.coordinator.cli.daemon.linux.InheritedProcessState;
 import dev.coordinator.cli.daemon.linux.RunRejectedException;
 import dev.coordinator.cli.daemon.liveness.HangDetector;
 import dev.coordinator.cli.daemon.liveness.HealthChecker;
@@ -96,7 +94,7 @@ import picocli.CommandLine.Parameters;
             "  coordctl run --pool web --id web-1 --liveness-http http://127.0.0.1/ -- ./web",
             "  coordctl run --pool backup --id $(hostname) --schedule '0 3 * * *' -- ./backup",
         })
-public final class RunCommand extends CliCommand {
+public final class RunCommand extends CliCommand implements UnitCommand {
 
     @Option(names = "--pool", order = 1, required = true, paramLabel = "POOL", description = "The pool.")
     private String pool = "";
@@ -164,30 +162,24 @@ public final class RunCommand extends CliCommand {
         try (opened;
                 checker) {
             return run();
-        } catch (RunRejectedException rejected) {
-            return fail(rejected, rejected.status());
-        } catch (UsageException wrong) {
-            if (!isShippedUnit()) {
-                throw wrong;
-            }
-            return fail(wrong, ExitStatus.USAGE.code());
         } finally {
             unit.ifPresent(UnitNotifier::close);
         }
     }
 
-    private int fail(RuntimeException failure, int status) throws InterruptedException {
-        String reason = String.valueOf(failure.getMessage());
-        context.printError(reason);
-        if (!isShippedUnit()) {
-            return status;
-        }
-        return new FailedUnit(context, () -> lacksWork && isWorkAvailable())
-                .stay(() -> memberOptions.member(pool, instance), () -> stateOptions.root(context), reason, status);
+    @Override
+    public Member failedMember(List<String> commandLine) {
+        return memberOptions.memberIgnoringErrors(pool, instance);
     }
 
-    private boolean isShippedUnit() {
-        return !context.environmentVariable(InheritedProcessState.UNIT_VARIABLE).isEmpty();
+    @Override
+    public Path stateRoot() {
+        return stateOptions.root(context);
+    }
+
+    @Override
+    public boolean mayBeRepaired() {
+        return lacksWork && isWorkAvailable();
     }
 
     private boolean isWorkAvailable() {
@@ -250,8 +242,8 @@ public final class RunCommand extends CliCommand {
         Member announced = job.map(definition -> JobAnnouncement.addTo(member, List.of(definition)))
                 .orElse(member);
         Supplier<StopTimeBudget> budget = Suppliers.memoize(this::budget);
-        Path wanted = stateOptions.root(context);
-        restarts = isShippedUnit() ? Optional.of(UnitRestarts.begin(wanted)) : Optional.empty();
+        Path wanted = stateRoot();
+        restarts = FailedUnit.isShippedUnit(context) ? Optional.of(UnitRestarts.begin(wanted)) : Optional.empty();
         if (!SurroundingUnit.ofThisProcess(context::environmentVariable, commands)
                 .isNotifiedByAnotherProcess()) {
             unit = UnitNotifier.open(context::environmentVariable, wanted, log.get()::alert, context.time());
