@@ -199,6 +199,18 @@ final class LaunchScriptsTest {
         }
     }
 
+    /** Java warns if the kernel has no huge pages. */
+    @Test
+    void hugePagesAreRequestedOnlyIfTheKernelWaitsForThat() throws Exception {
+        String option = "-XX:+UseTransparentHugePages";
+        Path mode = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
+        boolean isOnRequest = Files.exists(mode) && Files.readString(mode).contains("[madvise]");
+
+        assertThat(arguments("").contains(option)).isEqualTo(isOnRequest);
+        assertThat(arguments("", "JAVA_TOOL_OPTIONS", "-XX:-UseTransparentHugePages"))
+                .doesNotContain(option);
+    }
+
     @Test
     void serialCollectorIsOnlyForTheDefaultHeap() throws Exception {
         assertThat(arguments("")).contains("-XX:+UseSerialGC -Xmn10m");
