@@ -44,7 +44,7 @@ final class FailedUnitIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            run --restrat always --pool=typo -- true           | typo       | --restrat
+            run --pool=typo --restrat always -- true           | typo       | --restrat
             run --stop-timeout soon --pool=value -- true       | value      | soon
             run --lease-ttl=9h --pool=range -- true            | range      | --lease-ttl
             cron --catchup 1h /missing/typo                    | cron/typo  | --catchup

@@ -23,6 +23,9 @@ import java.util.concurrent.CountDownLatch;
 /**
  * What a {@link UnitCommand} does in its unit if it can't begin. After an exit, systemd would start a new JVM every few
  * seconds, and only the journal would show why. So it first stays for a while, as an unelectable instance with that reason.
+ *
+ * <p>It may get the lease of a vacant pool for a moment. That is wanted: only the failure of a primary raises the alert
+ * that no instance can start.
  */
 public final class FailedUnit {
 
