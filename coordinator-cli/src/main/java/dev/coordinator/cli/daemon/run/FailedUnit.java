@@ -51,6 +51,7 @@ public final class FailedUnit {
     /** Returns the exit status, which is the given one unless the unit was stopped or reloaded meanwhile. */
     public int stay(List<String> commandLine, String reason, int status) {
         Signals.handle(Optional.empty(), name -> signalled.countDown(), context.time());
+        context.printNotice("coordctl: This unit does no work. It tries again in " + STAY.toSeconds() + " s.");
         try {
             stayInPool(command.failedMember(commandLine), reason);
         } catch (RunRejectedException | UsageException cannotJoin) {
