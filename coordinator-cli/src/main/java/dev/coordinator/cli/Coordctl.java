@@ -117,10 +117,7 @@ public final class Coordctl {
         ParseResult parseValidOptions(String... arguments) {
             root.getSubcommands()
                     .values()
-                    .forEach(command -> command.getCommandSpec()
-                            .parser()
-                            .collectErrors(true)
-                            .stopAtPositional(false));
+                    .forEach(command -> command.getCommandSpec().parser().collectErrors(true));
             root.getCommandSpec().parser().collectErrors(true);
             return configured().parseArgs(arguments);
         }

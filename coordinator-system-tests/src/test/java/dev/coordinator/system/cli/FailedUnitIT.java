@@ -79,6 +79,21 @@ final class FailedUnitIT {
     }
 
     @Test
+    void theWordsOfAWrongLineStayOnItsHost() throws Exception {
+        Path crontab = Files.writeString(cluster.file("wrong"), "0 3 * * hunter2 true\n");
+        Process unit = startUnit("cron", crontab.toString());
+
+        await("the report").untilAsserted(() -> {
+            cluster.run("pool", "cron/wrong", "-o", "json");
+            assertThat(cluster.output()).contains(crontab + ": line 1");
+        });
+
+        assertThat(cluster.output()).doesNotContain("hunter2");
+        assertThat(cluster.file("units.log")).content().contains("hunter2");
+        unit.destroy();
+    }
+
+    @Test
     void outsideOfAUnitAWrongOptionJoinsNothing() throws Exception {
         assertThat(cluster.run("cron", "--id=a", "--catchup=1h", "/missing/shell"))
                 .isEqualTo(2);

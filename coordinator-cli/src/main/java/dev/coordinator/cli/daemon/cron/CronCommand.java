@@ -8,6 +8,7 @@ import dev.coordinator.cli.command.TzVariable;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
 import dev.coordinator.cli.daemon.guard.DaemonsOption;
+import dev.coordinator.cli.daemon.run.FailedUnit;
 import dev.coordinator.cli.daemon.run.JobHost;
 import dev.coordinator.cli.daemon.run.RunLog;
 import dev.coordinator.cli.daemon.run.RunSettings;
@@ -283,7 +284,9 @@ public final class CronCommand extends CliCommand implements UnitCommand {
                 path,
                 () -> specs.of(CrontabParser.parseValidLines(file.read(), dialect), path)
                         .crontab());
-        if (crontab.jobs().isEmpty() && !crontab.rejections().isEmpty()) {
+        // A unit would send this error to the cluster. Its daemon reports the lines without their words, which may be
+        // secret.
+        if (crontab.jobs().isEmpty() && !crontab.rejections().isEmpty() && !FailedUnit.isShippedUnit(context)) {
             throw new UsageException(path + ": " + crontab.describeRejections() + ".");
         }
     }

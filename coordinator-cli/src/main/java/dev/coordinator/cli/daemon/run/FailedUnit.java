@@ -13,6 +13,7 @@ import dev.coordinator.client.Incarnation;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.ElectionVeto;
+import dev.coordinator.client.internal.Secrets;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.v1.HostProblemKind;
 import java.time.Duration;
@@ -69,7 +70,7 @@ public final class FailedUnit {
                         .connect()) {
             // This incarnation reports no earlier one as dead, because the work of that may still run.
             Membership membership = coordinator.join(member, Incarnation.random(), new IdleListener());
-            String text = CharMatcher.is('.').trimTrailingFrom(SanitizedText.of(reason));
+            String text = CharMatcher.is('.').trimTrailingFrom(Secrets.hide(SanitizedText.of(reason)));
             JobChannel.of(membership).setProblems(HostProblemKind.HOST_PROBLEM_KIND_START_FAILED, List.of(text));
             ElectionVeto.of(membership).setVeto(Optional.of(REASON_PREFIX + text));
             awaitRepair();
