@@ -42,7 +42,11 @@ final class StartCheckerTest {
         assertThat(cheap.checks).hasValue(2);
         assertThat(costly.checks).hasValue(1);
 
-        nextRound(StartChecker.COSTLY_INTERVAL, 2);
+        // Round by round, because the checker would wake in the middle of a longer step.
+        for (long left = StartChecker.COSTLY_INTERVAL.dividedBy(pauseFor(2)); left > 0; left--) {
+            assertThat(costly.checks).hasValue(1);
+            nextRound(pauseFor(2), 2);
+        }
         assertThat(costly.checks).hasValue(2);
 
         checker.distrustResults();
