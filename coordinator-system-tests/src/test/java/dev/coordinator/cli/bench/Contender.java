@@ -50,7 +50,7 @@ enum Contender {
     }
 
     private static Path installEarlierOnce(Path root) throws IOException {
-        return Files.exists(root) ? root : ComparedReleases.installEarlier(root).root();
+        return Files.exists(root) ? root : MeasuredRelease.EARLIER.install(root).root();
     }
 
     /** Returns the clients for one {@link Site}. */

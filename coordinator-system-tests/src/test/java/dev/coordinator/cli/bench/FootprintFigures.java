@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.system.harness.ClusterFixture;
 import dev.coordinator.system.harness.InstalledRelease;
+import dev.coordinator.system.harness.MeasuredRelease;
 import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.system.harness.ServerProcess;
 import dev.coordinator.system.harness.TestNode;
@@ -53,15 +54,17 @@ final class FootprintFigures {
     private static Path folder;
 
     private static final ComparisonTable TABLE = new ComparisonTable("FOOTPRINT", "earlier release");
-    private static ComparedReleases releases;
+    private static InstalledRelease earlierRelease;
+    private static InstalledRelease presentRelease;
     private static NodeCluster earlier;
     private static NodeCluster present;
 
     @BeforeAll
     static void start() throws Exception {
-        releases = ComparedReleases.install(folder);
-        earlier = ComparedClusters.startOwn(releases.earlier().root(), folder);
-        present = ComparedClusters.startOwn(releases.present().root(), folder);
+        earlierRelease = MeasuredRelease.EARLIER.install(folder.resolve("earlier"));
+        presentRelease = MeasuredRelease.PRESENT.install(folder.resolve("present"));
+        earlier = ComparedClusters.startOwn(earlierRelease.root(), folder);
+        present = ComparedClusters.startOwn(presentRelease.root(), folder);
     }
 
     @AfterAll
@@ -73,12 +76,12 @@ final class FootprintFigures {
 
     @Test
     void statusFromTheArchive() throws Exception {
-        compareStatus("the archive", linkedCommand(releases.earlier()), linkedCommand(releases.present()));
+        compareStatus("the archive", linkedCommand(earlierRelease), linkedCommand(presentRelease));
     }
 
     @Test
     void statusFromTheSingleFile() throws Exception {
-        compareStatus("the single file", singleFile(releases.earlier()), singleFile(releases.present()));
+        compareStatus("the single file", singleFile(earlierRelease), singleFile(presentRelease));
     }
 
     /** A link to coordctl, as the packages have it, in an installation that has no class archive yet. */
@@ -153,8 +156,8 @@ final class FootprintFigures {
     @Test
     void restartOfAFollowerAsInTheImage() throws Exception {
         Path classes = Files.createTempDirectory(folder, "classes");
-        InstalledRelease image = InstalledRelease.unpackArchive(
-                releases.present().archive(), Files.createTempDirectory(folder, "image"));
+        InstalledRelease image =
+                InstalledRelease.unpackArchive(presentRelease.archive(), Files.createTempDirectory(folder, "image"));
         NodeCluster nodes = ComparedClusters.ownNodes(image.root())
                 .withEnvironment(Map.of("COORDINATOR_ARCHIVE", classes.toString()))
                 .start(Files.createTempDirectory(folder, "nodes"));
@@ -202,8 +205,8 @@ final class FootprintFigures {
 
     @Test
     void memoryOfAnAgent() throws Exception {
-        try (Agent ofEarlier = new Agent(releases.earlier(), earlier);
-                Agent ofPresent = new Agent(releases.present(), present)) {
+        try (Agent ofEarlier = new Agent(earlierRelease, earlier);
+                Agent ofPresent = new Agent(presentRelease, present)) {
             String usualRate = "--rate=" + 3 * POOLS_BEHIND_AGENT / 30;
             List<Process> loads =
                     List.of(ofEarlier.startLoad(AGENT_IN_USE, usualRate), ofPresent.startLoad(AGENT_IN_USE, usualRate));
@@ -237,7 +240,7 @@ final class FootprintFigures {
         Process startLoad(Duration duration, String... options) throws IOException {
             await("the socket of the agent").until(() -> Files.exists(socket));
             List<String> command = new ArrayList<>(List.of(
-                    releases.present().script("coordctl").toString(),
+                    presentRelease.script("coordctl").toString(),
                     "bench",
                     "check-ins",
                     "--endpoints=unix:" + socket,

@@ -13,7 +13,9 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
+import io.netty.handler.codec.http2.DefaultHttp2ResetFrame;
 import io.netty.handler.codec.http2.Http2DataFrame;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2HeadersFrame;
 import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
@@ -105,7 +107,7 @@ final class LeanCall<Q, A> extends ClientCall<Q, A> {
 
     @Override
     public void cancel(@Nullable String message, @Nullable Throwable cause) {
-        throw new UnsupportedOperationException("close the channel instead");
+        write(new DefaultHttp2ResetFrame(Http2Error.CANCEL));
     }
 
     private final class ResponseReader extends SimpleChannelInboundHandler<Http2StreamFrame> {
