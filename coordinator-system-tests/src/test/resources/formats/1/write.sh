@@ -113,6 +113,15 @@ host_problems() { # SUFFIX of the pool
   request POST "pools/$pool/instances/c:leave" '{"incarnation": "7", "seq": "1000"}'
 }
 
+# Since 1.4.0: a pool whose standby has found its service running.
+work_on_standby() { # SUFFIX of the pool
+  "$ctl" help force-start >/dev/null 2>&1 || return 0
+  local pool=doubled$1
+  settings "$pool"
+  check_in "$pool" a
+  check_in "$pool" b '"jobReport": {"problems": [{"kind": "HOST_PROBLEM_KIND_RAN_ON_STANDBY", "text": "worker.service was running"}]}'
+}
+
 # Into a snapshot.
 start --set raft.snapshot_interval=10s
 settings held '"safetyMarginMs": "60000", "flapWindowMs": "7200000", "failback": false, "holdDownMs": "5000"'
@@ -147,6 +156,7 @@ newer_features ''
 dead_process ''
 sites_and_job_reports '' 10700000
 host_problems ''
+work_on_standby ''
 until compgen -G "$work/data/snapshot/snapshot_*" >/dev/null; do sleep 0.2; done
 sleep 1
 stop
@@ -181,6 +191,7 @@ newer_features -in-log
 dead_process -in-log
 sites_and_job_reports -in-log 10600000
 host_problems -in-log
+work_on_standby -in-log
 # A second node, added and removed.
 sed -e 's/id: n1, data_dir: "[^"]*/&2/; s/{id: n1/{id: n2/g; s/:740\([0-2]\)"/:741\1"/g' "$work/node.yaml" >"$work/n2.yaml"
 "$server" join --config "$work/n2.yaml"
