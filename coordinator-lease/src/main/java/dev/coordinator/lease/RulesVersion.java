@@ -41,10 +41,10 @@ public enum RulesVersion {
     V6(6),
 
     /**
-     * Not released yet. The reserve of the budget serves the work of existing pools, and callers share it like the budget. A
-     * job's record has its room from the start. The cluster forgets the past of the caller that has the most. A job prefers a
-     * host without a doubt. The state has an {@linkplain ClusterPolicy#originWallMillis origin}. Instances report
-     * work on a standby. The budget replaces the limit of 64 MiB for all checkpoints.
+     * The reserve of the budget serves the work of existing pools, and callers share it like the budget. A job's record
+     * has its room from the start. The cluster forgets the past of the caller that has the most. A job prefers a host
+     * without a doubt. The state has an {@linkplain ClusterPolicy#originWallMillis origin}. Instances report work on a
+     * standby. The budget replaces the limit of 64 MiB for all checkpoints.
      */
     V7(7);
 
