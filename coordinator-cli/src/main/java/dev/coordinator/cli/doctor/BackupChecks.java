@@ -20,8 +20,8 @@ final class BackupChecks {
             return Stream.of(Finding.warning(
                     Finding.CLUSTER,
                     "no backup is recorded, although the access rules have a caller for backups",
-                    "on the machine that saves them: systemctl start coordctl-backup@NAME; after a restore, give it"
-                            + " the new connection file first"));
+                    "on the machine that saves them: systemctl start coordctl-backup@NAME; if the nodes have moved,"
+                            + " give it the new connection file first"));
         }
         long maxAge = nodes.stream()
                 .mapToLong(node -> node.getLastBackup().getMaxAgeMs())

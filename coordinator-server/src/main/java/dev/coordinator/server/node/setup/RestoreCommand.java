@@ -139,7 +139,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 .filter(id -> !id.equals(self))
                 .collect(Collectors.joining(", "));
         if (!others.isEmpty()) {
-            out.printf("Restore the other nodes from the same file before you start any: %s.%n", others);
+            out.printf("Restore the other nodes from the same file before you start them: %s.%n", others);
         }
     }
 }
