@@ -168,7 +168,7 @@ final class FirstFormatIT {
     }
 
     @ParameterizedTest
-    @MethodSource("dev.coordinator.testing.PastRelease#rulesVersions")
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
     void aDoubtCountsOnceTheUpgradeIsFinalizedAndAlsoAfterARestart(int release) throws Exception {
         unpack(release);
         Path configuration = configuration("first-format", "data", URI.create("http://127.0.0.1:1/"));
@@ -200,6 +200,17 @@ final class FirstFormatIT {
                                 "on a: no native guard",
                                 "on b: the user is unknown",
                                 "on c: no such file");
+            }
+        }
+    }
+
+    @Test
+    void workOnAStandbyIsReadFromTheSnapshotAndFromTheLog() throws Exception {
+        unpack(7);
+        try (CoordinatorNode node = start(configuration("first-format", "data", URI.create("http://127.0.0.1:1/")))) {
+            assertThat(node.httpPort()).hasValue(ports.get(2));
+            for (String pool : List.of("doubled", "doubled-in-log")) {
+                assertThat(get("/v1/pools/" + pool).body()).contains("ran-on-standby", "worker.service was running");
             }
         }
     }
@@ -426,7 +437,7 @@ final class FirstFormatIT {
      * three grants before it registered the webhook.
      */
     private static Set<Integer> undeliveredGrants(int release) {
-        int last = Map.of(1, 13, 2, 13, 3, 19, 4, 21, 5, 23).getOrDefault(release, 25);
+        int last = Map.of(1, 13, 2, 13, 3, 19, 4, 21, 5, 23, 6, 25).getOrDefault(release, 27);
         return IntStream.rangeClosed(release == 2 ? 4 : 1, last).boxed().collect(Collectors.toSet());
     }
 
