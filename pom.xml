@@ -110,8 +110,6 @@
     <!-- Whether the output of a test goes into its report, and onto the screen only if it fails. -->
     <test.quiet>true</test.quiet>
     <maven.test.redirectTestOutputToFile>${test.quiet}</maven.test.redirectTestOutputToFile>
-    <!-- Whether each class of unit tests gets two lines on the screen. -->
-    <surefire.printSummary>false</surefire.printSummary>
     <!-- Loads the extensions of coordinator-test-support. -->
     <test.junit>junit.jupiter.extensions.autodetection.enabled = true</test.junit>
     <!-- A test that hangs prints all threads and fails, instead of blocking the build. Not for the long runs. -->
@@ -120,11 +118,15 @@
     <!-- The tier, as JUnit tag expressions for the classes named *Test and *IT. The profile "full" changes them. -->
     <unit.tags>!full</unit.tags>
     <integration.tags>first</integration.tags>
+    <!-- Only coordinator-system-tests has a class *IT in the first tier. The other modules would report "Tests run: 0". -->
+    <integration.classes>none</integration.classes>
 
     <!-- The long runs. Each has the tests with its name as a tag, and these options for their JVM. Most generate load
          on the same processors as the nodes, where the optimizing compiler would occupy one of them. -->
     <run>none</run>
     <long.skip>true</long.skip>
+    <!-- Without a phase, other builds don't report "Tests are skipped". -->
+    <long.phase>none</long.phase>
     <long.names>applications|benchmarks|console|crash|faults|figures|footprint|full-cluster|fuzz|grant|hostile|jobs|leader-loss|liveness|membership|model|mutants|peers|revocation|scale|screenshots|site|site-layouts|soak|storm|upgrade</long.names>
     <long.applications>${test.jit}</long.applications>
     <long.benchmarks>-XX:+UseParallelGC</long.benchmarks>
@@ -549,6 +551,9 @@
           <configuration>
             <argLine>${test.jvm}</argLine>
             <groups>${integration.tags}</groups>
+            <includes>
+              <include>${integration.classes}</include>
+            </includes>
             <excludedEnvironmentVariables>${test.hidden}</excludedEnvironmentVariables>
             <environmentVariables>
               <HOME>${test.home}</HOME>
@@ -920,9 +925,9 @@
       <properties>
         <unit.tags>any() | none()</unit.tags>
         <integration.tags>any() | none()</integration.tags>
+        <integration.classes>**/*IT.java</integration.classes>
         <busy.forks>2</busy.forks>
         <search.depth>10</search.depth>
-        <surefire.printSummary>true</surefire.printSummary>
         <checks.phase>verify</checks.phase>
         <packages.skip>false</packages.skip>
       </properties>
@@ -995,8 +1000,8 @@
         </property>
       </activation>
       <properties>
+        <integration.classes>**/*IT.java</integration.classes>
         <busy.forks>2</busy.forks>
-        <surefire.printSummary>true</surefire.printSummary>
         <packages.skip>false</packages.skip>
       </properties>
     </profile>
@@ -1012,6 +1017,7 @@
       <properties>
         <unit.tags>full</unit.tags>
         <integration.tags>!first</integration.tags>
+        <integration.classes>**/*IT.java</integration.classes>
       </properties>
     </profile>
 
@@ -1055,7 +1061,6 @@
       </activation>
       <properties>
         <unit.tags>any() | none()</unit.tags>
-        <surefire.printSummary>true</surefire.printSummary>
       </properties>
     </profile>
     <profile>
@@ -1108,6 +1113,7 @@
         <skipTests>true</skipTests>
         <packages.skip>false</packages.skip>
         <long.skip>false</long.skip>
+        <long.phase>integration-test</long.phase>
       </properties>
       <build>
         <plugins>
@@ -1137,26 +1143,26 @@
     </profile>
 
     <!-- Other spellings of the long runs: -DskipTests -Pfaults is -Plong -Drun=faults. -->
-    <profile><id>applications</id><properties><run>applications</run><long.skip>false</long.skip></properties></profile>
-    <profile><id>benchmarks</id><properties><run>benchmarks</run><long.skip>false</long.skip></properties></profile>
-    <profile><id>console</id><properties><run>console</run><long.skip>false</long.skip></properties></profile>
-    <profile><id>crash</id><properties><run>crash</run><long.skip>false</long.skip></properties></profile>
-    <profile><id>faults</id><properties><run>faults</run><long.skip>false</long.skip></properties></profile>
-    <profile><id>figures</id><properties><run>figures</run><long.skip>false</long.skip></properties></profile>
-    <profile><id>full-cluster</id><properties><run>full-cluster</run><long.skip>false</long.skip></properties></profile>
-    <profile><id>fuzz</id><properties><run>fuzz</run><long.skip>false</long.skip></properties></profile>
-    <profile><id>grant</id><properties><run>grant</run><long.skip>false</long.skip></properties></profile>
-    <profile><id>hostile</id><properties><run>hostile</run><long.skip>false</long.skip></properties></profile>
-    <profile><id>jobs</id><properties><run>jobs</run><long.skip>false</long.skip></properties></profile>
-    <profile><id>membership</id><properties><run>membership</run><long.skip>false</long.skip></properties></profile>
-    <profile><id>model</id><properties><run>model</run><long.skip>false</long.skip></properties></profile>
-    <profile><id>peers</id><properties><run>peers</run><long.skip>false</long.skip></properties></profile>
-    <profile><id>scale</id><properties><run>scale</run><long.skip>false</long.skip></properties></profile>
-    <profile><id>screenshots</id><properties><run>screenshots</run><long.skip>false</long.skip></properties></profile>
-    <profile><id>site</id><properties><run>site</run><long.skip>false</long.skip></properties></profile>
-    <profile><id>site-layouts</id><properties><run>site-layouts</run><long.skip>false</long.skip></properties></profile>
-    <profile><id>soak</id><properties><run>soak</run><long.skip>false</long.skip></properties></profile>
-    <profile><id>upgrade</id><properties><run>upgrade</run><long.skip>false</long.skip></properties></profile>
+    <profile><id>applications</id><properties><run>applications</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
+    <profile><id>benchmarks</id><properties><run>benchmarks</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
+    <profile><id>console</id><properties><run>console</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
+    <profile><id>crash</id><properties><run>crash</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
+    <profile><id>faults</id><properties><run>faults</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
+    <profile><id>figures</id><properties><run>figures</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
+    <profile><id>full-cluster</id><properties><run>full-cluster</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
+    <profile><id>fuzz</id><properties><run>fuzz</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
+    <profile><id>grant</id><properties><run>grant</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
+    <profile><id>hostile</id><properties><run>hostile</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
+    <profile><id>jobs</id><properties><run>jobs</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
+    <profile><id>membership</id><properties><run>membership</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
+    <profile><id>model</id><properties><run>model</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
+    <profile><id>peers</id><properties><run>peers</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
+    <profile><id>scale</id><properties><run>scale</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
+    <profile><id>screenshots</id><properties><run>screenshots</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
+    <profile><id>site</id><properties><run>site</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
+    <profile><id>site-layouts</id><properties><run>site-layouts</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
+    <profile><id>soak</id><properties><run>soak</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
+    <profile><id>upgrade</id><properties><run>upgrade</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
 
     <!-- All files of a release, in target/release. The image's base must be reachable: see coordinator-image. -->
     <profile>

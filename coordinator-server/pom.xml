@@ -391,7 +391,7 @@
         <executions>
           <execution>
             <id>long</id>
-            <phase>integration-test</phase>
+            <phase>${long.phase}</phase>
           </execution>
         </executions>
       </plugin>

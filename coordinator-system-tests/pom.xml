@@ -155,6 +155,9 @@
             <id>default</id>
             <configuration>
               <groups>(${integration.tags}) &amp; !alone</groups>
+              <includes>
+                <include>**/*IT.java</include>
+              </includes>
             </configuration>
           </execution>
           <execution>
@@ -172,7 +175,7 @@
           </execution>
           <execution>
             <id>long</id>
-            <phase>integration-test</phase>
+            <phase>${long.phase}</phase>
             <configuration>
               <systemPropertyVariables>
                 <!-- Nodes and commands run from the installed archive, not from the source tree. -->

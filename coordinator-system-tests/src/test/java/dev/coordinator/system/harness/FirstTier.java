@@ -1,4 +1,4 @@
-package dev.coordinator.testing;
+package dev.coordinator.system.harness;
 
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
