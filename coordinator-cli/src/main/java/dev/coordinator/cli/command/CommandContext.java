@@ -59,15 +59,7 @@ public final class CommandContext {
      * @param given the value of an option by its name, if it is set
      */
     public CommandContext withConnectionOptions(Function<String, Optional<String>> given) {
-        GlobalOptions overridden = new GlobalOptions();
-        overridden.endpoints = given.apply("--endpoints").orElse(options.endpoints);
-        overridden.profile = given.apply("--profile").orElse(options.profile);
-        overridden.connection = given.apply("--connection").orElse(options.connection);
-        overridden.ca = given.apply("--ca").orElse(options.ca);
-        overridden.cert = given.apply("--cert").orElse(options.cert);
-        overridden.key = given.apply("--key").orElse(options.key);
-        overridden.tokenFile = given.apply("--token-file").orElse(options.tokenFile);
-        return new CommandContext(environment, overridden);
+        return new CommandContext(environment, options.withConnectionOptions(given));
     }
 
     /** Returns the value of an environment variable; empty if it is not set. */

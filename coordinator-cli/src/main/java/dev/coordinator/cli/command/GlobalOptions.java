@@ -1,5 +1,7 @@
 package dev.coordinator.cli.command;
 
+import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -109,4 +111,22 @@ public final class GlobalOptions {
             order = 110,
             description = "Show this help and exit.")
     boolean help;
+
+    /** See {@link CommandContext#withConnectionOptions}. */
+    GlobalOptions withConnectionOptions(Function<String, Optional<String>> given) {
+        GlobalOptions copy = new GlobalOptions();
+        copy.endpoints = given.apply("--endpoints").orElse(endpoints);
+        copy.profile = given.apply("--profile").orElse(profile);
+        copy.connection = given.apply("--connection").orElse(connection);
+        copy.ca = given.apply("--ca").orElse(ca);
+        copy.cert = given.apply("--cert").orElse(cert);
+        copy.key = given.apply("--key").orElse(key);
+        copy.tokenFile = given.apply("--token-file").orElse(tokenFile);
+        copy.timeout = timeout;
+        copy.output = output;
+        copy.quiet = quiet;
+        copy.debug = debug;
+        copy.help = help;
+        return copy;
+    }
 }
