@@ -43,8 +43,17 @@ final class AddressProbe {
                 .filter(text -> unit.is("ActiveState", "active") || unit.is("UnitFileState", "enabled"));
     }
 
-    /** An empty packet lets the kernel ask who has the address. No firewall hides the response to that. */
     Optional<String> neighbourWarning() throws InterruptedException {
+        return neighbour()
+                .map(found -> "A machine outside the pool has " + address.subject() + ": " + found
+                        + ". If keepalived runs there, stop it. Otherwise two hosts will have the address.");
+    }
+
+    /**
+     * Returns the hardware address of another machine that has the address. An empty packet lets the kernel ask for it, and no
+     * firewall hides the response.
+     */
+    Optional<String> neighbour() throws InterruptedException {
         try (DatagramSocket socket = new DatagramSocket()) {
             if (!address.isOnLink()) {
                 return Optional.empty();
@@ -56,8 +65,7 @@ final class AddressProbe {
                     .matcher(commands.run("ip", "neighbour", "show", "to", address.subject()))
                     .results()
                     .findFirst()
-                    .map(found -> "A machine outside the pool has " + address.subject() + ": " + found.group(1)
-                            + ". If keepalived runs there, stop it. Otherwise two hosts will have the address.");
+                    .map(found -> found.group(1));
         } catch (IOException cannotAsk) {
             return Optional.empty();
         }

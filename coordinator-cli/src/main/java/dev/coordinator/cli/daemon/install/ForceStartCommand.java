@@ -5,6 +5,7 @@ import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.guard.StrayWork;
 import dev.coordinator.cli.daemon.notify.UnitStatusText;
+import dev.coordinator.cli.daemon.service.FloatingAddress;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.ServiceGate;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -49,6 +51,12 @@ public final class ForceStartCommand extends CliCommand {
             description = "The fencing token for the service: the last one that the cluster has granted. Default: 0.")
     private long epoch;
 
+    @Option(
+            names = "--take-address",
+            description =
+                    "Start although another machine responds for a floating address, such as a router with proxy ARP.")
+    private boolean takesAddress;
+
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
@@ -61,7 +69,7 @@ public final class ForceStartCommand extends CliCommand {
         return execution.attempt(() -> start(execution));
     }
 
-    private int start(PlanExecution execution) throws IOException {
+    private int start(PlanExecution execution) throws IOException, InterruptedException {
         execution.requireRootAndSystemd();
         HostCommands commands = new SystemCommands(context.time());
         InstalledGroups installed = new InstalledGroups(context.root(), commands);
@@ -83,6 +91,9 @@ public final class ForceStartCommand extends CliCommand {
             return ExitStatus.FAILED.code();
         }
         requireOutage(unit, commands); // The question may have waited for long.
+        if (!takesAddress) {
+            requireFreeAddresses(group, commands);
+        }
 
         HostPlan host = new HostPlan(context.root(), commands);
         String variables = variables(host.read(unit.settingsFile()).orElse(""), commands);
@@ -122,6 +133,19 @@ public final class ForceStartCommand extends CliCommand {
             throw new UnsafeServiceException(
                     "The last check-in of this host has succeeded (" + status + ")",
                     "To move the service, use 'coordctl switchover' or 'coordctl failover'");
+        }
+    }
+
+    private void requireFreeAddresses(ManagedService group, HostCommands commands)
+            throws IOException, InterruptedException {
+        for (FloatingAddress address : group.members(FloatingAddress.class)) {
+            Optional<String> neighbour = new AddressProbe(context, commands, address).neighbour();
+            if (neighbour.isPresent()) {
+                throw new UnsafeServiceException(
+                        "The machine " + neighbour.get() + " has " + address.subject()
+                                + ", and may run the service too",
+                        "Stop it there. If that machine is no host of this pool, such as a router with proxy ARP, add --take-address");
+            }
         }
     }
 

@@ -149,6 +149,9 @@ final class InstallationReader {
             installed.requireNoContainerOf(project);
         }
         InspectedService inspected = new InspectedService(group, group.inspect());
+        for (FloatingAddress address : group.members(FloatingAddress.class)) {
+            address.requireUsableInNetwork();
+        }
         DaemonArguments arguments = runArguments(pool, group.options());
         Optional<PoolMember> member = memberOf(pool, arguments);
         List<ManagedService> replaced = installed.replacedBy(group);

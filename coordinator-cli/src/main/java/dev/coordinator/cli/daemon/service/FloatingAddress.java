@@ -56,16 +56,16 @@ public final class FloatingAddress implements GroupMember {
         if (address.isAnyLocalAddress()
                 || address.isLoopbackAddress()
                 || address.isMulticastAddress()
-                || namesWholeNetwork()) {
+                || namesWholeNetwork(prefix)) {
             throw new UsageException("--floating-ip must be an address for one host of a network, not " + text + ".");
         }
     }
 
     /** The first and the last address of a network of IPv4. */
-    private boolean namesWholeNetwork() {
-        int hostBits = -1 >>> prefix;
+    private boolean namesWholeNetwork(int networkPrefix) {
+        int hostBits = -1 >>> networkPrefix;
         int host = InetAddresses.toBigInteger(address).intValue() & hostBits;
-        return address instanceof Inet4Address && prefix < 31 && (host == 0 || host == hostBits);
+        return address instanceof Inet4Address && networkPrefix < 31 && (host == 0 || host == hostBits);
     }
 
     public InetAddress address() {
@@ -129,9 +129,8 @@ public final class FloatingAddress implements GroupMember {
         List<HostAddress> own = HostAddress.all(commands).stream()
                 .filter(each -> !each.isFloating() && !each.address().isLoopbackAddress())
                 .toList();
-        List<HostAddress> matching = own.stream()
-                .filter(each -> each.networkContains(address) && !each.address().equals(address))
-                .toList();
+        List<HostAddress> matching =
+                own.stream().filter(this::sharesNetworkWith).toList();
         String remedy = "Check the address, or name its device, as in " + subject() + "/" + prefix + "@eth1";
         if (matching.isEmpty() && isAddedByOthers()) {
             throw new UnsafeServiceException(subject() + " is the only address of this host in its network", remedy);
@@ -147,12 +146,55 @@ public final class FloatingAddress implements GroupMember {
                     remedy);
         }
         HostAddress network = matching.get(0);
-        if (prefix != HostAddress.bitsOf(address) && matching.stream().noneMatch(each -> each.prefix() == prefix)) {
-            throw new UnsafeServiceException(
-                    subject() + "/" + prefix + " would change the routes of this host, which has " + network.describe(),
-                    "Use " + subject() + "/" + network.prefix());
+        if (hasOtherPrefixThan(matching)) {
+            throw new UnsafeServiceException(otherPrefixText(network), "Use " + subject() + "/" + network.prefix());
         }
         return network.device();
+    }
+
+    private boolean sharesNetworkWith(HostAddress other) {
+        return !other.isFloating()
+                && other.networkContains(address)
+                && !other.address().equals(address);
+    }
+
+    private boolean hasOtherPrefixThan(List<HostAddress> networks) {
+        return prefix != HostAddress.bitsOf(address) && networks.stream().noneMatch(each -> each.prefix() == prefix);
+    }
+
+    private String otherPrefixText(HostAddress network) {
+        return subject() + "/" + prefix + " has another prefix than this host's " + network.describe();
+    }
+
+    private List<HostAddress> ownAddressesInNetwork() throws IOException {
+        return HostAddress.all(commands).stream()
+                .filter(each -> each.device().equals(device()) && sharesNetworkWith(each))
+                .toList();
+    }
+
+    /**
+     * For {@code install}, after an inspection.
+     *
+     * @throws UnsafeServiceException if it is the first or last address of the device's network, whatever its own prefix is
+     */
+    public void requireUsableInNetwork() throws IOException {
+        for (HostAddress network : ownAddressesInNetwork()) {
+            if (namesWholeNetwork(network.prefix())) {
+                throw new UnsafeServiceException(
+                        subject() + " is the network or broadcast address of " + network.describe(),
+                        "Choose an address for one host");
+            }
+        }
+    }
+
+    /** With a named device, another prefix is accepted. It does no harm, because the script adds no route then. */
+    @Override
+    public List<String> warnings() throws IOException {
+        List<HostAddress> networks = ownAddressesInNetwork();
+        if (networks.isEmpty() || !hasOtherPrefixThan(networks)) {
+            return List.of();
+        }
+        return List.of(otherPrefixText(networks.get(0)) + ". The prefix of the host applies.");
     }
 
     /** Call it after an inspection. */
@@ -173,6 +215,13 @@ public final class FloatingAddress implements GroupMember {
         } catch (IOException e) {
             return e instanceof NoSuchFileException;
         }
+    }
+
+    /** Whether the script has long been unable to add it although the link is up. It starts no process. */
+    public boolean isWaiting(ManagedService group) {
+        return Files.exists(root.resolve(ManagedService.RUNTIME_FOLDERS.substring(1))
+                .resolve(group.key())
+                .resolve(subject() + ".waits"));
     }
 
     private boolean isAddedByOthers() throws IOException {

@@ -15,10 +15,16 @@ public final class LinkNeed implements StartNeed {
     }
 
     public static Optional<String> faultOf(ManagedService group) {
-        return group.members(FloatingAddress.class).stream()
-                .filter(FloatingAddress::isLinkDown)
-                .findFirst()
-                .map(address -> "the link " + address.device() + " of " + address.subject() + " is down");
+        for (FloatingAddress address : group.members(FloatingAddress.class)) {
+            String link = "the link " + address.device() + " of " + address.subject();
+            if (address.isLinkDown()) {
+                return Optional.of(link + " is down");
+            }
+            if (address.isWaiting(group)) {
+                return Optional.of(link + " has lost its network configuration");
+            }
+        }
+        return Optional.empty();
     }
 
     /** Only the second look counts. A link may flap, and if a switch has failed, the standbys have reported that by then. */

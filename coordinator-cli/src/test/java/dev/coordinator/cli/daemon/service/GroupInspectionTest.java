@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The members of a group. {@code deploy/package/test-groups} runs them under the real systemd. */
+/** The members of a group. {@code host-tests/suites/groups} runs them under the real systemd. */
 final class GroupInspectionTest {
 
     private static final String IN_SLICE = "{image: shop, cgroup_parent: coordinator-my_shop.slice}";
@@ -113,6 +113,28 @@ final class GroupInspectionTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"192.0.2.255", "192.0.2.0", "192.0.2.255/16@eth1"})
+    void theEdgesOfTheHostsNetworkAreRefusedWithAnyPrefix(String given) throws IOException {
+        assertThatThrownBy(address(given)::requireUsableInNetwork)
+                .hasMessageContaining("broadcast address of 192.0.2.11/24 on eth1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10.0.0.101/8@eth0, 1",
+        "10.0.0.101/28@eth0, 1",
+        "10.0.0.101/24@eth0, 0",
+        "10.0.0.101, 0",
+        "10.0.1.255/16@eth1, 0"
+    })
+    void anotherPrefixOnANamedDeviceIsAWarning(String given, int warnings) throws IOException {
+        FloatingAddress address = address(given);
+        address.requireUsableInNetwork();
+
+        assertThat(address.warnings()).hasSize(warnings);
+    }
+
+    @ParameterizedTest
     @CsvSource({"forever, 1", "11sec, 1", "10sec, 0"})
     void anAddressThatOutlivesOursIsADoubt(String lifetime, int doubts) throws IOException {
         host.addAddress("eth1", "192.0.2.10/24", lifetime);
@@ -186,6 +208,12 @@ final class GroupInspectionTest {
                 .singleElement()
                 .asString()
                 .contains("The container db", "--compose /srv/shop");
+    }
+
+    private FloatingAddress address(String given) throws IOException {
+        return inspected("--floating-ip=" + given)
+                .members(FloatingAddress.class)
+                .get(0);
     }
 
     private ManagedService inspected(String... options) throws IOException {
