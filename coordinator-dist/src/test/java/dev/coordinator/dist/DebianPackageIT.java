@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Contents of the two .deb files. {@code deploy/package/test} installs them. */
+/** Contents of the two .deb files. {@code host-tests/run} installs them. */
 final class DebianPackageIT {
 
     private static final String CONFIGURATION = "etc/coordinator/coordinator.yaml";

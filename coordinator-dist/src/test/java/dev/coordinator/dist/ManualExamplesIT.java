@@ -43,7 +43,7 @@ final class ManualExamplesIT {
 
     /** Marks an example of this test, or names the tested source file with which another test compares the code. */
     private static final String TESTED =
-            "<!-- (example: .+|\\w+\\.java: \\w+|\\S+\\.(py|mjs|java|go)|deploy/package/test-\\w+) -->\\n\\z";
+            "<!-- (example: .+|\\w+\\.java: \\w+|\\S+\\.(py|mjs|java|go)|host-tests/suites/\\w+) -->\\n\\z";
 
     /** Pages whose first example needs a package manager, a container engine, Helm or Maven. These have their own tests. */
     private static final Set<String> TESTED_ELSEWHERE =

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Running processes need no file of Java or Coordinator any more, so no update can break them. {@code
- * deploy/package/test-updates} uses real packages.
+ * host-tests/suites/updates} uses real packages.
  */
 @Tag("operations")
 final class UpdatesIT {

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rules for the systemd units, also for new ones. {@code deploy/package/test-updates} runs them under systemd. */
+/** Rules for the systemd units, also for new ones. {@code host-tests/suites/updates} runs them under systemd. */
 final class UnitsTest {
 
     private static final Path UNITS = Path.of("..", "deploy", "systemd");

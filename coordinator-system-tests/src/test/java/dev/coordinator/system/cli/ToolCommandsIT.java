@@ -72,7 +72,7 @@ class ToolCommandsIT {
         terminal.markTried("completion");
     }
 
-    /** They change the host, so {@code deploy/package/test} runs them on machines of its own. */
+    /** They change the host, so {@code host-tests/run} runs them on machines of its own. */
     @Test
     @RunsCommands({"install", "uninstall", "force-start"})
     void theCommandsForAHostRejectWhatTheyCannotDo() {

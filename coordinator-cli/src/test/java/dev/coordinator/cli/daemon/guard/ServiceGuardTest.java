@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The guard of a service, as a real process. Plain files stand in for the cgroup, and a script for {@code systemctl}, so it needs
- * no root. {@code deploy/package/test} runs it with the real ones.
+ * no root. {@code host-tests/run} runs it with the real ones.
  */
 @Timeout(120)
 @FullTier("starts processes, whose deadlines follow the machine's uptime")

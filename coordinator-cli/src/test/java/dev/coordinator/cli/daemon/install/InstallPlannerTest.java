@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The steps of {@code install} and {@code uninstall}. {@code deploy/package/test} runs the commands under systemd. */
+/** The steps of {@code install} and {@code uninstall}. {@code host-tests/run} runs the commands under systemd. */
 final class InstallPlannerTest {
 
     private static final String UNIT = "coordctl-service@web.service";

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which services and containers can be made safe. {@code deploy/package/test} asks the real systemd and engines. */
+/** Which services and containers can be made safe. {@code host-tests/run} asks the real systemd and engines. */
 final class ServiceInspectionTest {
 
     private final Path root;

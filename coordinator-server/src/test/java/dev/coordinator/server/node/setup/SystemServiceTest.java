@@ -17,7 +17,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The user and the unit of a node, in a file system of the test. {@code deploy/package/test} uses real machines. */
+/** The user and the unit of a node, in a file system of the test. {@code host-tests/run} uses real machines. */
 final class SystemServiceTest {
 
     private static final String UNIT = "systemd/system/coordinator-server.service";
