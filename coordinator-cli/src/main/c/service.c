@@ -34,6 +34,7 @@ struct stop {
     pid_t first_command;
     pid_t unit_command;
     pid_t last_command;
+    ticks begun;
     ticks next_attempt;
     ticks next_last_attempt;
     ticks last_populated;
@@ -87,6 +88,7 @@ static struct stop begin_stop(const struct service_request *service) {
     return (struct stop){
         .service = service,
         .first_command = start_command(&service->first_stop),
+        .begun = clock_now(),
         .last_populated = clock_now(),
     };
 }
@@ -111,6 +113,14 @@ static bool continue_last_command(struct stop *stop, ticks now) {
     return is_done;
 }
 
+/* Returns how long the stop of the units waits for the first command. For a container, that asks its engine, which alone knows
+ * its stop signal, and has all the time. If it asks systemd, it stops only a part, so it leaves half of the time to the rest. */
+static ticks end_of_first_command(const struct stop *stop, ticks kill_at) {
+    bool asks_systemd = strcmp(stop->service->first_stop.items[0], stop->service->unit_stop.items[0]) == 0;
+    ticks half_time = stop->begun + (kill_at - stop->begun) / 2;
+    return earlier(asks_systemd ? half_time : kill_at, stop->last_populated + ENGINE_PATIENCE);
+}
+
 /* Takes the steps that are due. Returns whether the end is proven: the gate is shut, then systemd has stopped the units,
  * then the cgroups are empty, and then the last command has succeeded. */
 static bool continue_stop(struct stop *stop, ticks kill_at) {
@@ -129,8 +139,7 @@ static bool continue_stop(struct stop *stop, ticks kill_at) {
         }
         stop->has_killed = true;
     }
-    /* For a container, the first command asks its engine, which alone knows its stop signal. */
-    bool awaits_first = stop->first_command != 0 && now < earlier(kill_at, stop->last_populated + ENGINE_PATIENCE);
+    bool awaits_first = stop->first_command != 0 && now < end_of_first_command(stop, kill_at);
     bool may_ask_systemd = !stop->unit_has_stopped && stop->unit_command == 0 && now >= stop->next_attempt;
     if (may_ask_systemd && !awaits_first && gate_shut(service->gate)) {
         stop->unit_command = start_command(&service->unit_stop);

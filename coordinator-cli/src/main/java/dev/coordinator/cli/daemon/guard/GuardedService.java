@@ -198,6 +198,16 @@ public final class GuardedService {
     /** The proof must not wait for sockets: at a shutdown, systemd stops them only after the unit of coordctl. */
     private List<String> firstStop() {
         List<String> sockets = guarded.sockets();
+        List<String> beforeSlice = guarded.unitsToStopBeforeSlice();
+        if (!beforeSlice.isEmpty()) {
+            return commandFor(
+                    Stream.concat(sockets.stream(), beforeSlice.stream())
+                            .distinct()
+                            .toList(),
+                    systemctl,
+                    "stop",
+                    "--");
+        }
         return sockets.isEmpty() ? guarded.engineStop() : commandFor(sockets, systemctl, "stop", "--no-block", "--");
     }
 

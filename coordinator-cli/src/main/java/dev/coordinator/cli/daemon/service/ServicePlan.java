@@ -33,6 +33,19 @@ public record ServicePlan(ServiceGate gate, List<MemberPlan> members) {
         return Lists.reverse(units().stream().map(GatedUnit::name).toList());
     }
 
+    /**
+     * The unit of a project, and the units that stop before it; empty without a project. As soon as the stop of its slice is
+     * queued, systemd sends TERM to all containers. Docker takes that for a crash, and its restart blocks Compose for 30 s.
+     */
+    public List<String> unitsToStopBeforeSlice() {
+        if (members.stream().noneMatch(each -> each.member() instanceof ComposeProject)) {
+            return List.of();
+        }
+        return unitsToStop().stream()
+                .takeWhile(unit -> !unit.endsWith(".slice"))
+                .toList();
+    }
+
     /** Together they have all its processes. */
     public List<Path> cgroups() {
         return units().stream().flatMap(unit -> unit.cgroup().stream()).toList();

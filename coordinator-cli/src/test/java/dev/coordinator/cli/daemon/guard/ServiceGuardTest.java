@@ -106,6 +106,20 @@ final class ServiceGuardTest {
     }
 
     @Test
+    void aProjectThatHangsInItsStopLeavesTimeToTheOtherUnits() throws IOException {
+        more.addAll(List.of("first-stop /bin/sh", "first-stop -c", "first-stop exec sleep 100"));
+
+        try (GuardPipes guard = startService()) {
+            long halfTime = inHundredths(500);
+            guard.send("stop 15 " + (halfTime + 500));
+            awaitStops(1);
+
+            assertThat(hasKilled()).isFalse();
+            assertThat(inHundredths(0)).isGreaterThanOrEqualTo(halfTime);
+        }
+    }
+
+    @Test
     void theDeathOfCoordctlStopsTheService() throws IOException {
         startService().close();
 

@@ -61,6 +61,8 @@ final class GroupInspectionTest {
                         "coordinator-my_shop.slice",
                         "web.service",
                         "coordinator-ip-192.0.2.10.service");
+        assertThat(plan.unitsToStopBeforeSlice())
+                .containsExactly("report.service", "report.timer", "coordinator-compose-my_shop.service");
         assertThat(plan.cgroups()).hasSize(5);
     }
 
