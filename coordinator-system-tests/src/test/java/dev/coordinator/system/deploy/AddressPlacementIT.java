@@ -64,7 +64,8 @@ final class AddressPlacementIT {
         assertThat(script).containsOnlyOnce(dispatch);
         Files.writeString(folder.resolve("floating-ip"), script.replace(dispatch, STAND_INS + dispatch));
         Files.writeString(folder.resolve("lease-end"), "100000\n");
-        Files.createSymbolicLink(folder.resolve("primary-guard"), Path.of("/bin/echo"));
+        Path guard = Files.writeString(folder.resolve("primary-guard"), "#!/bin/sh\necho \"$@\"\n");
+        assertThat(guard.toFile().setExecutable(true)).isTrue();
     }
 
     @AfterEach
@@ -141,6 +142,37 @@ final class AddressPlacementIT {
 
         assertThat(keep(Form.UNIT, address, "ip route get " + neighbour))
                 .allMatch(all -> all.contains("eth0 " + address));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"192.0.2.2/32, 192.0.2.10/24, 192.0.2.1", "2001:db8::2/128, 2001:db8::10/64, 2001:db8::1"})
+    void anOwnAddressWithoutARouteIsNoNetwork(String own, String address, String neighbour) throws Exception {
+        host.run("ip address add " + own + " dev eth0");
+
+        List<String> addresses = keep(Form.UNIT, address, "ip route get " + neighbour);
+
+        assertThat(addresses).allMatch(all -> all.contains("eth0 " + address));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"198.51.100.11/24, 198.51.100.10/24", "2001:db8::11/64, 2001:db8::10/64"})
+    void itStopsWaitingForAnAddressThatAnotherToolHasRemoved(String other, String address) throws Exception {
+        host.run(ADD_OWN + "; ip address add " + other + " dev eth0");
+
+        List<String> addresses = keep(Form.UNIT, address, "ip address delete " + other + " dev eth0" + "\n:".repeat(11));
+
+        assertThat(addresses.get(11)).startsWith("lo ");
+        assertThat(addresses.get(12)).isEqualTo(OWN + ", eth0 " + address);
+    }
+
+    @Test
+    void ifTheKernelCannotSpareTheOwnAddressItWarnsAndKeepsItsPrefix() throws Exception {
+        host.run("mount --bind -o ro /proc/sys /proc/sys");
+
+        List<String> addresses = keep(Form.PROGRAM, "192.0.2.10/24", ADD_OWN);
+
+        assertThat(addresses.get(1)).isEqualTo("eth0 192.0.2.10/24, " + OWN);
+        assertThat(log).containsOnlyOnce("promote_secondaries=1");
     }
 
     @Test
