@@ -6,6 +6,7 @@ import dev.coordinator.lease.DualClaim;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseState;
 import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
+import dev.coordinator.lease.PoolSetting;
 import dev.coordinator.lease.PoolSettings;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.InstanceView;
@@ -136,9 +137,10 @@ public final class PoolFindings {
                             + count(pool.settings().minCandidates(), "required candidate") + " present",
                     "start the missing instances, or run: coordctl failover " + name);
         } else if (pool.grantsNothingForMillis() > 0) {
+            boolean isUnwanted = state instanceof LeaseState.Deleted && pool.live() == 0 && !isRequired;
             add(
                     PoolCheck.GRANTS_NOTHING,
-                    severityWithoutPrimary(),
+                    isUnwanted ? Severity.SEVERITY_INFO : severityWithoutPrimary(),
                     "no lease is granted for another " + DurationText.atMost(pool.grantsNothingForMillis())
                             + " after a " + (state instanceof LeaseState.Deleted ? "deletion" : "recovery"),
                     "");
@@ -467,6 +469,10 @@ public final class PoolFindings {
     private void checkSettings() {
         PoolSettings settings = pool.settings();
         Map<String, String> warnings = settingsWarnings(settings);
+        if (pool.timingSource() != PoolView.TimingSource.OPERATOR
+                && pool.ownSettings().get(PoolSetting.DRAIN_TIMEOUT).isEmpty()) {
+            warnings.remove(drainTimeoutOption(settings)); // The operator has chosen neither of its two values.
+        }
         if (settings.safetyMarginMillis() < settings.leaseTtlMillis() * SMALL_MARGIN) {
             warnings.put(
                     "--safety-margin " + exact(settings.leaseTtlMillis() / 10),
@@ -494,11 +500,15 @@ public final class PoolFindings {
         }
         if (settings.drainTimeoutMillis() < settings.checkInIntervalMillis()) {
             warnings.put(
-                    "--drain-timeout " + exact(settings.checkInIntervalMillis()),
+                    drainTimeoutOption(settings),
                     "drain_timeout is " + exact(settings.drainTimeoutMillis()) + ", less than check_in_interval = "
                             + exact(settings.checkInIntervalMillis()) + ": planned handovers may be cancelled");
         }
         return warnings;
+    }
+
+    private static String drainTimeoutOption(PoolSettings settings) {
+        return "--drain-timeout " + exact(settings.checkInIntervalMillis());
     }
 
     private static String exact(long millis) {

@@ -10,10 +10,12 @@ import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader.ReadCallback;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.CordonRequest;
+import dev.coordinator.v1.DeletePoolRequest;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.PauseRequest;
 import dev.coordinator.v1.PoolSettings;
+import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.SwitchOverRequest;
 import dev.coordinator.v1.UpdatePoolSettingsRequest;
 import java.io.IOException;
@@ -158,6 +160,36 @@ final class PoolFindingsTest {
                         "coordctl pool set orders --drain-timeout 2s",
                         "coordctl pool set orders --safety-margin 900ms",
                         "coordctl pool set orders --hold-down 5m");
+    }
+
+    @Test
+    void aLongStatedLeaseIsRiskyOnlyWithAnOperatorsDrainTimeout() {
+        node.log.finalizeUpgrade();
+        node.leases()
+                .checkIn(checkIn("orders", "a", 11, 2)
+                        .setHoldingEpoch(1)
+                        .setLeaseTtlMs(3_600_000)
+                        .build());
+        assertFindings(0);
+
+        node.pools()
+                .updatePoolSettings(UpdatePoolSettingsRequest.newBuilder()
+                        .setPool("orders")
+                        .setSettings(PoolSettings.newBuilder().setDrainTimeoutMs(60_000))
+                        .build());
+        assertThat(findings(0))
+                .extracting(Finding::getRemedy)
+                .containsExactly("coordctl pool set orders --drain-timeout 15m");
+    }
+
+    @Test
+    void aDeletedPoolIsAWarningOnlyIfAnInstanceWaits() {
+        node.operations()
+                .deletePool(DeletePoolRequest.newBuilder().setPool("orders").build());
+        assertThat(findings(0)).extracting(Finding::getSeverity).containsExactly(Severity.SEVERITY_INFO);
+
+        node.leases().checkIn(checkIn("orders", "b", 12, 2).build());
+        assertThat(findings(0)).extracting(Finding::getSeverity).containsExactly(Severity.SEVERITY_WARNING);
     }
 
     private void assertFindings(long laterMillis, String... findings) {
