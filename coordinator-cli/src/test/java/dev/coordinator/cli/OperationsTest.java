@@ -183,6 +183,33 @@ class OperationsTest {
     }
 
     @Test
+    void thePreviewNamesThePoolsThatStandOut() {
+        ListPoolsResponse.Builder page = ListPoolsResponse.newBuilder();
+        for (char id = 'a'; id < 'r'; id++) {
+            page.addPoolsBuilder().setName("task-" + id).setLive(1).setCallerAccount(7);
+        }
+        page.addPoolsBuilder().setName("task-runner").setLive(2).setCallerAccount(7);
+        page.addPoolsBuilder().setName("task-scheduler").setLive(1).setCheckpointCount(1);
+        page.addPoolsBuilder().setName("task-tuned").getOwnSettingsBuilder().setFailback(true);
+        page.addPoolsBuilder()
+                .setName("task-used-again")
+                .setState(PoolState.POOL_STATE_DELETED)
+                .setInstances(1);
+        page.addPoolsBuilder().setName("task-was-deleted").setState(PoolState.POOL_STATE_DELETED);
+        page.addPoolsBuilder().setName("tasks-eu").setLive(1).setCallerAccount(8);
+        node.answers(
+                PoolServiceGrpc.getListPoolsMethod(),
+                question -> ListPoolsResponse.newBuilder()
+                        .addAllPools(page.getPoolsList().stream()
+                                .filter(pool -> pool.getName().startsWith(question.getPrefix()))
+                                .toList())
+                        .build());
+
+        golden.check(0, cli.run("pool", "delete", "--prefix", "task", "--dry-run"));
+        golden.check(0, cli.run("pool", "delete", "--prefix", "task-was", "--yes"));
+    }
+
+    @Test
     void aRejectionHasARemedy() {
         node.refuses(
                 PoolOperationsServiceGrpc.getCallOffHandoverMethod(),

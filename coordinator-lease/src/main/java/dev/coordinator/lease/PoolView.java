@@ -29,6 +29,7 @@ import java.util.SortedMap;
  * @param ownSettings the settings that an operator has set
  * @param jobInstances all instances if the pool has scheduled jobs; otherwise none
  * @param preferredSite the site whose instances rank first
+ * @param account see {@link PoolShare#account}
  */
 public record PoolView(
         PoolName name,
@@ -58,7 +59,8 @@ public record PoolView(
         PoolCheckpoints checkpoints,
         List<PoolJobs.LabelledInstance> jobInstances,
         Optional<String> preferredSite,
-        JobsView jobs) {
+        JobsView jobs,
+        int account) {
 
     /** Maximum number of notable instances in a view. */
     public static final int MAX_NOTABLE = 10;
@@ -111,7 +113,8 @@ public record PoolView(
                 pool.checkpoints(),
                 PoolJobs.instances(pool),
                 pool.preferredSite(),
-                JobsView.of(pool, now));
+                JobsView.of(pool, now),
+                pool.share().account());
     }
 
     /** Whether a new pool has enough candidates, but none of them is in its preferred site. */

@@ -16,27 +16,26 @@ import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
+import dev.coordinator.v1.PoolSettings;
+import dev.coordinator.v1.PoolState;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
-/** Deletion of all pools with a prefix. It keeps only their names in memory, and deletes only those that the preview has counted. */
+/** Deletion of all pools with a prefix. It deletes only those that the preview has counted. */
 final class PrefixDeletion {
 
     private static final int PARALLEL = 32;
-    private static final int MAX_SHOWN = 10;
 
     private final CommandContext context;
     private final String prefix;
     private final List<String> names = new ArrayList<>();
+    private final DeletionPreview overview = new DeletionPreview();
     private int withPrimary;
     private int withJobs;
+    private int alreadyDeleted;
 
     PrefixDeletion(CommandContext context, String prefix) {
         this.context = context;
@@ -46,6 +45,12 @@ final class PrefixDeletion {
     ExitStatus run(boolean isDryRun, boolean isConfirmed, Function<String, DeletePoolRequest> requests) {
         PoolWorkers workers = new PoolWorkers(context);
         listPools();
+        if (names.isEmpty() && alreadyDeleted > 0) {
+            context.printResult(
+                    json(isDryRun),
+                    "All pools with this prefix are already deleted. Each is listed until its last lease has ended.");
+            return ExitStatus.OK;
+        }
         if (names.isEmpty()) {
             context.printError("No pool's name starts with '" + prefix + "'.");
             return ExitStatus.NOT_FOUND;
@@ -77,6 +82,11 @@ final class PrefixDeletion {
             do {
                 ListPoolsResponse page = cluster.read(PoolServiceGrpc.getListPoolsMethod(), request.build());
                 for (Pool pool : page.getPoolsList()) {
+                    if (hasNothingToDelete(pool)) {
+                        alreadyDeleted++;
+                        continue;
+                    }
+                    overview.add(pool);
                     names.add(pool.getName());
                     withPrimary += pool.hasPrimary() ? 1 : 0;
                     withJobs += pool.getJobsCount() > 0 ? 1 : 0;
@@ -86,24 +96,19 @@ final class PrefixDeletion {
         }
     }
 
-    /** Names that differ only in their numbers share a line, and the rare ones come first. So a real pool stands out. */
+    /** A deleted pool can receive instances and settings again while its last lease runs. */
+    private static boolean hasNothingToDelete(Pool pool) {
+        return pool.getState() == PoolState.POOL_STATE_DELETED
+                && pool.getInstances() == 0
+                && pool.getCheckpointCount() == 0
+                && pool.getOwnSettings().equals(PoolSettings.getDefaultInstance());
+    }
+
     private List<String> preview() {
-        Map<String, List<String>> similar = names.stream()
-                .collect(Collectors.groupingBy(
-                        name -> name.replaceAll("\\p{XDigit}{4,}|\\d+", "0"), TreeMap::new, Collectors.toList()));
         List<String> lines = new ArrayList<>();
         lines.add("This deletes " + Formats.count(names.size(), "pool")
                 + " with instances, settings, checkpoints and history:");
-        List<List<String>> shown = similar.values().stream()
-                .sorted(Comparator.comparingInt(List::size))
-                .limit(MAX_SHOWN)
-                .toList();
-        shown.forEach(group -> lines.add(
-                "  " + group.get(0) + (group.size() == 1 ? "" : " and " + (group.size() - 1) + " more like it")));
-        int hidden = names.size() - shown.stream().mapToInt(List::size).sum();
-        if (hidden > 0) {
-            lines.add("  and " + hidden + " more, which --dry-run -o json lists");
-        }
+        lines.addAll(overview.lines());
         lines.add(
                 "With a primary, which is asked to stop: " + withPrimary + ". With scheduled jobs: " + withJobs + ".");
         lines.add("Stop their instances first: the next check-in creates a pool again.");

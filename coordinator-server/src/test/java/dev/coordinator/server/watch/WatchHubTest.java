@@ -317,7 +317,8 @@ final class WatchHubTest {
                         PoolCheckpoints.NONE,
                         List.of(),
                         Optional.empty(),
-                        JobsView.NONE))
+                        JobsView.NONE,
+                        0))
                 .toList();
     }
 }

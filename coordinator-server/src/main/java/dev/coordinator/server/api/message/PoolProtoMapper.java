@@ -50,6 +50,8 @@ public final class PoolProtoMapper {
                 .setOwnSettings(ownSettings(view.ownSettings()))
                 .setTimingSource(EnumProtoMapper.timingSource(view.timingSource()))
                 .setPreferredSite(view.preferredSite().orElse(""))
+                .setCheckpointCount(view.checkpoints().values().size())
+                .setCallerAccount(view.account())
                 .setInstances(view.instances())
                 .setLive(view.live())
                 .setSuccessors(view.successors())

@@ -207,6 +207,18 @@ final class PoolsTest {
     }
 
     @Test
+    void aPoolShowsItsCallerAndCountsItsCheckpoints() {
+        node.log.finalizeUpgrade();
+        node.leases().checkIn(checkIn("orders", "a", 11, 1).build());
+        var write = checkIn("orders", "a", 11, 2).setHoldingEpoch(1);
+        write.getCheckpointWriteBuilder().setEpoch(1).putValues("offset", "42");
+        node.leases().checkIn(write.build());
+
+        assertThat(get("orders").getPool().getCheckpointCount()).isOne();
+        assertThat(get("orders").getPool().getCallerAccount()).isPositive();
+    }
+
+    @Test
     void surprisingSettingsCauseWarnings() {
         UpdatePoolSettingsResponse response = update(PoolSettings.newBuilder()
                 .setLeaseTtlMs(3_000)
