@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Membership is a member that has started. Its methods need no network, and any goroutine may call them.
+// Membership is a member that has started. Any goroutine may call its methods. Only Wait and WaitForRole block.
 type Membership struct {
 	run  *run
 	done chan struct{}

@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"log"
 	"runtime"
+	"sync/atomic"
 	"time"
 )
 
 const (
-	firstResponse = 10 * time.Second      // after the start, in which a job waits for the role
-	roleCheck     = 20 * time.Millisecond // between two checks of such a job
+	firstResponse = 10 * time.Second      // after the start, until which anything waits for the role
+	roleCheck     = 20 * time.Millisecond // between two checks of the role
+	innerCalls    = 10 * time.Second      // after a request to stop, in which a job may still call other jobs
 )
 
 // ErrNotPrimary means that a Job was skipped, because this instance isn't primary or has to stop.
@@ -26,14 +28,20 @@ func (j Job) Run() { _ = j() }
 // PrimaryOnly wraps work for a scheduler. Each call runs the work if this instance is primary, and holds the lease until
 // it has returned: a handover or a shutdown ends its context, and waits. Start the member without work if it has only jobs.
 //
-// In the first ten seconds, a call waits until the role is known. A call from another job, in the same goroutine, is part
-// of that run: it also runs during a handover.
+// Call WaitForRole before the scheduler starts. Otherwise one call waits for the role, and the other calls of this Job are
+// skipped until it has returned.
+//
+// A call from another job, in the same goroutine, is part of that run. It is still admitted for ten seconds after a request
+// to stop.
 func (m *Membership) PrimaryOnly(work Work) Job {
+	var hasLateCall atomic.Bool // It runs alone. The delay must not make it overlap with the next call.
 	return func() error {
-		for m.run.awaitsRole() {
-			time.Sleep(roleCheck)
+		isLate := m.run.awaitsRole() && hasLateCall.CompareAndSwap(false, true)
+		if isLate {
+			defer hasLateCall.Store(false)
+			m.WaitForRole()
 		}
-		lease, end := m.run.beginJob(goroutineID())
+		lease, end := m.run.beginJob(goroutineID(), !isLate && hasLateCall.Load())
 		if lease == nil {
 			return ErrNotPrimary
 		}
@@ -47,28 +55,44 @@ func (m *Membership) PrimaryOnly(work Work) Job {
 	}
 }
 
+// WaitForRole waits until this instance knows whether it is primary, so that the first jobs of a scheduler run on time. It
+// returns ten seconds after Start at the latest, or when the context of Start ends, and tells whether the role is known.
+func (m *Membership) WaitForRole() bool {
+	for m.run.awaitsRole() {
+		time.Sleep(roleCheck)
+	}
+	m.run.mutex.Lock()
+	defer m.run.mutex.Unlock()
+	return m.run.machine.knowsRole()
+}
+
+func (m *stateMachine) knowsRole() bool { return m.highest > 0 || m.last.seq > 0 && m.challenges == 0 }
+
 // awaitsRole tells whether the first lease may be about to begin.
 func (r *run) awaitsRole() bool {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	m := r.machine
-	isUnknown := m.last.seq == 0 || m.challenges > 0
-	return isUnknown && m.highest == 0 && !m.leaving && m.over == "" && r.clock.now() < r.joined+firstResponse
+	return !m.knowsRole() && !m.leaving && m.over == "" && r.clock.now() < r.joined+firstResponse
 }
 
 // beginJob returns a nil lease if no job may begin.
-func (r *run) beginJob(goroutine uint64) (lease *leaseContext, end func()) {
+func (r *run) beginJob(goroutine uint64, followsLateCall bool) (lease *leaseContext, end func()) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	if outer := r.jobs[goroutine]; outer != nil && goroutine != 0 {
-		if r.clock.now() >= outer.grant.end {
-			warnf(r.machine.logger, "%s: skips a part of a job: the lease of epoch %d has ended", r.machine.name, outer.grant.epoch)
+		if refusal := outer.grant.refusalOfInnerCall(r.clock.now()); refusal != "" {
+			warnf(r.machine.logger, "%s: skips a part of a job: %s", r.machine.name, refusal)
 			return nil, nil
 		}
 		return outer, func() {}
 	}
+	if followsLateCall && r.machine.over == "" { // The log is closed after the end of the membership.
+		warnf(r.machine.logger, "%s: skips a job: an earlier call had to wait for the role, and has not returned."+
+			" Call WaitForRole before the scheduler starts", r.machine.name)
+	}
 	lease = r.jobLease
-	if lease == nil || lease.grant.mustStop(r.clock.now()) || lease.Context.Err() != nil {
+	if followsLateCall || lease == nil || lease.grant.mustStop(r.clock.now()) || lease.Context.Err() != nil {
 		return nil, nil
 	}
 	lease.grant.jobs.Add(1)
@@ -79,6 +103,24 @@ func (r *run) beginJob(goroutine uint64) (lease *leaseContext, end func()) {
 		delete(r.jobs, goroutine)
 		lease.grant.jobs.Done()
 	}
+}
+
+// limitInnerCalls follows each request to stop. The first one counts.
+func (g *grant) limitInnerCalls(now time.Duration) {
+	if g.innerEnd == 0 {
+		g.innerEnd = now + innerCalls
+	}
+}
+
+// refusalOfInnerCall returns why a job must not call another one, or "" if it may.
+func (g *grant) refusalOfInnerCall(now time.Duration) string {
+	switch {
+	case now >= g.end:
+		return fmt.Sprintf("the lease of epoch %d has ended", g.epoch)
+	case g.innerEnd != 0 && now >= g.innerEnd, now-innerCalls >= g.stalls:
+		return fmt.Sprintf("the job has not returned within %.0f s of the request to stop", innerCalls.Seconds())
+	}
+	return ""
 }
 
 // goroutineID identifies the caller of a Job, which has no context as a parameter. It returns 0 if the id is unknown.
@@ -92,6 +134,7 @@ func goroutineID() (id uint64) {
 func (r *run) awaitJobs(lease *leaseContext) {
 	r.mutex.Lock()
 	r.jobLease = nil
+	lease.grant.limitInnerCalls(r.clock.now())
 	cause := lease.grant.stopCause(r.clock.now())
 	r.mutex.Unlock()
 	lease.cancel(cause)

@@ -51,6 +51,27 @@ func TestGuardedJobs(t *testing.T) {
 	}
 }
 
+func TestInnerCallsEndAfterTheWorkHasReturned(t *testing.T) {
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	mayReturn := make(chan struct{})
+	membership, err := quiet(Member{Pool: "p", Instance: "a", Standalone: true}).Start(ctx, func(context.Context, uint64) error {
+		<-mayReturn
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	each := jobCase{t, membership, cancel, []string{"runs", "silence", "skipped", "close"}}
+	each.expect(membership.PrimaryOnly(func(ctx context.Context, _ uint64) error {
+		close(mayReturn)
+		<-ctx.Done()
+		each.perform()
+		return nil
+	})(), nil)
+	each.expect(membership.Wait(), nil)
+}
+
 func (c *jobCase) perform() {
 	job := c.membership.PrimaryOnly(func(context.Context, uint64) error { return nil })
 	for len(c.steps) > 0 {
@@ -69,6 +90,10 @@ func (c *jobCase) perform() {
 			result := make(chan error)
 			go func() { result <- job() }()
 			c.expect(<-result, ErrNotPrimary)
+		case "role", "no-role":
+			if known := c.membership.WaitForRole(); known != (step == "role") {
+				c.Errorf("WaitForRole returned %v", known)
+			}
 		case "handover":
 			c.membership.Unelectable("disk full")
 		case "close":

@@ -59,4 +59,5 @@ func (g *grant) askToStop(now time.Duration, reason string) {
 		g.reason = reason
 	}
 	g.stop = true
+	g.limitInnerCalls(now)
 }

@@ -133,11 +133,20 @@ export class Member implements AsyncIterable<Lease> {
    */
   run(work?: (lease: Lease) => Promise<unknown>, options?: { retry?: boolean }): Promise<void>;
   /**
+   * Waits until this instance knows whether it is primary, so that the first jobs of a scheduler run on time.
+   *
+   * Call it after run(). It resolves ten seconds after that start at the latest, and tells whether the role is known.
+   */
+  waitForRole(): Promise<boolean>;
+  /**
    * Wraps the job of a scheduler. On the primary, a call runs the job and holds the lease until it has returned: a
    * handover or a shutdown waits. Elsewhere, it resolves to SKIPPED. Call run() too.
    *
-   * In the first ten seconds, a call waits until the role is known. A call from another such job is part of that run: it
-   * also runs during a handover.
+   * Call waitForRole() before the scheduler starts. Otherwise one call waits for the role, and the other calls of this
+   * wrapper are skipped until it has returned.
+   *
+   * A call from another such job is part of that run. While the outermost call runs, it is still admitted for ten seconds
+   * after a request to stop.
    *
    * If the job throws an AbortError because it must stop, the call resolves to STOPPED. Another error is logged and goes
    * to the caller. It doesn't affect the lease.

@@ -5,6 +5,8 @@ const { CheckpointQueue } = require('./checkpoints.js');
 
 /** @import { Checkpoints, StopReason } from '../index.cjs' */
 
+const INNER_CALLS = 10_000; // ms after a request to stop in which a job may still call other jobs
+
 /** One grant of the lease. Once it has ended it never returns. */
 class Grant {
   returned = false; // the work has ended, or will never begin
@@ -17,6 +19,7 @@ class Grant {
   replacedEnd = 0; // `end` before another process replaced this one; the cluster still accepts its writes
   /** @type {StopReason | null} */
   #reason = null;
+  #asked = Infinity; // when the work was first asked to stop
   #progressDeadline;
 
   /**
@@ -51,6 +54,19 @@ class Grant {
    */
   askToStop(now, reason) {
     this.#reason = this.stopReason(now) ?? reason;
+    this.#asked = Math.min(this.#asked, now);
+  }
+
+  /**
+   * @param {number} now
+   * @param {boolean} outermostRuns
+   * @returns {string} why a job must not call another one; empty if it may
+   */
+  refusalOfInnerCall(now, outermostRuns) {
+    if (now >= this.end) return `the lease of epoch ${this.epoch} has ended`;
+    if (this.mustStop(now) && !outermostRuns) return 'the work must stop, and the outermost job has returned';
+    if (now < Math.min(this.#asked, this.stalls) + INNER_CALLS) return '';
+    return `the job has not returned within ${INNER_CALLS / 1000} s of the request to stop`;
   }
 
   /**

@@ -22,11 +22,12 @@ const { MembershipStateMachine } = require('./state-machine.js');
 
 /** @import { Attributes, Checkpoints, Lease, MemberOptions, Primary, Status } from '../index.cjs' */
 /** @import { Grant } from './grant.js' */
+/** @typedef {{ ended: boolean, outermost?: JobCall }} JobCall of a function with primaryOnly */
 
 const CHECK = 1_000; // ms; no wait is longer, because timers stop while the machine is suspended
 const LOOP_PATIENCE = 10_000; // ms for which leave() waits for the body of a loop; behind an adapter, that may be its caller
-const FIRST_RESPONSE = 10_000; // ms after the start in which a function with primaryOnly waits for the role
-const ROLE_CHECK = 20; // ms between two checks of such a function
+const FIRST_RESPONSE = 10_000; // ms after the start until which anything waits for the role
+const ROLE_CHECK = 20; // ms between two checks of the role
 const OPTIONS = [
   'nodes', 'address', 'priority', 'labels', 'ca', 'certificate', 'key', 'tokenFile', 'logger', 'progressDeadlineMs',
   'signedTokensFor', 'standalone', 'leaseTtlMs', 'spread', 'endsWithProcess', 'stateDir', 'connectionFile',
@@ -59,7 +60,7 @@ class Member {
   #running = null; // while the work or a function with primaryOnly runs
   /** @type {import('node:async_hooks').AsyncLocalStorage<Lease | null>} */
   #callersLease = new AsyncLocalStorage(); // of the work that the caller is part of
-  /** @type {import('node:async_hooks').AsyncLocalStorage<{ ended: boolean }>} */
+  /** @type {import('node:async_hooks').AsyncLocalStorage<JobCall>} */
   #callersJob = new AsyncLocalStorage(); // a timer that a job has set inherits it, even after the end of the job
   #awaitsRoleUntil = -Infinity;
   #eventLoop = new EventLoopWatch(this.#clock);
@@ -237,37 +238,72 @@ class Member {
    */
   primaryOnly(job) {
     check(isPlainFunction(job), 'the job', 'a function, and no generator', job);
+    let hasLateCall = false; // It runs alone. The delay must not make it overlap with the next call.
     /** @type {(receiver: unknown, args: unknown[]) => Promise<unknown>} */
     const call = async (receiver, args) => {
       if (!this.#started && !this.#warnedOfSkips) {
         this.#warnedOfSkips = true;
         this.#logger.warn(`${this.#name}: skips all functions with primaryOnly until run() is called`);
       }
-      while (this.#awaitsRole()) await sleep(ROLE_CHECK);
-      if (!this.#running) return SKIPPED;
-      const { lease, grant } = this.#running, run = { ended: false };
-      const isNested = this.#callersJob.getStore()?.ended === false;
-      if (!isNested && lease.mustStop()) return SKIPPED;
-      if (this.#clock() >= grant.end) {
-        this.#logger.warn(`${this.#name}: skips a part of a job: the lease of epoch ${grant.epoch} has ended`);
+      const run = () => this.#runJob((lease) => job.call(receiver, lease, ...args));
+      if (hasLateCall && !this.#outermostCall()) {
+        this.#logger.warn(`${this.#name}: skips a job: an earlier call had to wait for the role, and has not returned.`
+          + ' Call waitForRole() before the scheduler starts');
         return SKIPPED;
       }
-      grant.calls++;
+      if (!this.#awaitsRole()) return run();
+      hasLateCall = true;
       try {
-        return await this.#callersJob.run(run, () => this.#callersLease.run(lease, () => job.call(receiver, lease, ...args)));
-      } catch (error) {
-        if (lease.mustStop() && isAbort(error)) return STOPPED;
-        this.#logger.warn(`${this.#name}: a job of epoch ${grant.epoch} has failed: ${textOf(error)}`);
-        throw error;
+        await this.waitForRole();
+        return await run();
       } finally {
-        run.ended = true;
-        this.#machine.callEnded(this.#clock(), grant);
-        this.#wake();
+        hasLateCall = false;
       }
     };
     return /** @this {unknown} */ function (...args) {
       return call(this, args); // The job may be a method.
     };
+  }
+
+  /**
+   * @param {(lease: Lease) => unknown} job
+   * @returns {Promise<unknown>}
+   */
+  async #runJob(job) {
+    if (!this.#running) return SKIPPED;
+    const { lease, grant } = this.#running, outermost = this.#outermostCall();
+    if (!outermost && lease.mustStop()) return SKIPPED;
+    const refusal = outermost && grant.refusalOfInnerCall(this.#clock(), !outermost.ended);
+    if (refusal) {
+      this.#logger.warn(`${this.#name}: skips a part of a job: ${refusal}`);
+      return SKIPPED;
+    }
+    const call = { ended: false, outermost: outermost?.ended ? undefined : outermost };
+    grant.calls++;
+    try {
+      return await this.#callersJob.run(call, () => this.#callersLease.run(lease, job, lease));
+    } catch (error) {
+      if (lease.mustStop() && isAbort(error)) return STOPPED;
+      this.#logger.warn(`${this.#name}: a job of epoch ${grant.epoch} has failed: ${textOf(error)}`);
+      throw error;
+    } finally {
+      call.ended = true;
+      this.#machine.callEnded(this.#clock(), grant);
+      this.#wake();
+    }
+  }
+
+  /** @returns {JobCall | undefined} that of the job which the caller is part of. It may have ended before an inner call */
+  #outermostCall() {
+    const call = this.#callersJob.getStore(), outermost = call?.outermost ?? call;
+    return call?.ended && outermost?.ended ? undefined : outermost;
+  }
+
+  /** @returns {Promise<boolean>} */
+  async waitForRole() {
+    if (!this.#started) throw new Error('call run() before you wait for the role');
+    while (this.#awaitsRole()) await sleep(ROLE_CHECK);
+    return this.#machine.registered;
   }
 
   /** @returns {boolean} whether the first lease may be about to begin */

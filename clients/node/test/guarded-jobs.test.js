@@ -51,6 +51,8 @@ for (const line of cases.trim().split('\n').slice(1)) {
       'runs': async () => assert.equal(await job(), true),
       'skipped': async () => assert.equal(await job(), SKIPPED),
       'skipped-elsewhere': () => elsewhere.runInAsyncScope(actions.skipped),
+      'role': async () => assert.equal(await member.waitForRole(), true),
+      'no-role': async () => assert.equal(await member.waitForRole(), false),
       'handover': () => member.unelectable('disk full'),
       'close': () => member.leave(),
       'expire': () => (skipped += 200_000),
@@ -72,6 +74,10 @@ test('a callback of a job that has ended is part of no job', async (t) => {
   assert(typeof callback === 'function');
   member.unelectable('disk full');
   assert.equal(await callback(), SKIPPED);
+});
+
+test('the wait for the role needs a member that runs', async () => {
+  await assert.rejects(new Member('billing', 'a', { standalone: true, logger }).waitForRole(), /call run\(\)/);
 });
 
 test('the example survives a second signal while it leaves', { timeout: 60_000 }, async (t) => {

@@ -23,7 +23,7 @@ from ._limits import (
     check_name, check_resource, checked_attributes, checked_lease_ttl, shortened, spread_priority, text_of
 )
 from ._log import LOG, Log
-from ._primary_only import ENCLOSING, Call, primary_only
+from ._primary_only import ENCLOSING, Call, Wrapper, primary_only
 from ._process import ProcessWatch, process_identity, this_process
 from ._site import default_site, nodes_near, with_site
 from ._standalone import StandaloneNode
@@ -35,8 +35,8 @@ _CHECK = 1.0  # seconds; no wait is longer, because timers stop while the machin
 _POLL = 0.1  # seconds between two looks at the lease in asyncio
 _WRITE_POLL = 0.005  # seconds between two looks at a write of checkpoints in asyncio
 _CLEAN_UP = 10.0  # seconds for a cancelled coroutine while it has the lease, and for work when the process ends
-_FIRST_RESPONSE = 10.0  # seconds after the start in which a function with primary_only waits for the role
-_UNATTENDED = 10.0  # seconds for which a new lease is kept although the loop was left
+_FIRST_RESPONSE = 10.0  # seconds after the start until which anything waits for the role
+_UNATTENDED = 10.0  # seconds between a loop that is left and the warning that the `with` block continues
 _LINGER = 0.25  # seconds between a loop that is left and the release of its lease; usually the instance leaves first
 
 
@@ -216,7 +216,7 @@ class Member:
         self._working: Optional[Grant] = None  # whose work has begun last
         self._calls: List[Call] = []  # of functions with primary_only that are running
         self._body_ended: Optional[Tuple[Grant, float]] = None  # with the pause before the release; see _settle
-        self._unattended_since = math.inf
+        self._unattended_since = math.inf  # when the loop was left
         self._loop_thread: Optional[threading.Thread] = None  # of run()
         self._takes_leases = False  # whether start(), run() or the loop has begun
         self._warned_of_skips = False
@@ -312,29 +312,64 @@ class Member:
         """Decorator for the jobs of a scheduler. On the primary, a call runs `function(lease, ...)` and holds the lease
         until it has returned: a handover or a shutdown waits. Elsewhere, it returns SKIPPED. Call start() or run() too.
 
-        In the first ten seconds, a call waits until the role is known. A call from another such function is part of
-        that run: it also runs during a handover.
+        Call wait_for_role() before the scheduler starts. Otherwise one call waits for the role, and the other calls of
+        this function are skipped until it has returned.
+
+        A call from another such function is part of that run. While the outermost call runs, it is still admitted for
+        ten seconds after a request to stop.
 
         A coroutine is cancelled when it must stop, as in run(), and the call then returns STOPPED. An exception goes to
         the caller, and doesn't affect the lease.
         """
         return primary_only(self, function)
 
+    def wait_for_role(self) -> bool:
+        """Waits until this instance knows whether it is primary, so that the first jobs of a scheduler run on time.
+
+        Call it after start(). It returns ten seconds after that start at the latest, and tells whether the role is known.
+        """
+        while self._awaits_role(blocking=True):
+            self._changes.wait(self._changes.count, _POLL)
+        return self._knows_role()
+
+    async def wait_for_role_async(self) -> bool:
+        """wait_for_role() for asyncio. Create the task for run() first."""
+        await asyncio.sleep(0)  # lets that task begin
+        while self._awaits_role(blocking=False):
+            await self._changes.wait_async(self._changes.count, _POLL)
+        return self._knows_role()
+
+    def _knows_role(self) -> bool:
+        if self._process != this_process():
+            raise RuntimeError("call start() or run() in this process before you wait for the role")
+        return self._machine.registered
+
     def _check_without_work(self) -> None:
         if self._progress_deadline < math.inf:
             raise ValueError("a member without work must not set progress_deadline: nothing reports progress between calls")
 
     def _awaits_role(self, blocking: bool) -> bool:
-        """Whether a function with primary_only must wait, because the first lease may be about to begin."""
-        if self._process != this_process() or not self._takes_leases or self._working:
+        """Whether the first lease may be about to begin."""
+        if self._process != this_process():
             return False
-        if blocking and threading.current_thread() is self._loop_thread:
-            return False  # run() can't take the lease while its event loop is blocked
         with self._lock:
-            pending = self._machine.awaits_role or self._running_grant() is not None
-            return pending and self._clock() < self._joined + _FIRST_RESPONSE
+            pending = self._machine.awaits_role or (self._can_take_lease(blocking) and self._running_grant() is not None)
+            return pending and not self._working and self._clock() < self._joined + _FIRST_RESPONSE
 
-    def _begin_call(self, call: Call) -> Optional[Lease]:
+    def _can_take_lease(self, blocking: bool) -> bool:
+        """run() can't take the lease while the caller blocks its event loop."""
+        return self._takes_leases and not (blocking and threading.current_thread() is self._loop_thread)
+
+    def _delays(self, call: Call, wrapper: Wrapper, blocking: bool) -> bool:
+        """Whether this call is the one of its wrapper that waits for the role."""
+        if not self._can_take_lease(blocking) or not self._awaits_role(blocking):
+            return False
+        with self._lock:
+            if not wrapper.excludes(call):
+                wrapper.late = call
+            return wrapper.late is call
+
+    def _begin_call(self, call: Call, wrapper: Wrapper) -> Optional[Lease]:
         """Holds the lease for one call of a function with primary_only. Returns None if the call must be skipped."""
         if self._process != this_process() or not self._takes_leases:
             if not self._warned_of_skips:
@@ -342,12 +377,8 @@ class Member:
                 LOG.warning("%s: skips all functions with primary_only until this process calls start() or run()", self._name)
             return None
         with self._lock:
-            call.outer = next((outer for outer in call.enclosing if outer in self._calls), None)
-            grant = call.outer.grant if call.outer else self._working
-            if not grant or (not call.outer and grant.must_stop(self._clock())):
-                return None
-            if not self._holds(grant):
-                self._log.warning("%s: skips a part of a job: the lease of epoch %d has ended", self._name, grant.epoch)
+            grant = self._admit(call, wrapper)
+            if not grant:
                 return None
             call.grant = grant
             self._calls.append(call)
@@ -355,8 +386,29 @@ class Member:
         ENCLOSING.set((call, *call.enclosing))
         return Lease(self, grant)
 
+    def _admit(self, call: Call, wrapper: Wrapper) -> Optional[Grant]:
+        outer = next((outer for outer in call.enclosing if outer in self._calls), None)
+        if outer and outer.grant:
+            outermost = outer.outermost or outer
+            refusal = outer.grant.refusal_of_inner_call(self._clock(), not outermost.ended)
+            if refusal:
+                self._log.warning("%s: skips a part of a job: %s", self._name, refusal)
+                return None
+            if not outermost.ended:  # otherwise this call begins a run of its own
+                call.outer, call.outermost = outer, outermost
+            return outer.grant
+        if wrapper.excludes(call):
+            self._log.warning(
+                "%s: skips a job: an earlier call had to wait for the role, and has not returned. Call wait_for_role() before"
+                " the scheduler starts", self._name
+            )
+            return None
+        grant = self._working
+        return grant if grant and not grant.must_stop(self._clock()) else None
+
     def _end_call(self, call: Call) -> None:
         ENCLOSING.set(call.enclosing)
+        call.enclosing, call.outer = (), None  # a job that calls itself must not keep all its earlier calls in memory
         self._settle()
 
     @property
@@ -380,18 +432,19 @@ class Member:
             ended = self._body_ended
             if ended:
                 self._stopped(ended[0], pause=ended[1])
+                if ended[1]:
+                    self._unattended_since = self._clock()
                 self._body_ended = None
 
-    def _release_if_unattended(self) -> None:
-        """Gives up a lease that nothing takes, as after an exception that has prevented __exit__ from beginning."""
-        grant, now = self._running_grant(), self._clock()
-        if not grant or grant is self._working or not self._takes_leases or self._worker or self._calls:
+    def _warn_if_unattended(self) -> None:
+        """Only warns: the program may take itself for the primary, so another instance must not get its lease."""
+        if self._clock() >= self._unattended_since + _UNATTENDED and not self._machine.leaving:
             self._unattended_since = math.inf
-            return
-        self._unattended_since = min(self._unattended_since, now)
-        if now >= self._unattended_since + _UNATTENDED:
-            self._machine.set_unattended(now, True)
-            self._stopped(grant)
+            self._log.warning(
+                "%s: the program has left its loop over the leases, but not the `with` block. Leaving the loop ends the"
+                " lease, so work after it isn't protected. If this instance becomes primary again, it blocks the others."
+                " Work inside the loop, or end the block", self._name
+            )
 
     def close(self) -> None:
         """Asks the work to stop, waits for that, and leaves the pool. Doesn't wait in a thread that runs work."""
@@ -698,8 +751,7 @@ class Member:
             if self._machine.over == "rejected":
                 raise Rejected(self._machine.failure)
             self._settle()
-            if self._machine.set_unattended(self._clock(), False):
-                self._wake()
+            self._unattended_since = math.inf
             grant = self._running_grant()
             if grant and not grant.returned and grant.must_stop(self._clock()):
                 self._stopped(grant)
@@ -730,7 +782,7 @@ class Member:
     def _tick(self) -> None:
         with self._lock:
             self._settle()
-            self._release_if_unattended()
+            self._warn_if_unattended()
             self._machine.expire(self._clock())
             if not self._machine.in_flight:
                 self._wake()
@@ -740,7 +792,7 @@ class Member:
             seen = self._changes.count
             with self._lock:
                 self._settle()
-                self._release_if_unattended()
+                self._warn_if_unattended()
                 request = self._machine.next_request(self._clock())
                 if self._machine.over:
                     self._transport.close()

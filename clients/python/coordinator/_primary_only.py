@@ -9,11 +9,10 @@ from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any, Callable, Optional, Tuple
 
 from ._grant import Grant
+from ._job_name import name_wrapper
 
 if TYPE_CHECKING:
     from ._member import Member
-
-_POLL = 0.1  # seconds between two checks of a call that waits for the first response
 
 # The calls of all members that the current thread or task is part of, the innermost first.
 ENCLOSING: "ContextVar[Tuple[Call, ...]]" = ContextVar("coordinator_calls", default=())
@@ -39,21 +38,34 @@ class Call:
         self.thread = threading.current_thread()
         self.enclosing = tuple(call for call in ENCLOSING.get() if not call.ended)
         self.outer: Optional[Call] = None  # of the same member
+        self.outermost: Optional[Call] = None  # of the same member; None if this call is the outermost
         self.grant: Optional[Grant] = None  # None if it is skipped
         self.ended: bool = False  # see Member._settle
+
+
+class Wrapper:
+    """What the calls of one function with `primary_only` share."""
+
+    def __init__(self) -> None:
+        self.late: Optional[Call] = None  # that has had to wait for the role
+
+    def excludes(self, call: Call) -> bool:
+        """A late call runs alone. The delay must not make it overlap with the next one."""
+        return self.late is not None and self.late is not call and not self.late.ended
 
 
 def primary_only(member: "Member", function: Callable[..., Any]) -> Callable[..., Any]:
     # The body of a generator would run after the call has returned, without the lease.
     if not callable(function) or inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
         raise TypeError(f"primary_only needs a function or a coroutine function, was {function!r}")
+    shared = Wrapper()
 
     def call(*args: Any, **options: Any) -> Any:
-        while member._awaits_role(blocking=True):
-            member._changes.wait(member._changes.count, _POLL)
         this = Call()
         try:
-            lease = member._begin_call(this)
+            if member._delays(this, shared, blocking=True):
+                member.wait_for_role()
+            lease = member._begin_call(this, shared)
             result = SKIPPED if lease is None else function(lease, *args, **options)
             if inspect.iscoroutine(result):
                 result.close()
@@ -66,11 +78,11 @@ def primary_only(member: "Member", function: Callable[..., Any]) -> Callable[...
     async def call_async(*args: Any, **options: Any) -> Any:
         if not member._process:
             await asyncio.sleep(0)  # a task for run() may just have been created
-        while member._awaits_role(blocking=False):
-            await member._changes.wait_async(member._changes.count, _POLL)
         this = Call()
         try:
-            lease = member._begin_call(this)
+            if member._delays(this, shared, blocking=False):
+                await member.wait_for_role_async()
+            lease = member._begin_call(this, shared)
             if lease is None:
                 return SKIPPED
             task = await member._supervise(function(lease, *args, **options), lease, this.outer)
@@ -82,6 +94,7 @@ def primary_only(member: "Member", function: Callable[..., Any]) -> Callable[...
     wrapper: Any = functools.wraps(function)(call_async if inspect.iscoroutinefunction(function) else call)
     with suppress(ValueError):  # some built-in functions have no signature
         wrapper.__signature__ = _without_lease(function)  # schedulers check their arguments against it
+    name_wrapper(wrapper, function, member._pool)
     return wrapper  # type: ignore[no-any-return]
 
 

@@ -36,7 +36,6 @@ OLD_NODES = 60.0  # how long no lease is stated after a node has rejected that f
 MAX_NOTICES = 100
 
 _OLD_AGENT = "endsWithProcess: unknown field"
-_UNATTENDED = "the application no longer waits for the lease"
 
 
 class ConnectionClosed(OSError):
@@ -148,7 +147,6 @@ class MembershipStateMachine:
         self._unelectable: Optional[str] = None  # reason of the application
         self._unfit: Optional[str] = None  # reason of this client: the work has stalled, failed or returned at once
         self._fit_at = math.inf
-        self._unattended = False
         self._rests = 0  # in a row
 
     def next_request(self, now: float) -> Optional[Request]:
@@ -274,14 +272,9 @@ class MembershipStateMachine:
         grant.calls.discard(call)
         self._give_up(now, grant)
 
-    def set_unattended(self, now: float, unattended: bool) -> bool:
-        """The instance is unelectable while nothing would begin its work. Returns whether that has changed."""
-        if unattended == self._unattended:
-            return False
-        self._report_soon(now)
-        self._unattended = unattended
-        self._log.info("%s: %s", self._name, _UNATTENDED if unattended else "waits for the lease again")
-        return True
+    @property
+    def leaving(self) -> bool:
+        return self._leaving
 
     @property
     def awaits_role(self) -> bool:
@@ -384,8 +377,7 @@ class MembershipStateMachine:
 
     @property
     def _unelectable_reason(self) -> Optional[str]:
-        own = _UNATTENDED if self._unattended else self._unfit
-        return own if self._unelectable is None else self._unelectable
+        return self._unfit if self._unelectable is None else self._unelectable
 
     def expire(self, now: float) -> None:
         """Applies the deadlines that have passed. Call it regularly, also while a request is under way."""

@@ -38,6 +38,8 @@ class GuardedJobsTest(LoggedTest):
                 self.assertIsNone(member.primary_only(lambda _: self.perform(member, steps))())
             elif step == "end":
                 return
+            elif step in ("role", "no-role"):
+                self.assertIs(member.wait_for_role(), step == "role")
             elif step == "handover":
                 member.unelectable("disk full")
             elif step == "close":
@@ -73,3 +75,41 @@ class GuardedJobsTest(LoggedTest):
 
         asyncio.run(main())
         self.assertEqual(results, ["UNELECTABLE"])
+
+    def test_one_coroutine_waits_for_the_role_unless_the_program_has(self) -> None:
+        async def work(_: Lease) -> bool:
+            return True
+
+        async def main(waits: bool) -> Any:
+            member = Member("billing", "a", standalone=True)
+            self.assertRaisesRegex(RuntimeError, "call start", member.wait_for_role)
+            job, run = member.primary_only(work), asyncio.ensure_future(member.run())
+            if waits:
+                self.assertTrue(await member.wait_for_role_async())
+            with member._lock:  # no response arrives before both calls have begun
+                results = asyncio.gather(job(), job())
+                await asyncio.sleep(0)
+            await results
+            run.cancel()
+            return results.result()
+
+        self.assertEqual(asyncio.run(main(waits=True)), [True, True])
+        self.assertEqual(asyncio.run(main(waits=False)), [True, SKIPPED])
+        self.await_log("an earlier call had to wait for the role")
+
+    def test_coroutine_that_starts_its_next_call_sees_the_stop(self) -> None:
+        member, calls = Member("billing", "a", standalone=True), []
+
+        @member.primary_only
+        async def poll(_: Lease, step: int) -> None:
+            if step == 5:
+                member.close()
+            if step < 100:
+                calls.append(asyncio.ensure_future(poll(step + 1)))
+
+        async def main() -> None:
+            await asyncio.gather(member.run(), poll(1))
+
+        asyncio.run(main())
+        self.assertIn(len(calls), range(5, 10))
+        self.assertIs(calls[-1].result(), SKIPPED)

@@ -85,16 +85,19 @@ class InterruptedStopTest(LoggedTest):
 
         self.at_each_step(program)
 
-    def test_lease_that_no_loop_takes_is_given_up_until_one_does(self) -> None:
+    def test_program_that_has_left_its_loop_is_warned_and_keeps_a_new_lease(self) -> None:
         member, seconds = Member("billing", "a", standalone=True), itertools.count()
         clock = member._clock = mock.Mock(return_value=0)
 
-        def has_given_up() -> bool:
+        def is_primary_a_second_later() -> bool:
             clock.return_value = next(seconds)
-            member._changes.notify()
-            return "no longer waits" in str(member.status.unelectable_reason) and member.status.role == "UNELECTABLE"
+            member._tick()
+            return member.status.role == "PRIMARY"
 
         with member:
             self.assertEqual(next(iter(member)).epoch, 1)
-            until(has_given_up)
-            self.assertEqual(next(iter(member)).epoch, 3)
+            until(is_primary_a_second_later)
+            self.assertTrue(all(is_primary_a_second_later() for _ in range(60)))
+            self.await_log("WARNING:coordinator:billing/a: the program has left its loop")
+            self.assertEqual(next(iter(member)).epoch, 2)
+        self.assertEqual(sum("has left its loop" in line for line in self.lines), 1)

@@ -23,6 +23,7 @@ class InvoiceJob {
             @ConfigProperty(name = "billing.instance") String instance) {
         coordinator = Coordinator.connect(nodes);
         billing = coordinator.join(Member.of("billing", instance));
+        billing.waitForRole(); // so that the first run is on time
     }
 
     @Scheduled(every = "${billing.interval:1m}", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)

@@ -76,7 +76,7 @@ public final class CoordinatorBuilder {
      * default is 10 s.
      *
      * <p>A job of {@link Membership#runIfPrimary} is interrupted after this time. Closing then waits for the same time
-     * again, but for 5 s at most, so that the job can clean up and the lease is released.
+     * again, but for 5 s at most, so that the job can clean up. The lease is released if it then returns normally.
      */
     public CoordinatorBuilder closeTimeout(Duration timeout) {
         this.closeTimeout = requireInRange("closeTimeout", timeout, Duration.ofMillis(1));

@@ -10,6 +10,7 @@ import dev.coordinator.client.internal.ElectionVeto;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.internal.JobCalls;
 import dev.coordinator.client.internal.JobCalls.JobCall;
+import dev.coordinator.client.internal.SimulatedClient.MaybeSimulated;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
@@ -41,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * Membership that runs a {@link MembershipStateMachine} on the event loop: passes it the time and the responses, and performs the
  * actions that it requests.
  */
-final class DefaultMembership implements Membership, ResponseHandler, JobChannel.Provider, ElectionVeto.VetoProvider {
+final class DefaultMembership
+        implements Membership, ResponseHandler, JobChannel.Provider, ElectionVeto.VetoProvider, MaybeSimulated {
 
     /** Timers stop while the machine is suspended and the lease doesn't, so a holder reads the clock often. */
     private static final Duration MAX_HOLDER_SLEEP = Duration.ofSeconds(1);
@@ -50,7 +52,6 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
     private static final Duration TIMER_MARGIN = Duration.ofMillis(1);
     private static final Duration CALLBACK_RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration MAX_PROGRESS_DEADLINE = Duration.ofDays(365);
-    private static final Duration MAX_ROLE_WAIT = Duration.ofSeconds(10);
     private static final Duration MAX_JOB_CLEANUP = Duration.ofSeconds(5);
     private static final int MAX_NOTICES = 100;
     private static final BackgroundLog LOG = new BackgroundLog(DefaultMembership.class);
@@ -78,8 +79,8 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
     private final Set<PendingWrite> pendingWrites = ConcurrentHashMap.newKeySet();
     private final List<PrimaryChangeNotifier> changeNotifiers = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> termination = new CompletableFuture<>();
-    /** Completes when jobs no longer wait for the first response. */
-    private final CompletableFuture<Void> roleWait = new CompletableFuture<>();
+    private final RoleWait roleWait;
+    private final JobGate jobGate;
 
     private final JobChannel jobChannel =
             new JobChannel(report -> updateReportedState(state -> state.withJobs(report)));
@@ -101,7 +102,7 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
     private Optional<Future<?>> wake = Optional.empty();
     private boolean isLeaving;
     private boolean isClosing;
-    private long joinNanos;
+    private List<JobCall> interruptedByClose = List.of();
     private long workBeginNanos;
     /** The latest request to stop the application, unless it was cancelled. */
     private volatile Optional<Effect.StopApplication> latestStop = Optional.empty();
@@ -138,6 +139,13 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
         this.callbacks = context.callbacks();
         this.ownThreads = context.ownThreads();
         this.onEnded = context.onEnded();
+        this.roleWait = new RoleWait(clock, eventLoop);
+        this.jobGate = new JobGate(
+                instanceIncarnation,
+                jobCalls,
+                roleWait,
+                clock,
+                () -> heldEpoch().filter(this::canStart));
         this.listenerNotifier = new ListenerNotifier(listener, context.callbacks(), this::canStart, call -> {
             Future<?> unused = eventLoop.schedule(CALLBACK_RETRY_DELAY, call);
         });
@@ -170,13 +178,18 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
         return jobChannel;
     }
 
+    @Override
+    public boolean isSimulated() {
+        return eventLoop.isSimulated();
+    }
+
     CompletableFuture<Void> termination() {
         return termination;
     }
 
     void start() {
         eventLoop.execute(() -> apply(now -> {
-            joinNanos = now.earliestNanos();
+            roleWait.begin(now);
             return stateMachine.start(now);
         }));
     }
@@ -443,41 +456,24 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
     }
 
     @Override
+    public boolean waitForRole() {
+        roleWait.await();
+        return snapshot.registered();
+    }
+
+    /** A lambda expression may be a new object in each call, but its class stays the same. */
+    @Override
     public boolean runIfPrimary(PrimaryTask job) throws Exception {
-        awaitRole();
-        Optional<JobCall> begun = jobCalls.begin(
-                Thread.currentThread().getName(), () -> heldEpoch().filter(this::canStart));
-        if (begun.isEmpty()) {
-            jobCalls.currentEpoch()
-                    .ifPresent(epoch -> LOG.log(
-                            Level.WARNING,
-                            "{0} epoch={1} skips a part of a job: the lease has ended",
-                            instanceIncarnation,
-                            epoch));
-            return false;
-        }
-        try (JobCall call = begun.get()) {
-            job.run(call.epoch());
-            return true;
-        }
+        return jobGate.call(job.getClass(), job);
     }
 
     @Override
     public Runnable primaryOnly(PrimaryTask job) {
-        return new GuardedJob(this, job, () -> jobCalls.currentEpoch().isPresent());
-    }
-
-    private void awaitRole() {
-        if (roleWait.isDone()) {
-            return;
-        }
-        try {
-            eventLoop.awaitInJob(roleWait, MAX_ROLE_WAIT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            roleWait.complete(null);
-        }
+        Object wrapper = new Object();
+        return new GuardedJob(
+                this,
+                () -> jobGate.call(wrapper, job),
+                () -> jobCalls.currentEpoch().isPresent());
     }
 
     private Optional<Epoch> heldEpoch() {
@@ -622,7 +618,9 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
             return;
         }
         Future<?> unused = eventLoop.schedule(jobCleanup(), () -> apply(now -> abandonLeave()));
-        for (JobCall call : late) {
+        interruptedByClose =
+                late.stream().filter(call -> !JobCalls.isExiting(call.thread())).toList();
+        for (JobCall call : interruptedByClose) {
             call.interrupt();
             LOG.log(
                     Level.WARNING,
@@ -641,13 +639,22 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
         jobCalls.endIfExiting();
     }
 
+    /** An interrupt may have ended only the job's wait for a thread or a process, which still works. */
+    private Optional<JobCall> jobThatMayStillWork() {
+        return interruptedByClose.stream().filter(call -> !call.hasReturned()).findFirst();
+    }
+
     private List<Effect> abandonLeave() {
         if (stateMachine.hasUnreleasedLease()) {
+            String cause = jobThatMayStillWork()
+                    .map(call -> "doesn't release its lease: the interrupted job on thread " + call.name()
+                            + " has not returned normally, so its threads or processes may still work")
+                    .orElse("has stopped, but no node has confirmed the release of its lease");
             RELEASE_LOG.log(
                     Level.WARNING,
-                    "{0} has stopped, but no node has confirmed the release of its lease. A standby may have to wait until"
-                            + " the lease expires",
-                    instanceIncarnation);
+                    "{0} {1}. A standby may have to wait until the lease expires",
+                    instanceIncarnation,
+                    cause);
             warningWritten = BackgroundLog.flush(); // The process may exit right after the close.
         }
         return stateMachine.abandon(StandbyReason.CLOSED);
@@ -720,8 +727,8 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
             List<Effect> effects = input.apply(now);
             rememberStartAndStop(now, effects);
             snapshot = stateMachine.snapshot();
-            if (snapshot.registered() || isLeaving || now.earliestNanos() - joinNanos >= MAX_ROLE_WAIT.toNanos()) {
-                roleWait.complete(null);
+            if (snapshot.registered() || isLeaving || roleWait.isDue(now)) {
+                roleWait.end();
             }
             jobCalls.interruptUnlessIn(heldEpoch());
             changeNotifiers.forEach(
@@ -749,6 +756,7 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
                 workBeginNanos = now.earliestNanos();
             } else if (effect instanceof Effect.StopApplication stop) {
                 latestStop = Optional.of(stop);
+                jobGate.stopRequested(now);
             } else if (effect instanceof Effect.ResumeApplication) {
                 latestStop = Optional.empty();
             }
@@ -805,7 +813,7 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
             LOG.log(Level.WARNING, "{0} superseded by {1}", instanceIncarnation, superseded.successor());
             listenerNotifier.notifySuperseded(superseded.successor());
         } else if (effect instanceof Effect.NeverAccepted rejected) {
-            roleWait.complete(null);
+            roleWait.end();
             listenerNotifier.notifyRejected(rejected.message());
             LOG.log(
                     Level.ERROR,
@@ -821,7 +829,7 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
             if (isLeaving) { // After an internal error, the application may not know yet that it must stop.
                 unlockWhenStopped();
             }
-            roleWait.complete(null);
+            roleWait.end();
             termination.complete(null);
         } else {
             throw new IllegalStateException("unknown effect " + effect);
@@ -836,7 +844,9 @@ final class DefaultMembership implements Membership, ResponseHandler, JobChannel
                 .toArray(CompletableFuture<?>[]::new);
         applicationStopped = CompletableFuture.allOf(stops);
         CompletableFuture<Void> unused = applicationStopped.thenRun(() ->
-                eventLoop.execute(() -> apply(now -> stateMachine.applicationStopped(now, stopApplication.number()))));
+                eventLoop.execute(() -> apply(now -> jobThatMayStillWork().isPresent()
+                        ? abandonLeave()
+                        : stateMachine.applicationStopped(now, stopApplication.number()))));
     }
 
     private void scheduleWake(LeaseTime now) {

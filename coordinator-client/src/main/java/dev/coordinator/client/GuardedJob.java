@@ -1,6 +1,8 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.internal.JobCalls;
 import java.lang.System.Logger.Level;
+import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 
 /** Result of {@link Membership#primaryOnly}. */
@@ -9,13 +11,16 @@ final class GuardedJob implements Runnable {
     private static final BackgroundLog LOG = new BackgroundLog(GuardedJob.class);
 
     private final Membership membership;
-    private final PrimaryTask job;
+    private final Callable<Boolean> call;
     private final BooleanSupplier isInJob;
 
-    /** @param isInJob whether the current thread runs another job of the membership */
-    GuardedJob(Membership membership, PrimaryTask job, BooleanSupplier isInJob) {
+    /**
+     * @param call runs the job on the primary, and returns whether it has
+     * @param isInJob whether the current thread runs another job of the membership
+     */
+    GuardedJob(Membership membership, Callable<Boolean> call, BooleanSupplier isInJob) {
         this.membership = membership;
-        this.job = job;
+        this.call = call;
         this.isInJob = isInJob;
     }
 
@@ -23,7 +28,7 @@ final class GuardedJob implements Runnable {
     public void run() {
         boolean isNested = isInJob.getAsBoolean();
         try {
-            if (membership.runIfPrimary(job) || !isNested) {
+            if (call.call() || !isNested) {
                 return;
             }
         } catch (Throwable failure) {
@@ -33,6 +38,7 @@ final class GuardedJob implements Runnable {
             if (isNested && failure instanceof InterruptedException) {
                 Thread.currentThread().interrupt(); // The outer job must stop too.
             }
+            JobCalls.failureHidden();
             Member member = membership.member();
             LOG.log(
                     Level.ERROR,
@@ -40,6 +46,6 @@ final class GuardedJob implements Runnable {
                     failure);
             return;
         }
-        throw new IllegalStateException("a part of this job was not run, because its lease has ended");
+        throw new IllegalStateException("a part of this job was not run, because its lease has ended or it must stop");
     }
 }

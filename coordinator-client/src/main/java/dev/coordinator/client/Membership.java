@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * For writes to a database or another shared resource, send the
  * {@link #fencingToken()} along and have the resource reject lower ones.
  *
- * <p>Thread-safe. Only {@link #writeCheckpoints}, {@link #runIfPrimary} and {@link #close()} block.
+ * <p>Thread-safe. Only {@link #writeCheckpoints}, {@link #waitForRole}, {@link #runIfPrimary} and
+ * {@link #close()} block.
  */
 public interface Membership extends AutoCloseable {
 
@@ -224,6 +225,18 @@ public interface Membership extends AutoCloseable {
     }
 
     /**
+     * Waits until this instance knows whether it is primary. Call it before your scheduler starts, so that its first
+     * jobs run on time. It returns 10 s after the join at the latest, and at once if the thread is interrupted.
+     *
+     * <p>The default implementation, which the client overrides, doesn't wait.
+     *
+     * @return whether the role is known. If not, the instance keeps checking in, and skips its jobs meanwhile
+     */
+    default boolean waitForRole() {
+        return isRegistered();
+    }
+
+    /**
      * Runs the job of a scheduler on the calling thread if this instance is primary, and skips it otherwise. A handover or
      * a {@link #close()} waits until the job has returned, and no further job starts meanwhile.
      *
@@ -235,8 +248,13 @@ public interface Membership extends AutoCloseable {
      * {@link #close()} has waited for its timeout. A long job can ask {@link #stopReason} to learn that a handover is
      * waiting. Several jobs may run at the same time.
      *
-     * <p>In about the first 10 s of a membership, a call waits until the role is known. A call from another job, on the same
-     * thread, is part of that run: it is skipped only if the lease has ended.
+     * <p><b>The job must outlast the threads and processes that it starts</b>, also when it is interrupted.
+     *
+     * <p>Call {@link #waitForRole} before the scheduler starts. Otherwise one call waits for the role, and other calls
+     * with the same lambda expression or class are skipped until it has returned.
+     *
+     * <p>A call from another job, on the same thread, is part of that run. It is still admitted for 10 s after a request
+     * to stop, unless the lease has ended.
      *
      * <p>The default implementation, which the client overrides, doesn't delay a handover.
      *
@@ -252,10 +270,10 @@ public interface Membership extends AutoCloseable {
     }
 
     /**
-     * Wraps a job for a scheduler that takes a {@link Runnable}. Each run calls {@link #runIfPrimary}. An exception or
+     * Wraps a job for a scheduler that takes a {@link Runnable}. Each run is like {@link #runIfPrimary}. An exception or
      * error of the job is logged and not thrown, because a {@code ScheduledExecutorService} would cancel all further runs.
      *
-     * <p>If another job calls the result after its lease has ended, it receives an {@link IllegalStateException}. It also
+     * <p>If another job calls the result and that call is skipped, it receives an {@link IllegalStateException}. It also
      * receives any {@link Error}.
      *
      * <pre>{@code
@@ -263,7 +281,7 @@ public interface Membership extends AutoCloseable {
      * }</pre>
      */
     default Runnable primaryOnly(PrimaryTask job) {
-        return new GuardedJob(this, job, () -> false);
+        return new GuardedJob(this, () -> runIfPrimary(job), () -> false);
     }
 
     /**
@@ -347,7 +365,8 @@ public interface Membership extends AutoCloseable {
      * thread's interrupt status. If the application doesn't stop in time, the lease isn't released but expires. Safe to
      * repeat.
      *
-     * <p>A job of {@link #runIfPrimary} that still runs after the timeout is interrupted, and gets up to 5 s more.
+     * <p>A job of {@link #runIfPrimary} that still runs after the timeout is interrupted, and gets up to 5 s more. The
+     * lease is released only if it then returns normally. After an exception, its threads or processes may still work.
      */
     @Override
     void close();

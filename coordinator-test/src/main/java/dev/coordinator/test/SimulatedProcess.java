@@ -197,6 +197,11 @@ final class SimulatedProcess implements EventLoop, Network {
         }
     }
 
+    @Override
+    public boolean isSimulated() {
+        return true;
+    }
+
     private void add(Duration delay, Job job) {
         time.add(delay, () -> run(job));
     }

@@ -48,8 +48,9 @@ import java.util.stream.Collectors;
  * would, and return when all listeners have returned. So a test needs no waiting, and has the same result each time. To
  * simulate a slow listener, call {@link #advance} inside it.
  *
- * <p>Time also passes if the test calls a wrapped job before the instance knows its role. On another thread, that job
- * waits up to 10 s for the test to move the time.
+ * <p>Time also passes if the test calls {@code waitForRole} or a wrapped job before the instance knows its role. On
+ * another thread, that call waits up to 10 s for the test to move the time. The Spring starter doesn't wait for the role
+ * in this cluster.
  *
  * <p>Tasks of {@link dev.coordinator.client.Membership#whilePrimary} have threads of their own and run in real time.
  * When {@code advance} returns, tasks that may run have been started, and those that must stop have ended. Wait for

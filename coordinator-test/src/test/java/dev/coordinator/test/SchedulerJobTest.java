@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The jobs of a scheduler, wrapped by the client, with the real lease rules. */
 @Timeout(180)
@@ -165,6 +166,45 @@ final class SchedulerJobTest {
                 .isTrue();
     }
 
+    /** The wrapper of another pool catches the exception, so the outer job returns without having seen the interrupt. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLeaseExpiresIfAnInterruptedJobThrows(boolean isInJobOfAnotherPool) {
+        Membership a = join("a");
+        Membership reports = cluster.client("a").join(Member.of("reports", "a"));
+        Membership b = join("b");
+        PrimaryTask waitsForChild = epoch -> {
+            a.close();
+            cluster.advance(Duration.ofSeconds(10));
+            mayEnd.await();
+        };
+
+        a.primaryOnly(
+                        isInJobOfAnotherPool
+                                ? epoch -> reports.primaryOnly(waitsForChild).run()
+                                : waitsForChild)
+                .run();
+
+        cluster.advance(Duration.ofMinutes(1));
+        assertThat(List.of(a, b)).noneMatch(Membership::isPrimary);
+        cluster.advance(Duration.ofMinutes(2));
+        assertThat(b.isPrimary()).isTrue();
+    }
+
+    @Test
+    void aCancelledStopAdmitsInnerCallsAgain() throws Exception {
+        Membership a = join("a");
+        join("b");
+        List<Boolean> admitted = new ArrayList<>();
+
+        a.runIfPrimary(epoch -> {
+            assertThatThrownBy(() -> cluster.makePrimary("b")).hasMessageContaining("DRAIN_CALLED_OFF");
+            admitted.add(a.runIfPrimary(inner -> {}));
+        });
+
+        assertThat(admitted).containsExactly(true);
+    }
+
     static Stream<String> sharedCasePasses() throws IOException {
         return Files.readAllLines(Path.of("..", "clients", "conformance", "guarded-jobs.txt")).stream()
                 .skip(1);
@@ -203,6 +243,7 @@ final class SchedulerJobTest {
                     new Thread(call).start();
                     assertThat(call).succeedsWithin(PATIENCE).isEqualTo(false);
                 }
+                case "role", "no-role" -> assertThat(a.waitForRole()).isEqualTo(step.equals("role"));
                 case "handover" -> a.unelectable("disk full");
                 case "close" -> a.close();
                 case "expire" -> {

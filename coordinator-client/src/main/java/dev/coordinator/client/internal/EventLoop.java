@@ -27,6 +27,11 @@ public interface EventLoop extends Executor {
     void await(CompletableFuture<?> completed, Duration timeout)
             throws InterruptedException, ExecutionException, TimeoutException;
 
+    /** Whether time passes only when a test moves it. */
+    default boolean isSimulated() {
+        return false;
+    }
+
     /** Like {@link #await}, for a caller that may be the thread of a scheduler. Such a thread must not run a simulation. */
     default void awaitInJob(CompletableFuture<?> completed, Duration timeout)
             throws InterruptedException, ExecutionException, TimeoutException {

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JobCalls {
 
+    /** Of all memberships, because a job of one pool may call a job of another. */
+    private static final ThreadLocal<@Nullable JobCall> INNERMOST = new ThreadLocal<>();
+
     private final Predicate<Epoch> isHeld;
     private final List<JobCall> calls = new ArrayList<>();
 
@@ -82,6 +85,15 @@ public final class JobCalls {
         running().stream().filter(call -> isExiting(call.thread)).forEach(call -> call.end.complete(null));
     }
 
+    /** Records that a wrapper has caught a failure, so that the calls around it on this thread never see it. */
+    public static void failureHidden() {
+        for (JobCall call = INNERMOST.get(); call != null; call = call.enclosing.orElse(null)) {
+            if (call.wasInterrupted) {
+                call.hasMissedInterrupt = true;
+            }
+        }
+    }
+
     /** Whether the thread is in {@link System#exit}, which never returns, and waits for the shutdown hooks. */
     public static boolean isExiting(Thread thread) {
         return Stream.of(thread.getStackTrace())
@@ -94,15 +106,19 @@ public final class JobCalls {
         private final Thread thread = Thread.currentThread();
         private final CompletableFuture<Void> end = new CompletableFuture<>();
         private final Optional<Epoch> outer = currentEpoch();
+        private final Optional<JobCall> enclosing = Optional.ofNullable(INNERMOST.get());
         private final String name;
         private final Epoch epoch;
         private volatile boolean wasInterrupted;
+        private volatile boolean hasReturned;
+        private boolean hasMissedInterrupt;
         private boolean hasLostLease;
 
         private JobCall(String name, Epoch epoch) {
             this.name = name;
             this.epoch = epoch;
             current.set(epoch);
+            INNERMOST.set(this);
         }
 
         public String name() {
@@ -127,6 +143,16 @@ public final class JobCalls {
             wasInterrupted = true;
         }
 
+        /** Records that the job has ended without an exception. */
+        public void markReturned() {
+            hasReturned = !hasMissedInterrupt;
+        }
+
+        /** Whether the job has ended without an exception, and no wrapper has caught one for it after an interrupt. */
+        public boolean hasReturned() {
+            return hasReturned;
+        }
+
         /** Interrupts the run, unless it has ended. */
         public void interrupt() {
             synchronized (JobCalls.this) {
@@ -140,6 +166,7 @@ public final class JobCalls {
         @Override
         public void close() {
             outer.ifPresentOrElse(current::set, current::remove);
+            enclosing.ifPresentOrElse(INNERMOST::set, INNERMOST::remove);
             synchronized (JobCalls.this) {
                 calls.remove(this);
             }

@@ -51,6 +51,13 @@ public final class SimulatedClient {
             StateStore stateStore,
             long seed) {}
 
+    /** Membership that may belong to a simulated client. */
+    public interface MaybeSimulated {
+
+        /** Whether time passes only when a test moves it. */
+        boolean isSimulated();
+    }
+
     /** Network between a client and simulated nodes. Carries the encoded messages of the gRPC API. */
     public interface Network {
 

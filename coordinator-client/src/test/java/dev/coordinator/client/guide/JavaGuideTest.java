@@ -101,6 +101,32 @@ final class JavaGuideTest {
         assertThat(done).containsExactly("invoice 7");
     }
 
+    @Test
+    void interruptedJobOutlastsItsChild() throws Exception {
+        ProcessBuilder exportCommand = new ProcessBuilder("cat");
+        try (Coordinator coordinator = Coordinator.connect(nodes)) {
+            Membership billing = coordinator.join(Member.of("billing", "billing-1"));
+            await().until(billing::isPrimary);
+            List<ProcessHandle> others = ProcessHandle.current().children().toList();
+            Thread.currentThread().interrupt();
+            // region child
+            billing.runIfPrimary(epoch -> {
+                Process export = exportCommand.start();
+                try {
+                    export.waitFor();
+                } catch (InterruptedException mustStop) {
+                    export.destroy();
+                    export.onExit().join(); // no interrupt ends this wait
+                }
+            });
+            // endregion
+            assertThat(Thread.interrupted())
+                    .as("the job has received the interrupt")
+                    .isFalse();
+            assertThat(ProcessHandle.current().children()).isSubsetOf(others);
+        }
+    }
+
     private final class Scheduler {
 
         void run(Epoch epoch) throws InterruptedException {

@@ -1,0 +1,45 @@
+"""The name of a wrapped job. A job store saves `module:qualified.name`, and runs what it later finds under that name."""
+import inspect
+import sys
+from typing import Any
+
+
+def name_wrapper(wrapper: Any, function: Any, pool: str) -> None:
+    """Renames the wrapper if the name that it has copied leads to the bare function, which would run on a standby too."""
+    named = _look_up(function)
+    if named is None or _bare(named) is not _bare(function):
+        return  # as with a decorator, whose result is about to receive the name
+    if named is function and inspect.isfunction(function):
+        attribute = "primary_of_" + pool.replace(".", "%2E")
+        vars(function)[attribute] = vars(wrapper)[attribute] = _Link(function, wrapper)
+        wrapper.__qualname__ += f".{attribute}.job"
+    else:
+        # No name identifies a bound method, for example. Stores refuse a local function.
+        wrapper.__qualname__ = "primary_only.<locals>." + wrapper.__qualname__
+
+
+class _Link:
+    """Attribute of a function that leads to its wrapper."""
+
+    def __init__(self, function: Any, wrapper: Any) -> None:
+        self._function, self._wrapper = function, wrapper
+
+    @property
+    def job(self) -> Any:
+        named = _look_up(self._function)  # differs after `job = retry(member.primary_only(job))`
+        return self._wrapper if named is self._function else named
+
+    def __reduce__(self) -> Any:
+        return object, ()  # cloudpickle copies a function with its attributes, and can't copy a member
+
+
+def _look_up(function: Any) -> Any:
+    found = sys.modules.get(getattr(function, "__module__", ""))
+    for name in getattr(function, "__qualname__", "").split("."):
+        found = getattr(found, name, None)
+    return found
+
+
+def _bare(function: Any) -> Any:
+    function = inspect.unwrap(function)
+    return getattr(function, "__func__", function)

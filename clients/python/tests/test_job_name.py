@@ -1,0 +1,43 @@
+"""A store that saves a job by its name, as pickle does, never loads the bare function."""
+import functools
+import pickle
+import unittest
+from typing import Any
+
+from coordinator import Lease, Member
+
+BILLING, REPORTS = Member("billing", "a", standalone=True), Member("eu.reports", "a", standalone=True)
+
+
+def retried(function: Any) -> Any:
+    return functools.wraps(function)(lambda *args: function(*args))
+
+
+def bare(_: Lease) -> None:
+    pass
+
+
+@BILLING.primary_only
+def decorated(_: Lease) -> None:
+    pass
+
+
+def rebound(_: Lease) -> None:
+    pass
+
+
+rebound = retried(BILLING.primary_only(rebound))
+
+
+class JobNameTest(unittest.TestCase):
+    def job(self, _: Lease) -> None:
+        pass
+
+    def test_name_leads_to_the_wrapper(self) -> None:
+        for job in (BILLING.primary_only(bare), REPORTS.primary_only(bare), decorated, rebound):
+            self.assertIs(pickle.loads(pickle.dumps(job)), job)
+        self.assertEqual((decorated.__qualname__, BILLING.primary_only(bare).__name__), ("decorated", "bare"))
+
+    def test_wrapper_that_no_name_leads_to_is_local(self) -> None:
+        for function in (self.job, retried(bare), functools.partial(bare)):
+            self.assertIn("<locals>", BILLING.primary_only(function).__qualname__)
