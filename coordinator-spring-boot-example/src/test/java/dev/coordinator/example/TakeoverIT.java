@@ -42,4 +42,11 @@ final class TakeoverIT {
                 .run("--coordinator.instance-id=" + instance, "--server.port=0");
     }
     // endregion
+
+    @Test
+    void theStartOfAnApplicationDoesNotMoveTheTime() {
+        try (ConfigurableApplicationContext first = start("billing-1")) {
+            assertThat(first.getBean(Membership.class).isRegistered()).isFalse();
+        }
+    }
 }

@@ -6,6 +6,7 @@ import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.StandbyReason;
+import dev.coordinator.client.internal.SimulatedClient.MaybeSimulated;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ import org.springframework.context.SmartLifecycle;
 final class ApplicationMembership implements SmartLifecycle, DisposableBean, PrimaryListener {
 
     private static final Log LOG = LogFactory.getLog(ApplicationMembership.class);
+    private static final Duration MAX_START_WAIT = Duration.ofSeconds(10);
 
     private final Supplier<Member> member;
     private final Optional<BiFunction<Member, PrimaryListener, Membership>> pool;
@@ -121,6 +123,33 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
         } else {
             Member self = membership.member();
             LOG.info("joining the pool " + self.pool() + " as " + self.instanceId());
+        }
+    }
+
+    /**
+     * Waits until this instance is a standby, or runs methods as the primary. In the test kit that would move the time,
+     * which is up to the test.
+     *
+     * @param startNanos when the application began to wait, so that all its pools share one limit
+     */
+    void waitForRole(long startNanos) {
+        Optional<Membership> real =
+                joined().filter(each -> !isLocal() && !(each instanceof MaybeSimulated client && client.isSimulated()));
+        if (real.isEmpty()) {
+            return;
+        }
+        Membership membership = real.get();
+        String skips = "the application starts, but skips the @PrimaryOnly methods of the pool "
+                + membership.member().pool();
+        if (!membership.waitForRole()) {
+            LOG.warn(skips + " until it is primary: no node has accepted its check-in yet");
+            return;
+        }
+        BooleanSupplier isPrimary = () -> membership.status().role() == MemberRole.PRIMARY;
+        boolean isAdmitted = runs.awaitAdmissionWhile(
+                () -> isPrimary.getAsBoolean() && time.since(startNanos).compareTo(MAX_START_WAIT) < 0);
+        if (!isAdmitted && isPrimary.getAsBoolean()) {
+            LOG.warn(skips + " until its PrimaryLifecycle beans have started");
         }
     }
 

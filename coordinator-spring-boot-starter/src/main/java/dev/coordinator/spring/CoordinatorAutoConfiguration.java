@@ -85,12 +85,14 @@ public class CoordinatorAutoConfiguration {
             ApplicationMembership application,
             CoordinatorProperties properties,
             ObjectProvider<PrimaryOnlyPostProcessor> methods,
-            Environment environment) {
+            Environment environment,
+            BeanFactory factory) {
         return new JobPools(
                 application,
                 ClientSettings.pool(properties, environment),
                 () -> methods.getObject().namedPools(),
-                environment);
+                environment,
+                timeOf(factory));
     }
 
     @Bean

@@ -1,6 +1,7 @@
 package dev.coordinator.spring;
 
 import dev.coordinator.client.Epoch;
+import dev.coordinator.time.Time;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ final class JobPools implements SmartLifecycle {
     private final String applicationPool;
     private final Supplier<Set<String>> namedPools;
     private final Environment environment;
+    private final Time time;
     private final Map<Method, MethodSettings> settings = new ConcurrentHashMap<>();
     private final Map<String, ApplicationMembership> others = new ConcurrentHashMap<>();
     /** Not static, because another application context in this process has pools of its own. */
@@ -35,11 +37,13 @@ final class JobPools implements SmartLifecycle {
             ApplicationMembership application,
             String applicationPool,
             Supplier<Set<String>> namedPools,
-            Environment environment) {
+            Environment environment,
+            Time time) {
         this.application = application;
         this.applicationPool = applicationPool;
         this.namedPools = namedPools;
         this.environment = environment;
+        this.time = time;
     }
 
     @Nullable
@@ -104,8 +108,16 @@ final class JobPools implements SmartLifecycle {
         return application.getPhase();
     }
 
+    /** Spring starts its scheduler and the runners after this, so that their first calls find the role known. */
     @Override
-    public synchronized void start() {
+    public void start() {
+        joinAll();
+        long startNanos = time.nanoTime();
+        application.waitForRole(startNanos);
+        others.values().forEach(pool -> pool.waitForRole(startNanos));
+    }
+
+    private synchronized void joinAll() {
         namedPools.get().forEach(pool -> membership(Optional.of(pool)));
         running = true;
         others.keySet().forEach(this::add);

@@ -140,6 +140,19 @@ final class PrimaryRuns implements CurrentEpoch {
     /** Starts runs from now on, unless a stop has come first. */
     synchronized boolean admit(Epoch epoch, Predicate<Epoch> mayStart) {
         admitted = Optional.of(epoch).filter(mayStart);
+        notifyAll();
+        return admitted.isPresent();
+    }
+
+    /** Returns whether runs are admitted. An interrupt ends the wait. */
+    synchronized boolean awaitAdmissionWhile(BooleanSupplier condition) {
+        try {
+            while (admitted.isEmpty() && condition.getAsBoolean()) {
+                time.waitOn(this, LEASE_CHECK_INTERVAL);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
         return admitted.isPresent();
     }
 

@@ -2,8 +2,10 @@ package dev.coordinator.spring;
 
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.coordinator.client.Epoch;
+import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,6 +69,34 @@ final class SpringGuideTest {
         assertThat(done).containsExactly("start 1", "stop");
     }
 
+    static class Exporter {
+
+        private final ProcessBuilder exportCommand = new ProcessBuilder("cat");
+
+        // region child
+        @PrimaryOnly
+        void export() throws IOException, InterruptedException {
+            Process export = exportCommand.start();
+            try {
+                export.waitFor();
+            } finally {
+                export.destroy();
+                export.onExit().join(); // no interrupt ends this wait
+            }
+        }
+        // endregion
+    }
+
+    @Test
+    @FullTier("starts a process")
+    void interruptedMethodOutlastsItsChild() {
+        Thread.currentThread().interrupt();
+
+        assertThatThrownBy(new Exporter()::export).isInstanceOf(InterruptedException.class);
+
+        assertThat(ProcessHandle.current().children()).isEmpty();
+    }
+
     @Test
     void pageShowsTestedCode() throws IOException {
         Matcher blocks = BLOCK.matcher(Files.readString(PAGE));
@@ -77,7 +107,7 @@ final class SpringGuideTest {
                     .isNotNull();
             assertThat(blocks.group(3)).isEqualTo(region(blocks.group(1), blocks.group(2)));
         }
-        assertThat(count).isEqualTo(3);
+        assertThat(count).isEqualTo(4);
     }
 
     private static String region(String file, String name) throws IOException {
