@@ -80,10 +80,7 @@ final class ClientsTest {
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
         builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
-        builder.environment()
-                .put("GOCACHE", Path.of("target", "go-cache").toAbsolutePath().toString());
-        builder.environment().put("GOPROXY", "off");
-        builder.environment().put("GOPATH", folder.resolve("go").toString()); // Its default needs HOME.
+        configureGo(builder, folder);
         Process process = builder.start();
         if (!process.waitFor(5, TimeUnit.MINUTES)) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -112,6 +109,13 @@ final class ClientsTest {
         }
         report("Java", cases.size() - failures.size(), cases.size());
         assertThat(failures).isEmpty();
+    }
+
+    static void configureGo(ProcessBuilder builder, Path folder) {
+        builder.environment()
+                .put("GOCACHE", Path.of("target", "go-cache").toAbsolutePath().toString());
+        builder.environment().put("GOPROXY", "off");
+        builder.environment().put("GOPATH", folder.resolve("go").toString()); // Its default needs HOME.
     }
 
     private static synchronized void report(String client, int passed, int cases) {
