@@ -15,6 +15,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.actuate.autoconfigure.metrics.CompositeMeterRegistryAutoConfiguration;
@@ -71,6 +72,8 @@ final class ActuatorTest {
         try (Socket closed = new Socket()) {
             // Bound without listening, so that no server of another process gets the port.
             closed.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            AtomicBoolean started = new AtomicBoolean(); // The start waits for the role.
+            new Thread(() -> ManualApplications.advanceUntil(time, started::get)).start();
             application
                     .withBean(
                             Coordinator.class,
@@ -80,6 +83,7 @@ final class ActuatorTest {
                                     .closeTimeout(Duration.ofMillis(1))
                                     .connect())
                     .run(context -> {
+                        started.set(true);
                         HealthIndicator indicator = context.getBean(HealthIndicator.class);
                         await().until(() -> indicator.health().getStatus().equals(Status.UNKNOWN));
                         await().until(() -> indicator.health().getDetails().containsKey("failure"));

@@ -6,6 +6,8 @@ import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
+import dev.coordinator.lease.PolicyChange;
+import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.replication.ChangeListener;
@@ -100,6 +102,11 @@ public final class ImmediateLog implements CommandSubmitter, StateReader {
     /** Activates the newest rules, as the end of an upgrade does. */
     public synchronized void finalizeUpgrade() {
         raiseRules(RulesVersion.of(RulesVersion.latestNumber()));
+    }
+
+    public synchronized void setStateBudget(long bytes) {
+        Command command = new Command.ChangePolicy(new PolicyChange.SetStateBudget(bytes), Requester.NONE);
+        apply(List.of(new PendingCommand(command, CommandCallback.IGNORED)));
     }
 
     public synchronized void raiseRules(RulesVersion to) {

@@ -209,6 +209,7 @@ final class PoolsTest {
     @Test
     void aPoolShowsItsCallerAndCountsItsCheckpoints() {
         node.log.finalizeUpgrade();
+        node.log.setStateBudget(100_000_000);
         node.leases().checkIn(checkIn("orders", "a", 11, 1).build());
         var write = checkIn("orders", "a", 11, 2).setHoldingEpoch(1);
         write.getCheckpointWriteBuilder().setEpoch(1).putValues("offset", "42");
