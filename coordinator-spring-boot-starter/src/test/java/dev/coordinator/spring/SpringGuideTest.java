@@ -71,7 +71,11 @@ final class SpringGuideTest {
 
     static class Exporter {
 
-        private final ProcessBuilder exportCommand = new ProcessBuilder("cat");
+        private final ProcessBuilder exportCommand;
+
+        Exporter(ProcessBuilder exportCommand) {
+            this.exportCommand = exportCommand;
+        }
 
         // region child
         @PrimaryOnly
@@ -90,9 +94,10 @@ final class SpringGuideTest {
     @Test
     @FullTier("starts a process")
     void interruptedMethodOutlastsItsChild() {
+        Exporter exporter = new Exporter(new ProcessBuilder("cat"));
         Thread.currentThread().interrupt();
 
-        assertThatThrownBy(new Exporter()::export).isInstanceOf(InterruptedException.class);
+        assertThatThrownBy(exporter::export).isInstanceOf(InterruptedException.class);
 
         assertThat(ProcessHandle.current().children()).isEmpty();
     }
