@@ -9,9 +9,9 @@ def name_wrapper(wrapper: Any, function: Any, pool: str) -> None:
     named = _look_up(function)
     if named is None or _bare(named) is not _bare(function):
         return  # as with a decorator, whose result is about to receive the name
-    if named is function and inspect.isfunction(function):
+    if inspect.isfunction(named) and not _is_bound(function):
         attribute = "primary_of_" + pool.replace(".", "%2E")
-        vars(function)[attribute] = vars(wrapper)[attribute] = _Link(function, wrapper)
+        vars(named)[attribute] = vars(wrapper)[attribute] = _Link(named, wrapper)
         wrapper.__qualname__ += f".{attribute}.job"
     else:
         # No name identifies a bound method, for example. Stores refuse a local function.
@@ -38,6 +38,10 @@ def _look_up(function: Any) -> Any:
     for name in getattr(function, "__qualname__", "").split("."):
         found = getattr(found, name, None)
     return found
+
+
+def _is_bound(function: Any) -> bool:
+    return inspect.ismethod(inspect.unwrap(function, stop=inspect.ismethod))
 
 
 def _bare(function: Any) -> Any:

@@ -26,7 +26,12 @@ def rebound(_: Lease) -> None:
     pass
 
 
+def rebound_outside(_: Lease) -> None:
+    pass
+
+
 rebound = retried(BILLING.primary_only(rebound))
+rebound_outside = BILLING.primary_only(retried(rebound_outside))
 
 
 class JobNameTest(unittest.TestCase):
@@ -34,10 +39,10 @@ class JobNameTest(unittest.TestCase):
         pass
 
     def test_name_leads_to_the_wrapper(self) -> None:
-        for job in (BILLING.primary_only(bare), REPORTS.primary_only(bare), decorated, rebound):
+        for job in (BILLING.primary_only(bare), REPORTS.primary_only(retried(bare)), decorated, rebound, rebound_outside):
             self.assertIs(pickle.loads(pickle.dumps(job)), job)
         self.assertEqual((decorated.__qualname__, BILLING.primary_only(bare).__name__), ("decorated", "bare"))
 
     def test_wrapper_that_no_name_leads_to_is_local(self) -> None:
-        for function in (self.job, retried(bare), functools.partial(bare)):
+        for function in (self.job, retried(self.job), functools.partial(bare)):
             self.assertIn("<locals>", BILLING.primary_only(function).__qualname__)
