@@ -159,7 +159,8 @@ final class AddressPlacementIT {
     void itStopsWaitingForAnAddressThatAnotherToolHasRemoved(String other, String address) throws Exception {
         host.run(ADD_OWN + "; ip address add " + other + " dev eth0");
 
-        List<String> addresses = keep(Form.UNIT, address, "ip address delete " + other + " dev eth0" + "\n:".repeat(11));
+        List<String> addresses =
+                keep(Form.UNIT, address, "ip address delete " + other + " dev eth0" + "\n:".repeat(11));
 
         assertThat(addresses.get(11)).startsWith("lo ");
         assertThat(addresses.get(12)).isEqualTo(OWN + ", eth0 " + address);
