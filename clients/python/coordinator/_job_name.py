@@ -9,8 +9,10 @@ def name_wrapper(wrapper: Any, function: Any, pool: str) -> None:
     named = _look_up(function)
     if named is None or _bare(named) is not _bare(function):
         return  # as with a decorator, whose result is about to receive the name
-    if inspect.isfunction(named) and not _is_bound(function):
-        attribute = "primary_of_" + pool.replace(".", "%2E")
+    attribute = "primary_of_" + pool.replace(".", "%2E")
+    earlier = getattr(named, attribute, None)
+    is_taken = earlier is not None and not earlier.leads_to(function)  # the same function with another decorator
+    if inspect.isfunction(named) and not _is_bound(function) and not is_taken:
         vars(named)[attribute] = vars(wrapper)[attribute] = _Link(named, wrapper)
         wrapper.__qualname__ += f".{attribute}.job"
     else:
@@ -23,6 +25,9 @@ class _Link:
 
     def __init__(self, function: Any, wrapper: Any) -> None:
         self._function, self._wrapper = function, wrapper
+
+    def leads_to(self, function: Any) -> bool:
+        return self._wrapper.__wrapped__ is function
 
     @property
     def job(self) -> Any:

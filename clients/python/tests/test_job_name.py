@@ -46,3 +46,9 @@ class JobNameTest(unittest.TestCase):
     def test_wrapper_that_no_name_leads_to_is_local(self) -> None:
         for function in (self.job, retried(self.job), functools.partial(bare)):
             self.assertIn("<locals>", BILLING.primary_only(function).__qualname__)
+
+    def test_two_variants_of_a_function_do_not_share_a_name(self) -> None:
+        member = Member("tenants", "a", standalone=True)
+        first, second = member.primary_only(retried(bare)), member.primary_only(retried(bare))
+        self.assertIs(pickle.loads(pickle.dumps(first)), first)
+        self.assertIn("<locals>", second.__qualname__)
