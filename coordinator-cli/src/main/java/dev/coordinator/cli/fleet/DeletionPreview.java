@@ -24,11 +24,11 @@ final class DeletionPreview {
     private static final int MAX_LINES_OF_GROUP = 10;
     private static final int UNKNOWN_CALLER = 0;
 
-    private final List<ListedPool> pools = new ArrayList<>();
+    private final List<ChosenPool> pools = new ArrayList<>();
     private final Map<Integer, Integer> poolsByCaller = new TreeMap<>();
 
     /** Only this much is kept in memory. */
-    private record ListedPool(String name, Set<SignOfUse> signs, int caller) {}
+    private record ChosenPool(String name, Set<SignOfUse> signs, int caller) {}
 
     private enum SignOfUse {
         CHECKPOINTS("checkpoints"),
@@ -57,7 +57,7 @@ final class DeletionPreview {
     void add(Pool pool) {
         Set<SignOfUse> signs = EnumSet.allOf(SignOfUse.class);
         signs.removeIf(sign -> !sign.isShownBy(pool));
-        pools.add(new ListedPool(pool.getName(), signs, pool.getCallerAccount()));
+        pools.add(new ChosenPool(pool.getName(), signs, pool.getCallerAccount()));
         if (pool.getCallerAccount() != UNKNOWN_CALLER) {
             poolsByCaller.merge(pool.getCallerAccount(), 1, Integer::sum);
         }
@@ -77,7 +77,7 @@ final class DeletionPreview {
         return lines;
     }
 
-    private static String describe(ListedPool pool, int mainCaller) {
+    private static String describe(ChosenPool pool, int mainCaller) {
         String caller = pool.caller() == mainCaller || pool.caller() == UNKNOWN_CALLER ? "" : "of another caller, ";
         return caller
                 + (pool.signs().isEmpty()
@@ -88,9 +88,9 @@ final class DeletionPreview {
     }
 
     /** If there are too many to name each, those that differ only in their numbers share a line. */
-    private static List<String> names(List<ListedPool> group) {
+    private static List<String> names(List<ChosenPool> group) {
         boolean fits = group.size() <= MAX_LINES_OF_GROUP;
-        List<List<ListedPool>> shown = rareFirst(
+        List<List<ChosenPool>> shown = rareFirst(
                         group, pool -> fits ? pool.name() : pool.name().replaceAll("\\p{XDigit}{4,}|\\d+", "0"))
                 .limit(MAX_LINES_OF_GROUP)
                 .toList();
@@ -104,7 +104,7 @@ final class DeletionPreview {
         return lines;
     }
 
-    private static Stream<List<ListedPool>> rareFirst(List<ListedPool> pools, Function<ListedPool, String> key) {
+    private static Stream<List<ChosenPool>> rareFirst(List<ChosenPool> pools, Function<ChosenPool, String> key) {
         return pools.stream()
                 .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()))
                 .values()
