@@ -14,7 +14,7 @@ final class GlobalOptionsTest {
     void anotherConnectionLeavesAllOtherOptions() {
         GlobalOptions options = new GlobalOptions();
         for (OptionSpec option : CommandSpec.forAnnotatedObject(options).options()) {
-            Object value = option.typeInfo().isBoolean() ? Boolean.TRUE : option.longestName();
+            Object value = option.typeInfo().isBoolean() ? true : option.longestName();
             option.setValue(value);
         }
         Map<String, String> given = Map.of("--connection", "orders.connection");
