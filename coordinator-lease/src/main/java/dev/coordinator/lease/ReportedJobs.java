@@ -124,7 +124,10 @@ public record ReportedJobs(List<ReportedJob> jobs, List<JobEvent> events, List<R
         START_DOUBTED(RulesVersion.V6),
         DAEMON_STAYS(RulesVersion.V6),
         GUARD_STAND_IN(RulesVersion.V6),
-        RAN_ON_STANDBY(RulesVersion.V7);
+        RAN_ON_STANDBY(RulesVersion.V7),
+        TERM_FAILED(RulesVersion.V8),
+        START_REFUSED(RulesVersion.V8),
+        PART_DOWN(RulesVersion.V8);
 
         private final RulesVersion since;
 
