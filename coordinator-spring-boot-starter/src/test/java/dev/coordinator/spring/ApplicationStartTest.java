@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -58,6 +59,12 @@ final class ApplicationStartTest {
         void report(List<String> done) {
             done.add("reported");
         }
+    }
+
+    /** After a failure, the application must not outlive its test. */
+    @AfterEach
+    void releaseBean() {
+        beanStarted.complete(null);
     }
 
     @Test

@@ -194,7 +194,10 @@ public final class ManualTime implements Time {
             }
         });
         try {
-            monitor.wait();
+            // If another thread has advanced the clock meanwhile, the timer has run on this thread, and has woken no one.
+            if (!timer.isDone()) {
+                monitor.wait();
+            }
         } finally {
             timer.cancel(false);
         }
