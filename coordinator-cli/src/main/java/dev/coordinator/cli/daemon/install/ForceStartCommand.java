@@ -3,7 +3,7 @@ package dev.coordinator.cli.daemon.install;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.daemon.guard.StrayWork;
+import dev.coordinator.cli.daemon.guard.GuardedService;
 import dev.coordinator.cli.daemon.notify.UnitStatusText;
 import dev.coordinator.cli.daemon.service.FloatingAddress;
 import dev.coordinator.cli.daemon.service.HostCommands;
@@ -81,7 +81,7 @@ public final class ForceStartCommand extends CliCommand {
         HostUnit unit = HostUnit.of(group);
         ServicePlan plan = group.inspect();
         requireOutage(unit, commands);
-        if (!Files.exists(Path.of(ManagedService.RUNTIME_FOLDERS, group.key(), StrayWork.MARK))) {
+        if (!Files.exists(Path.of(ManagedService.RUNTIME_FOLDERS, group.key(), GuardedService.STRAY_WORK_MARK))) {
             throw new UnsafeServiceException(
                     unit.unit()
                             + " still runs an earlier release, which wouldn't stop the service when the cluster is back",

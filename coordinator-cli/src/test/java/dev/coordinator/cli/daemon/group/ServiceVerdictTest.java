@@ -1,7 +1,8 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.cli.daemon.service.ServiceState;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,6 @@ final class ServiceVerdictTest {
     void aRestartByHandIsNoFailure() {
         for (int second = 1; second < 20; second += 2) {
             assertThat(look(second, false, ENDED)).isEmpty();
-            assertThat(verdict.needsState(Duration.ofSeconds(second + 1), true)).isTrue();
             assertThat(look(second + 1, true, running(0))).isEmpty();
         }
     }
@@ -41,15 +41,6 @@ final class ServiceVerdictTest {
         assertThat(look(600, true, NO_RESPONSE)).isEmpty();
         assertThat(look(629, false, NO_RESPONSE)).isEmpty();
         assertThat(look(630, false, NO_RESPONSE)).hasValue("has had no process for 30s");
-    }
-
-    @Test
-    void aServiceThatRunsIsAskedForItsStateEveryFiveSeconds() {
-        assertThat(look(1, true, running(0))).isEmpty();
-
-        assertThat(verdict.needsState(Duration.ofSeconds(5), true)).isFalse();
-        assertThat(verdict.needsState(Duration.ofSeconds(5), false)).isTrue();
-        assertThat(verdict.needsState(Duration.ofSeconds(6), true)).isTrue();
     }
 
     private Optional<String> look(int second, boolean hasProcess, Optional<ServiceState> state) {
