@@ -33,7 +33,12 @@ final class DoubtRules {
                 || (context.usesRules(RulesVersion.V7) && report.has(ReportedJobs.ProblemKind.START_FAILED))
                 // Rules before version 8 never store these kinds.
                 || report.has(ReportedJobs.ProblemKind.TERM_FAILED)
-                || report.has(ReportedJobs.ProblemKind.START_REFUSED);
+                || refusesStart(preferred);
+    }
+
+    /** Whether the instance is certain that it would not start its work. Rules before version 8 never store that. */
+    static boolean refusesStart(Instance instance) {
+        return instance.pool().reportOf(instance).has(ReportedJobs.ProblemKind.START_REFUSED);
     }
 
     /** An instance reports its job once it has been primary. Called for each renewal, so the cheap conditions come first. */

@@ -50,7 +50,8 @@ public enum RulesVersion {
 
     /**
      * Instances report a failed term, a start that they would refuse, and a part of their group that is down. No failback goes to
-     * an instance with one of the first two.
+     * an instance with one of the first two. An operation without a target prefers an instance that would not refuse the
+     * start, and a scheduled switchover needs one.
      */
     V8(8);
 

@@ -12,7 +12,9 @@ import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.lease.PoolView.ScheduledSwitchoverView;
 import dev.coordinator.lease.PoolView.SuspensionView;
+import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.ReportedJobs.ProblemKind;
+import dev.coordinator.lease.ReportedJobs.ReportedProblem;
 import dev.coordinator.lease.Role;
 import dev.coordinator.server.api.jobstatus.JobStatus;
 import dev.coordinator.server.api.jobstatus.JobStatus.JobTrouble;
@@ -107,6 +109,8 @@ public final class PoolFindings {
                         PoolCheck.SWITCHOVER_SCHEDULED,
                         PoolCheck.NO_INSTANCE_CAN_START,
                         PoolCheck.START_FAILED,
+                        PoolCheck.START_REFUSED,
+                        PoolCheck.TERM_FAILED,
                         PoolCheck.START_DOUBTED)
                 .anyMatch(kind -> kind.title.equals(finding.getTitle()));
     }
@@ -406,6 +410,12 @@ public final class PoolFindings {
                         text,
                         "correct the line, and test the file: coordctl cron --check FILE"));
         checkStarts();
+        checkFailedTerms();
+        hostProblems(ProblemKind.PART_DOWN)
+                .ifPresent(text -> problem(
+                        PoolCheck.PART_DOWN,
+                        "not everything works " + text,
+                        "repair it there, or move the work: coordctl switchover " + name));
         hostProblems(ProblemKind.RAN_ON_STANDBY)
                 .ifPresent(text -> warn(
                         PoolCheck.RAN_ON_STANDBY,
@@ -438,11 +448,38 @@ public final class PoolFindings {
                 problem(PoolCheck.START_FAILED, "the program has failed to start " + text, repair);
             }
         });
+        hostProblems(ProblemKind.START_REFUSED)
+                .ifPresent(text -> problem(
+                        PoolCheck.START_REFUSED,
+                        "the next start will be refused " + text,
+                        "correct that before the lease moves; the host repeats its check"));
         hostProblems(ProblemKind.START_DOUBTED)
                 .ifPresent(text -> warn(
                         PoolCheck.START_DOUBTED,
                         "the program may fail to start " + text,
-                        "repair the host before it is needed; it stays electable, and repeats its check"));
+                        "repair the host before it is needed; it stays electable. If this finding outlasts the repair,"
+                                + " restart coordctl there"));
+    }
+
+    private void checkFailedTerms() {
+        hostProblems(ProblemKind.TERM_FAILED).ifPresent(text -> {
+            List<String> hosts = pool.jobs().reports().stream()
+                    .filter(each -> each.live() && each.report().has(ProblemKind.TERM_FAILED))
+                    .map(each -> each.instance().value())
+                    .toList();
+            warn(
+                    PoolCheck.TERM_FAILED,
+                    (pool.settings().failback() ? "failback waits, because " : "") + "the last term has failed " + text,
+                    "repair the host; then restart coordctl there, or run: coordctl switchover " + name + " --to "
+                            + (hosts.size() == 1 ? hosts.get(0) : "INSTANCE"));
+        });
+    }
+
+    /** A host also sends some facts as doubts, for clusters with older rules. */
+    private static boolean repeatsFact(ReportedProblem problem, ReportedJobs report) {
+        return problem.kind() == ProblemKind.START_DOUBTED
+                && Stream.of(ProblemKind.START_REFUSED, ProblemKind.TERM_FAILED)
+                        .anyMatch(fact -> report.problems().contains(new ReportedProblem(fact, problem.text())));
     }
 
     private Optional<String> hostProblems(ProblemKind kind) {
@@ -450,7 +487,7 @@ public final class PoolFindings {
         pool.jobs()
                 .reports()
                 .forEach(each -> each.standingProblems()
-                        .filter(problem -> problem.kind() == kind)
+                        .filter(problem -> problem.kind() == kind && !repeatsFact(problem, each.report()))
                         .forEach(problem -> instancesByText
                                 .computeIfAbsent(problem.text(), text -> new ArrayList<>())
                                 .add(each.instance().value())));
@@ -555,11 +592,13 @@ public final class PoolFindings {
         DUPLICATE_ID(3, "duplicate-id", "duplicate id"),
         PROCESS_SURVIVES(3, "process-survives", "process survives"),
         RAN_ON_STANDBY(3, "ran-on-standby", "ran on a standby"),
+        PART_DOWN(3, "part-down", "part down"),
         GRANTS_NOTHING(4, "primary", "no grants"),
         PRIMARY_AWAITED(5, "primary", "waiting for primary"),
         BOOTSTRAPPING(6, "primary", "bootstrapping"),
         RENEWAL_OVERDUE(7, "renewal", "renewal overdue"),
         START_FAILED(7, "start-failed", "start failed"),
+        START_REFUSED(7, "start-refused", "start refused"),
         CRONTAB_UNREADABLE(7, "crontab-unreadable", "crontab unreadable"),
         CRONTAB_REJECTED(7, "crontab-rejected", "crontab line rejected"),
         JOB_OVERDUE(7, "job-overdue", "job overdue"),
@@ -568,6 +607,7 @@ public final class PoolFindings {
         JOB_FAILED(7, "job-failed", "job failed"),
         NO_SUCCESSOR(8, "successor", "no successor"),
         START_DOUBTED(8, "start-doubted", "start in doubt"),
+        TERM_FAILED(8, "term-failed", "last term failed"),
         MANY_INSTANCES(9, "seats", "too many instances"),
         DRAINING(10, "drain", "draining"),
         PAUSED(11, "pause", "paused"),

@@ -145,6 +145,24 @@ final class HostFindingsTest {
         assertThat(checks()).contains("start-failed").doesNotContain("start-impossible");
     }
 
+    @Test
+    void aFactIsADoubtUnderOlderRulesAndIsShownOnceUnderNewOnes() {
+        guarded.node.log.raiseRules(RulesVersion.V7);
+        for (String expected : List.of("start-doubted", "part-down start-refused term-failed")) {
+            report("a", HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN);
+            report("b", HostProblemKind.HOST_PROBLEM_KIND_START_REFUSED, HOST_PROBLEM_KIND_START_DOUBTED);
+            report("c", HostProblemKind.HOST_PROBLEM_KIND_TERM_FAILED, HOST_PROBLEM_KIND_START_DOUBTED);
+
+            assertThat(String.join(" ", checks())).isEqualTo(expected);
+            guarded.node.log.finalizeUpgrade();
+        }
+
+        assertThat(findings())
+                .map(Finding::getSeverity)
+                .containsExactly(Severity.SEVERITY_PROBLEM, Severity.SEVERITY_PROBLEM, Severity.SEVERITY_WARNING);
+        assertThat(finding("term-failed").getRemedy()).endsWith("coordctl switchover orders --to c");
+    }
+
     private CheckInResponse report(String instance, HostProblemKind... kinds) {
         JobReport.Builder report = JobReport.newBuilder();
         for (HostProblemKind kind : kinds) {
