@@ -86,6 +86,16 @@ final class GroupScenariosTest {
     }
 
     @Test
+    void aHostWithAHandicapGivesWayLessAndLessOftenToOneWhoseStartFails() {
+        inject(GroupFault.NO_CLUSTER, 20, h3);
+        inject(GroupFault.START_FAILS, 0, h2);
+        inject(GroupFault.ETH0_DOWN, 1800, h1);
+        pool.terms = 0;
+
+        requireTermsAfterALongTime(2);
+    }
+
+    @Test
     void aFailbackWaitsUntilCoordctlHasRestarted() {
         failAndRepairThePreferredHost();
 

@@ -4,10 +4,8 @@ import dev.coordinator.cli.daemon.group.GroupEffect.PublishReport;
 import dev.coordinator.cli.daemon.group.SimulatedGroupHost.GroupFault;
 import dev.coordinator.testing.SearchDepth;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +21,9 @@ final class GroupSearchTest {
     private static final Duration RECOVERY = Duration.ofMinutes(20);
 
     private static final Duration QUIET = Duration.ofMinutes(4);
+
+    private static final List<GroupFault> HANDICAPS =
+            List.of(GroupFault.ETH0_DOWN, GroupFault.ETH1_DOWN, GroupFault.CHECK_FAILS);
 
     static IntStream seeds() {
         return IntStream.rangeClosed(1, SearchDepth.times(12));
@@ -45,7 +46,7 @@ final class GroupSearchTest {
 
     private static void disturb(SimulatedPool pool, SimulatedGroupHost host) {
         GroupFault fault = GroupFault.values()[pool.random.nextInt(GroupFault.values().length)];
-        switch (pool.random.nextInt(12)) {
+        switch (pool.random.nextInt(13)) {
             case 0 -> host.forceStart();
             case 1 -> host.restartCoordctl();
             case 2 -> pool.switchOver(host);
@@ -53,9 +54,19 @@ final class GroupSearchTest {
             case 4, 5 ->
                 pool.hosts.stream().filter(SimulatedGroupHost::hasTerm).forEach(each -> each.faults.add(fault));
             case 6, 7 -> host.faults.add(fault);
+            case 8 -> handicapAllAndRestartThePrimary(pool);
             default -> host.faults.clear();
         }
         pool.note(pool.hosts.toString());
+    }
+
+    private static void handicapAllAndRestartThePrimary(SimulatedPool pool) {
+        for (SimulatedGroupHost host : pool.hosts) {
+            host.faults.clear();
+            host.faults.add(HANDICAPS.get(pool.random.nextInt(HANDICAPS.size())));
+        }
+        pool.pass(Duration.ofSeconds(pool.random.nextInt(10)));
+        pool.hosts.stream().filter(SimulatedGroupHost::hasTerm).forEach(SimulatedGroupHost::restartCoordctl);
     }
 
     private static void judge(SimulatedPool pool) {
@@ -65,8 +76,7 @@ final class GroupSearchTest {
         if (pool.hosts.stream().anyMatch(host -> host.faults.isEmpty())) {
             pool.require(hasSettled, "a healthy host serves, and the lease stays");
         }
-        Set<GroupFault> handicaps = EnumSet.of(GroupFault.ETH0_DOWN, GroupFault.ETH1_DOWN, GroupFault.CHECK_FAILS);
-        if (pool.hosts.stream().allMatch(host -> handicaps.containsAll(host.faults))) {
+        if (pool.hosts.stream().allMatch(host -> HANDICAPS.containsAll(host.faults))) {
             pool.require(hasSettled && primary.isPresent(), "a handicap alone stops nothing");
         }
         primary.ifPresent(host -> judgeReport(pool, host));
