@@ -112,7 +112,9 @@ final class DoubtRulesTest {
         now += 2_000;
 
         assertThat(checkIn("a", ReportedJobs.NONE, false).role()).isEqualTo(Role.PRIMARY);
-        assertThat(machine.history(POOL).orElseThrow()).map(Change::kind).contains(Change.ChangeKind.SWITCHOVER_DROPPED);
+        assertThat(machine.history(POOL).orElseThrow())
+                .map(Change::kind)
+                .contains(Change.ChangeKind.SWITCHOVER_DROPPED);
     }
 
     private static ReportedJobs reportOf(ReportedJobs.ProblemKind kind) {
