@@ -20,6 +20,7 @@ import dev.coordinator.server.api.jobstatus.JobStatus;
 import dev.coordinator.server.api.jobstatus.JobStatus.JobTrouble;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Severity;
+import dev.coordinator.v1.internal.ReportedWork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,6 +40,9 @@ public final class PoolFindings {
 
     /** A longer pause or cordon without an end may have been forgotten. */
     private static final long LONG_SUSPENSION_MILLIS = Duration.ofHours(1).toMillis();
+
+    /** A group that needs longer to start may have a fault that older rules or an older host don't report. */
+    private static final long USUAL_START_MILLIS = Duration.ofMinutes(2).toMillis();
 
     private static final int MAX_INSTANCES = ClusterLimits.FIXED.instancesPerPool();
 
@@ -84,6 +88,7 @@ public final class PoolFindings {
         findings.checkSettings();
         findings.checkJobs(JobStatus.allOf(pool, wallMillis), false);
         findings.checkHosts();
+        findings.checkGroup();
         JobStatus.hostDifference(pool)
                 .ifPresent(
                         text -> findings.warn(PoolCheck.JOB_DIFFERS, "hosts of one crontab: " + text, DIFFERS_REMEDY));
@@ -111,6 +116,7 @@ public final class PoolFindings {
                         PoolCheck.START_FAILED,
                         PoolCheck.START_REFUSED,
                         PoolCheck.TERM_FAILED,
+                        PoolCheck.MEMBERS_DIFFER,
                         PoolCheck.START_DOUBTED)
                 .anyMatch(kind -> kind.title.equals(finding.getTitle()));
     }
@@ -436,6 +442,33 @@ public final class PoolFindings {
                                 + " correct what the host reports. Then restart coordctl there"));
     }
 
+    private void checkGroup() {
+        if (pool.groupHosts().isEmpty()) {
+            return;
+        }
+        pool.primary()
+                .filter(primary -> ReportedWork.isYetToStart(
+                        primary.labels(), primary.epoch().number()))
+                .ifPresent(primary -> add(
+                        PoolCheck.GROUP_STARTING,
+                        wallMillis - primary.sinceWallMillis() < USUAL_START_MILLIS
+                                ? Severity.SEVERITY_INFO
+                                : Severity.SEVERITY_WARNING,
+                        primary.instance() + " is primary, but has not reported that its service runs",
+                        "on its host run: journalctl --unit 'coordctl-service@*'"));
+        GroupDifferences.ofMembers(pool.groupHosts())
+                .ifPresent(
+                        text -> problem(
+                                PoolCheck.MEMBERS_DIFFER,
+                                text,
+                                "run coordctl install with the same members on all hosts; otherwise a failover changes what runs"));
+        GroupDifferences.ofImages(pool.groupHosts())
+                .ifPresent(text -> warn(
+                        PoolCheck.IMAGES_DIFFER,
+                        text,
+                        "pull or load the same images on all hosts; otherwise a failover may change the version"));
+    }
+
     private void checkStarts() {
         String repair = "repair the host, and start coordctl there again if it has exited";
         hostProblems(ProblemKind.START_FAILED).ifPresent(text -> {
@@ -599,6 +632,7 @@ public final class PoolFindings {
         RENEWAL_OVERDUE(7, "renewal", "renewal overdue"),
         START_FAILED(7, "start-failed", "start failed"),
         START_REFUSED(7, "start-refused", "start refused"),
+        MEMBERS_DIFFER(7, "members-differ", "members differ"),
         CRONTAB_UNREADABLE(7, "crontab-unreadable", "crontab unreadable"),
         CRONTAB_REJECTED(7, "crontab-rejected", "crontab line rejected"),
         JOB_OVERDUE(7, "job-overdue", "job overdue"),
@@ -610,6 +644,7 @@ public final class PoolFindings {
         TERM_FAILED(8, "term-failed", "last term failed"),
         MANY_INSTANCES(9, "seats", "too many instances"),
         DRAINING(10, "drain", "draining"),
+        GROUP_STARTING(10, "group-starting", "starting"),
         PAUSED(11, "pause", "paused"),
         FLAPPING(12, "flapping", "flapping"),
         SWITCHOVER_SCHEDULED(13, "schedule", "switchover scheduled"),
@@ -619,6 +654,7 @@ public final class PoolFindings {
         JOB_MISSED(22, "job-missed", "job missed"),
         JOB_UNREADABLE(23, "job-record", "job unreadable"),
         JOB_DIFFERS(24, "job-differs", "job differs"),
+        IMAGES_DIFFER(24, "images-differ", "images differ"),
         DAEMON_STAYS(25, "daemon-stays", "daemon stays"),
         GUARD_STAND_IN(26, "guard-stand-in", "no native guard"),
         /** Above 100, so lists show it after the pools without findings. */
