@@ -3,8 +3,10 @@ package dev.coordinator.cli.daemon.install;
 import com.google.protobuf.util.Values;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.ErrorReporter;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.daemon.install.HostPlan.HostStep;
 import dev.coordinator.cli.daemon.install.InstallationReader.InstallRequest;
 import dev.coordinator.cli.daemon.install.JoinWait.JoinOutcome;
@@ -130,7 +132,13 @@ public final class HostInstallCommand extends CliCommand {
                         Optional.ofNullable(user),
                         others));
         execution.requireRootAndSystemd();
-        Installation wanted = reader.read();
+        Installation wanted;
+        try {
+            wanted = reader.read();
+        } catch (ClusterUnavailableException unavailable) {
+            // Only this context knows that the endpoints are from the connection file.
+            return new ErrorReporter(cluster).report(unavailable).code();
+        }
         List<HostStep> steps = new InstallPlanner(context.root(), commands)
                 .install(wanted, ShippedUnits.ofThisProcess())
                 .steps();
