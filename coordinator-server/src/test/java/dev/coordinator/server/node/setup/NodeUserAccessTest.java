@@ -18,7 +18,7 @@ final class NodeUserAccessTest {
     @Test
     void eachFileThatTheUserCannotUseIsNamed() {
         assertThatThrownBy(() -> check((option, path) -> !option.equals("-w") && !path.endsWith("secret")))
-                .hasMessageContaining("can't read /home/a/secret, or write /.");
+                .hasMessageContaining("can't read /var/tmp/secret, or write /.");
     }
 
     @Test
@@ -32,13 +32,13 @@ final class NodeUserAccessTest {
     void aFileThatTheUnitHidesIsAWarning() throws IOException {
         check((option, path) -> true);
 
-        assertThat(warnings.toString()).contains("/home/a/secret").doesNotContain("/etc/key");
+        assertThat(warnings.toString()).contains("/var/tmp/secret").doesNotContain("/etc/key");
     }
 
     private void check(NodeUserAccess.AccessProbe probe) throws IOException {
         new NodeUserAccess("coordinator", probe, new PrintWriter(warnings))
                 .requireFiles(
-                        List.of(Path.of("/etc/key"), Path.of("/home/a/secret")),
+                        List.of(Path.of("/etc/key"), Path.of("/var/tmp/secret")),
                         Optional.of(Path.of("/no-such-folder/audit")));
     }
 }
