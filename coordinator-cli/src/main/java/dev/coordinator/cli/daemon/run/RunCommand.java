@@ -169,7 +169,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
 
     @Override
     public Member failedMember(List<String> commandLine) {
-        return memberOptions.memberIgnoringErrors(pool, instance);
+        return MemberOptions.withHostLabel(memberOptions.memberIgnoringErrors(pool, instance));
     }
 
     @Override
@@ -239,7 +239,8 @@ public final class RunCommand extends CliCommand implements UnitCommand {
     }
 
     private int run() throws InterruptedException {
-        Member member = memberOptions.member(pool, instance);
+        Member given = memberOptions.member(pool, instance);
+        Member member = FailedUnit.isShippedUnit(context) ? MemberOptions.withHostLabel(given) : given;
         HostCommands commands = new SystemCommands(context.time());
         requireWork(commands);
         Optional<JobDefinition> job = job();
