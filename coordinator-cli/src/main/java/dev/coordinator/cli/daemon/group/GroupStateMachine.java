@@ -11,6 +11,7 @@ import dev.coordinator.cli.daemon.group.GroupFacts.LeaseOwner;
 import dev.coordinator.cli.daemon.group.GroupFacts.MemberFacts;
 import dev.coordinator.cli.daemon.service.ServiceState;
 import dev.coordinator.common.text.DurationText;
+import dev.coordinator.v1.internal.ReportedWork;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -206,7 +207,8 @@ final class GroupStateMachine {
         List<String> parts = new ArrayList<>(givingWay.lasting());
         members.forEach(member -> parts.addAll(member.partsDown(now)));
         if (members.isEmpty() && Elapsed.atLeast(WatchedMember.USUAL_START, startingSince, now)) {
-            parts.add(subject + " is still starting after " + DurationText.write(WatchedMember.USUAL_START));
+            parts.add(subject + " " + ReportedWork.STILL_STARTING + " after "
+                    + DurationText.write(WatchedMember.USUAL_START));
         }
         return parts;
     }

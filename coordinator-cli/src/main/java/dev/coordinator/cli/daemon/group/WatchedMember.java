@@ -3,6 +3,7 @@ package dev.coordinator.cli.daemon.group;
 import dev.coordinator.cli.daemon.group.GroupFacts.MemberFacts;
 import dev.coordinator.cli.daemon.service.ServiceState;
 import dev.coordinator.common.text.DurationText;
+import dev.coordinator.v1.internal.ReportedWork;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -104,7 +105,8 @@ final class WatchedMember {
 
     List<String> partsDown(Duration now) {
         if (partsDown.isEmpty() && Elapsed.atLeast(USUAL_START, unreadySince, now)) {
-            return List.of(subject + " has not been seen ready for " + DurationText.write(USUAL_START));
+            String state = hasStarted() ? "has not been seen ready for" : ReportedWork.STILL_STARTING + " after";
+            return List.of(subject + " " + state + " " + DurationText.write(USUAL_START));
         }
         return partsDown;
     }
