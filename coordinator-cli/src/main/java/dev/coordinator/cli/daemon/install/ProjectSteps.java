@@ -70,16 +70,17 @@ final class ProjectSteps {
     }
 
     void createContainers() throws IOException {
-        List<List<String>> retirement = changes.retirement();
-        if (!retirement.isEmpty()) {
-            plan.add("Stop the containers with the former name of " + project.subject(), () -> {
-                for (List<String> command : retirement) {
+        runAll("Stop the containers with the former name of " + project.subject(), changes.retirement());
+        runAll("Create the containers of " + project.subject(), project.creation());
+    }
+
+    private void runAll(String description, List<List<String>> all) {
+        if (!all.isEmpty()) {
+            plan.add(description, () -> {
+                for (List<String> command : all) {
                     commands.run(HostPlan.COMMAND_LIMIT, command);
                 }
             });
         }
-        plan.run(
-                "Create the containers of " + project.subject(),
-                project.command("up", "--no-start").toArray(String[]::new));
     }
 }

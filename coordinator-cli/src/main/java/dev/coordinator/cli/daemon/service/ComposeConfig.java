@@ -69,6 +69,22 @@ final class ComposeConfig {
                 .toList();
     }
 
+    /** Whether a service waits for the health or the end of another. */
+    boolean hasConditions() {
+        return startedServices().stream()
+                .flatMap(name -> service(name).entries("depends_on").values().stream())
+                .anyMatch(dependency -> !dependency.text("condition").equals("service_started"));
+    }
+
+    /** A service whose container can be created before all others. */
+    Optional<String> independentService() {
+        return startedServices().stream()
+                .filter(name -> Stream.of("links", "volumes_from").noneMatch(service(name)::has))
+                .filter(name -> Stream.of("network_mode", "pid", "ipc")
+                        .noneMatch(mode -> service(name).text(mode).matches("(service|container):.*")))
+                .findFirst();
+    }
+
     /** Whether another service waits for its end. */
     boolean isAwaited(String name) {
         return services().stream()

@@ -47,7 +47,7 @@ final class ComposeProgram {
     }
 
     /**
-     * Reads the project. That needs no daemon.
+     * Reads the project.
      *
      * @throws UnsafeServiceException if Compose rejects it
      */

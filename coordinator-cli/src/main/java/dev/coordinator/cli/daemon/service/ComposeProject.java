@@ -26,7 +26,7 @@ public final class ComposeProject implements GroupMember {
     private volatile Optional<ComposeOverride> inspected = Optional.empty();
     private volatile Map<String, String> images = Map.of();
     private volatile ProjectHealth health;
-    private volatile boolean knowsDriver;
+    private volatile boolean isChecked;
     private volatile Optional<CgroupTree> cgroupTree = Optional.empty();
 
     /** {@code up} by hand creates such a container if it runs before the override file knows the service. */
@@ -76,21 +76,15 @@ public final class ComposeProject implements GroupMember {
 
     /** Most other methods need an inspection first. */
     @Override
-    public synchronized MemberPlan inspect(ManagedService group, CgroupTree cgroups) throws IOException {
-        ProjectFolder files = ProjectFolder.read(folder);
-        knowsDriver = inspected.isEmpty() || !DOCKER.isStopped(commands);
-        if (knowsDriver) {
-            ContainerEngine.requireSystemdDriverOfDocker(commands);
+    public MemberPlan inspect(ManagedService group, CgroupTree cgroups) throws IOException {
+        // Compose 2 connects to Docker even to read the files.
+        boolean mayAsk = inspected.isEmpty() || !DOCKER.isStopped(commands);
+        if (mayAsk) {
+            check();
         }
-        ComposeOverride override = new ComposeOverride(compose, files, slice);
-        ComposeConfig config = override.config();
-        if (config.services().isEmpty()) {
-            throw new UnsafeServiceException(
-                    "The project " + folder + " has no active service", "Set COMPOSE_PROFILES in its file .env");
-        }
-        inspected = Optional.of(override);
+        isChecked = mayAsk;
         cgroupTree = Optional.of(cgroups);
-        Optional<Duration> slowStop = config.slowStopTime();
+        Optional<Duration> slowStop = config().slowStopTime();
         return new MemberPlan(
                 this,
                 List.of(
@@ -100,6 +94,18 @@ public final class ComposeProject implements GroupMember {
                 List.of(),
                 Optional.of(slowStop.orElse(STOP_TIMEOUT)),
                 slowStop.isPresent());
+    }
+
+    private synchronized void check() throws IOException {
+        ProjectFolder files = ProjectFolder.read(folder);
+        ContainerEngine.requireSystemdDriverOfDocker(commands);
+        ComposeOverride override = new ComposeOverride(compose, files, slice);
+        ComposeConfig config = override.config();
+        if (config.services().isEmpty()) {
+            throw new UnsafeServiceException(
+                    "The project " + folder + " has no active service", "Set COMPOSE_PROFILES in its file .env");
+        }
+        inspected = Optional.of(override);
     }
 
     private ComposeConfig config() {
@@ -148,6 +154,19 @@ public final class ComposeProject implements GroupMember {
     /** The missing images that Compose doesn't build. */
     public Set<String> imagesToPull() throws IOException {
         return ProjectImages.of(config(), commands).toPull();
+    }
+
+    /**
+     * The commands that create its containers, and start none. Even with {@code --no-start}, Compose 1 waits for the conditions of
+     * dependencies, for ever. Its command {@code create} doesn't, but needs an {@code up} for the networks and volumes.
+     */
+    public List<List<String>> creation() throws IOException {
+        if (!config().isOfCompose1() || !config().hasConditions()) {
+            return List.of(command("up", "--no-start"));
+        }
+        String first =
+                config().independentService().orElse(config().startedServices().get(0));
+        return List.of(command("up", "--no-start", "--no-deps", first), command("create"));
     }
 
     public static List<String> pullCommand(String image) {
@@ -238,8 +257,8 @@ public final class ComposeProject implements GroupMember {
 
     @Override
     public void start(MemberPlan plan, boolean isLast) throws IOException {
-        if (!knowsDriver) {
-            ContainerEngine.requireSystemdDriverOfDocker(commands);
+        if (!isChecked) {
+            check();
         }
         if (inspected.orElseThrow().fault().isPresent()) {
             updateOverride();

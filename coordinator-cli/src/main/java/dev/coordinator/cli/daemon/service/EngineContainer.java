@@ -61,15 +61,16 @@ public final class EngineContainer implements GroupMember {
     @Override
     public MemberPlan inspect(ManagedService group, CgroupTree cgroups) throws IOException {
         ContainerEngine engine = engine();
-        isChecked = stopSeconds.isEmpty() || !engine.isStopped(commands);
+        boolean mayAsk = stopSeconds.isEmpty() || !engine.isStopped(commands);
         try {
-            if (isChecked) {
+            if (mayAsk) {
                 check(engine);
             }
         } catch (HostCommands.CommandFailedException failure) {
             ContainerEngine.requireMissing(failure);
             throw new UnsafeServiceException("This host has no container " + name + ": " + failure.errors(), failure);
         }
+        isChecked = mayAsk;
         int seconds = stopSeconds.orElseThrow();
         List<String> stop = new ArrayList<>(engine.command("stop", name));
         stop.set(0, commands.find(engine.program()).orElse(engine.program()));

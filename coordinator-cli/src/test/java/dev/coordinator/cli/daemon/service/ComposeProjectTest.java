@@ -117,6 +117,18 @@ final class ComposeProjectTest {
     }
 
     @Test
+    void whileDockerIsStoppedOnlyAStartRunsCompose() throws IOException {
+        ManagedService group = host.service("--compose=" + docker.folder());
+        group.inspect().start();
+        host.set("docker.service", "ActiveState=inactive", "InactiveExitTimestampMonotonic=5");
+        docker.define("{services: {web: {}, db: {cgroup_parent: other.slice}}}");
+
+        ServicePlan plan = group.inspect();
+
+        assertThatThrownBy(plan::start).hasMessageContaining("outside its slice");
+    }
+
+    @Test
     void oneWarningNamesTheWritableDataOfThisHost() throws IOException {
         Path shared = Files.createDirectory(docker.folder().resolve("nas"));
         host.answer(shared.toString(), "autofs\nnfs4\n");
@@ -144,6 +156,15 @@ final class ComposeProjectTest {
         assertThat(config.project()).contains("myshop");
         assertThat(config.startedServices()).containsExactly("web");
         assertThat(config.variables("web")).isEqualTo(Map.of("A", "1e3", "B", "a$b"));
+    }
+
+    @Test
+    void compose1CreatesContainersWithoutWaitingForTheirHealth() throws IOException {
+        docker.define("{services: {app: {links: [db], depends_on: {db: {condition: service_healthy}}}, db: {}}}");
+        ComposeProject project = docker.inspected();
+
+        assertThat(project.creation())
+                .containsExactly(project.command("up", "--no-start", "--no-deps", "db"), project.command("create"));
     }
 
     @Test
