@@ -1,7 +1,7 @@
 package dev.coordinator.cli.daemon.group;
 
 import com.google.common.collect.Comparators;
-import dev.coordinator.cli.daemon.group.GroupFacts.Handicap;
+import dev.coordinator.cli.daemon.group.GroupFacts.HostHandicap;
 import dev.coordinator.cli.daemon.group.GroupFacts.HandicapKind;
 import dev.coordinator.cli.daemon.group.GroupFacts.LeaseOwner;
 import dev.coordinator.cli.daemon.group.GroupFacts.PoolFacts;
@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Rule by which a host with a {@link Handicap} gives way to a better one, and only to that. It does so by being unelectable.
+ * Rule by which a host with a {@link HostHandicap} gives way to a better one, and only to that. It does so by being unelectable.
  *
  * <p>A standby gives way at once, and a primary only when the handicap has lasted. So if all hosts have the same fault, the
  * primary finds no successor, and nothing moves.
@@ -26,14 +26,14 @@ final class GivingWay {
 
     private Optional<Duration> linkDownSince = Optional.empty();
     private Optional<Duration> vacantSince = Optional.empty();
-    private List<Handicap> lasting = List.of();
+    private List<HostHandicap> lasting = List.of();
     private Optional<String> veto = Optional.empty();
     private boolean wasPrimary;
     private Duration stay = Duration.ZERO;
     private Duration staysUntil = Duration.ZERO;
 
     /** Returns a message if the decision has changed. */
-    Optional<String> update(Duration now, PoolFacts pool, List<Handicap> handicaps) {
+    Optional<String> update(Duration now, PoolFacts pool, List<HostHandicap> handicaps) {
         // The response to that report has a current list of successors.
         boolean hasReportedHandicap = !lasting.isEmpty() && pool.hasReport();
         boolean isLinkDown = handicaps.stream().anyMatch(each -> each.kind() == HandicapKind.LINK);
@@ -50,12 +50,12 @@ final class GivingWay {
         } else {
             mayGiveWay = !Elapsed.atLeast(LONGEST_VACANCY, vacantSince, now);
         }
-        Optional<String> reason = handicaps.stream().map(Handicap::text).findFirst();
+        Optional<String> reason = handicaps.stream().map(HostHandicap::text).findFirst();
         veto = mayGiveWay ? reason : Optional.empty();
         return veto.isPresent() == gaveWay ? Optional.empty() : Optional.of(describe(reason));
     }
 
-    private boolean hasLasted(Handicap handicap, Duration now) {
+    private boolean hasLasted(HostHandicap handicap, Duration now) {
         return switch (handicap.kind()) {
             case LINK -> Elapsed.atLeast(LONGEST_LINK_FLAP, linkDownSince, now);
             case CHECK_IN_DOUBT -> false;
@@ -94,6 +94,6 @@ final class GivingWay {
 
     /** The handicaps that are more than a flap. */
     List<String> lasting() {
-        return lasting.stream().map(Handicap::text).toList();
+        return lasting.stream().map(HostHandicap::text).toList();
     }
 }

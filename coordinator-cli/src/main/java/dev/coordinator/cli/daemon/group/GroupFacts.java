@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param wallClock only for messages
  */
 record GroupFacts(
-        PoolFacts pool, boolean isGateOpen, List<MemberFacts> members, List<Handicap> handicaps, Instant wallClock) {
+        PoolFacts pool, boolean isGateOpen, List<MemberFacts> members, List<HostHandicap> handicaps, Instant wallClock) {
 
     /** The holder of the lease, by the latest check-in. */
     enum LeaseOwner {
@@ -38,7 +38,7 @@ record GroupFacts(
     record MemberFacts(boolean hasProcess, boolean isAlive, Optional<String> processes) {}
 
     /** Reason why another host would serve better, if there is one. */
-    record Handicap(HandicapKind kind, String text) {}
+    record HostHandicap(HandicapKind kind, String text) {}
 
     enum HandicapKind {
         /** A floating address can't be on its device. */

@@ -1,6 +1,6 @@
 package dev.coordinator.cli.daemon.group;
 
-import dev.coordinator.cli.daemon.group.GroupFacts.Handicap;
+import dev.coordinator.cli.daemon.group.GroupFacts.HostHandicap;
 import dev.coordinator.cli.daemon.group.GroupFacts.HandicapKind;
 import dev.coordinator.cli.daemon.group.GroupFacts.MemberFacts;
 import dev.coordinator.cli.daemon.group.GroupFacts.PoolFacts;
@@ -44,11 +44,12 @@ final class GroupHost {
     private static MemberFacts factsOf(MemberPlan member) {
         Optional<String> processes = member.processIds();
         boolean hasProcess = processes.isPresent() || member.units().stream().anyMatch(GatedUnit::hasProcess);
-        return new MemberFacts(hasProcess, hasProcess || member.needsNoProcess(), processes);
+        return new MemberFacts(
+                hasProcess || member.member().runsOutsideGate(), hasProcess || member.needsNoProcess(), processes);
     }
 
-    private List<Handicap> handicaps() {
-        List<Handicap> handicaps = new ArrayList<>();
+    private List<HostHandicap> handicaps() {
+        List<HostHandicap> handicaps = new ArrayList<>();
         for (FloatingAddress address : guarded.service().members(FloatingAddress.class)) {
             if (address.isLinkDown()) {
                 handicaps.add(linkOf(address, "is down"));
@@ -58,14 +59,14 @@ final class GroupHost {
         }
         preference
                 .flatMap(HealthChecker::failure)
-                .ifPresent(failure -> handicaps.add(new Handicap(
+                .ifPresent(failure -> handicaps.add(new HostHandicap(
                         failure.isUnhealthy() ? HandicapKind.CHECK_FAILED : HandicapKind.CHECK_IN_DOUBT,
                         "the health command " + failure.result())));
         return handicaps;
     }
 
-    private static Handicap linkOf(FloatingAddress address, String fault) {
-        return new Handicap(
+    private static HostHandicap linkOf(FloatingAddress address, String fault) {
+        return new HostHandicap(
                 HandicapKind.LINK, "the link " + address.device() + " of " + address.subject() + " " + fault);
     }
 
@@ -100,6 +101,14 @@ final class GroupHost {
 
     /** Returns why the end is not proven. */
     Optional<String> stopStrayWork() {
-        return guarded.runBackstop() ? Optional.empty() : Optional.of(guarded.whyNotEnded());
+        boolean hasEnded = guarded.runBackstop();
+        for (MemberPlan each : guarded.plan().members()) {
+            try {
+                each.member().stopOutsideGate();
+            } catch (IOException | RuntimeException | OutOfMemoryError e) {
+                return Optional.of(each.member().subject() + " can't be stopped: " + e.getMessage());
+            }
+        }
+        return hasEnded ? Optional.empty() : Optional.of(guarded.whyNotEnded());
     }
 }

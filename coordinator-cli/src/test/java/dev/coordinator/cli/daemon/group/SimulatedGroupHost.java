@@ -7,7 +7,7 @@ import dev.coordinator.cli.daemon.group.GroupEffect.LogAlert;
 import dev.coordinator.cli.daemon.group.GroupEffect.PublishReport;
 import dev.coordinator.cli.daemon.group.GroupEffect.StartGroup;
 import dev.coordinator.cli.daemon.group.GroupEffect.StopStrayWork;
-import dev.coordinator.cli.daemon.group.GroupFacts.Handicap;
+import dev.coordinator.cli.daemon.group.GroupFacts.HostHandicap;
 import dev.coordinator.cli.daemon.group.GroupFacts.HandicapKind;
 import dev.coordinator.cli.daemon.group.GroupFacts.MemberFacts;
 import dev.coordinator.cli.daemon.group.GroupStateMachine.StartObstacle;
@@ -169,17 +169,17 @@ final class SimulatedGroupHost {
                 .forEach(this::perform);
     }
 
-    private List<Handicap> handicaps() {
-        List<Handicap> handicaps = new ArrayList<>();
+    private List<HostHandicap> handicaps() {
+        List<HostHandicap> handicaps = new ArrayList<>();
         if (has(GroupFault.ETH0_DOWN)) {
-            handicaps.add(new Handicap(HandicapKind.LINK, "eth0 is down"));
+            handicaps.add(new HostHandicap(HandicapKind.LINK, "eth0 is down"));
         }
         if (has(GroupFault.ETH1_DOWN)) {
-            handicaps.add(new Handicap(HandicapKind.LINK, "eth1 is down"));
+            handicaps.add(new HostHandicap(HandicapKind.LINK, "eth1 is down"));
         }
         if (has(GroupFault.CHECK_FAILS)) {
             boolean isUnhealthy = Elapsed.atLeast(Duration.ofSeconds(4), checkFailsSince, pool.now);
-            handicaps.add(new Handicap(
+            handicaps.add(new HostHandicap(
                     isUnhealthy ? HandicapKind.CHECK_FAILED : HandicapKind.CHECK_IN_DOUBT, "the check fails"));
         }
         return handicaps;
