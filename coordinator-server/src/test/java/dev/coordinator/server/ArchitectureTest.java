@@ -100,7 +100,6 @@ final class ArchitectureTest {
             "daemon.install",
             "daemon.cron",
             "daemon.run",
-            "daemon.group",
             "daemon.notify",
             "daemon.liveness",
             "daemon.startcheck",

@@ -94,9 +94,7 @@ final class PoolDrain {
                 takesCandidate ? hasSuccessor : elsewhere.stream().anyMatch(each -> !each.hasCordon());
         return keepsCandidate
                 ? Optional.empty()
-                : move.skipForRefusal(elsewhere)
-                        .or(() -> Optional.of(
-                                skip("no other instance can be primary", "Start or uncordon one on another host")));
+                : Optional.of(skip("no other instance can be primary", "Start or uncordon one on another host"));
     }
 
     private boolean losesLastStandby() {

@@ -318,8 +318,7 @@ final class WatchHubTest {
                         List.of(),
                         Optional.empty(),
                         JobsView.NONE,
-                        0,
-                        List.of()))
+                        0))
                 .toList();
     }
 }

@@ -87,7 +87,7 @@ public final class SupervisedJob {
                 Duration.ZERO,
                 new RestartPolicy(
                         RestartPolicy.Mode.NEVER, Duration.ZERO, Duration.ZERO, 0, RandomGenerator.getDefault()),
-                ProgramWork.unwatched(),
+                List.of(),
                 Optional.of(program),
                 new StartReadiness(
                         host.startChecker(),

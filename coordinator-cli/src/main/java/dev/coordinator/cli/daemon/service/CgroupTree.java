@@ -75,19 +75,10 @@ public final class CgroupTree {
     }
 
     static boolean hasProcess(Path cgroup) {
-        return read(cgroup, "cgroup.events").contains("populated 1");
-    }
-
-    static Optional<String> processIds(Path cgroup) {
-        return Optional.of(read(cgroup, "cgroup.procs")).filter(ids -> !ids.isEmpty());
-    }
-
-    /** A standby reads missing cgroups all the time, and an exception costs more than the look. */
-    private static String read(Path cgroup, String file) {
         try {
-            return cgroup.toFile().exists() ? Files.readString(cgroup.resolve(file)) : "";
+            return Files.readAllLines(cgroup.resolve("cgroup.events")).contains("populated 1");
         } catch (IOException gone) {
-            return "";
+            return false;
         }
     }
 }

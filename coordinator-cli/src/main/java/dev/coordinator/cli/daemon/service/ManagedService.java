@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Group of addresses, units and containers under one lease. A single service or container is a group of one. */
 public final class ManagedService {
@@ -15,9 +14,6 @@ public final class ManagedService {
     private final List<GroupMember> members;
     private final Path root;
     private final HostCommands commands;
-
-    /** It doesn't change until the next boot. */
-    private volatile Optional<CgroupTree> knownCgroups = Optional.empty();
 
     /** @param members in the order of their start, so the addresses come first */
     ManagedService(String pool, List<GroupMember> members, Path root, HostCommands commands) {
@@ -98,8 +94,7 @@ public final class ManagedService {
      * @throws UnsafeServiceException if not
      */
     public ServicePlan inspect() throws IOException {
-        CgroupTree cgroups = knownCgroups.isPresent() ? knownCgroups.get() : CgroupTree.of(root, commands);
-        knownCgroups = Optional.of(cgroups);
+        CgroupTree cgroups = CgroupTree.of(root, commands);
         List<MemberPlan> plans = new ArrayList<>();
         for (GroupMember member : members) {
             plans.add(member.inspect(this, cgroups));

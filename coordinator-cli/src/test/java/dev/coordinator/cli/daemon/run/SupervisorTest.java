@@ -276,7 +276,7 @@ class SupervisorTest {
                 Optional.empty(),
                 Duration.ZERO,
                 never,
-                ProgramWork.unwatched(),
+                List.of(),
                 Optional.empty(),
                 new StartReadiness(checker, new ProcessNeed(TestGuards::standIn), List.of(), false, term::add, source),
                 budget,

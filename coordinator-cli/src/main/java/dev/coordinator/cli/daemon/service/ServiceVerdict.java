@@ -1,0 +1,68 @@
+package dev.coordinator.cli.daemon.service;
+
+import dev.coordinator.common.text.DurationText;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * Verdict whether a service has failed on this host, from a series of looks at it. A restart by hand or by systemd is no
+ * failure, and neither is a daemon that doesn't respond while the service runs. It has no clock: times count from the start.
+ */
+public final class ServiceVerdict {
+
+    static final Duration LONGEST_WITHOUT_PROCESS = Duration.ofSeconds(30);
+    static final int MAX_RESTARTS = 3;
+    static final Duration RESTART_WINDOW = Duration.ofMinutes(5);
+
+    /** Asking costs a process. So while all is well, only the cgroup is read in between. */
+    private static final Duration QUESTION_INTERVAL = Duration.ofSeconds(5);
+
+    private final Deque<Duration> restartTimes = new ArrayDeque<>();
+    private Duration lastWithProcess = Duration.ZERO;
+    private Duration lastQuestion = QUESTION_INTERVAL.negated();
+    private OptionalInt restarts = OptionalInt.empty();
+    private boolean hadEnded;
+
+    /** Whether the next look should include the state. */
+    public boolean needsState(Duration now, boolean hasProcess) {
+        return !hasProcess || hadEnded || now.minus(lastQuestion).compareTo(QUESTION_INTERVAL) >= 0;
+    }
+
+    /**
+     * Takes one look into account.
+     *
+     * @param state empty if it was not asked for, or the daemon has not responded
+     * @return the failure, as the end of a sentence about the service
+     */
+    public Optional<String> observe(Duration now, boolean hasProcess, Optional<ServiceState> state) {
+        if (hasProcess) {
+            lastWithProcess = now;
+        }
+        // A container that is being replaced has no state for a moment.
+        hadEnded &= state.isPresent();
+        return state.flatMap(known -> judge(now, known))
+                .or(() -> Optional.of("has had no process for " + DurationText.write(LONGEST_WITHOUT_PROCESS))
+                        .filter(text -> now.minus(lastWithProcess).compareTo(LONGEST_WITHOUT_PROCESS) >= 0));
+    }
+
+    private Optional<String> judge(Duration now, ServiceState state) {
+        lastQuestion = now;
+        // Within a restart, a service counts as ended for a moment.
+        boolean staysEnded = hadEnded && state.hasEnded();
+        hadEnded = state.hasEnded();
+        if (staysEnded) {
+            return Optional.of("has ended: " + state.detail());
+        }
+        int newRestarts = Math.min(MAX_RESTARTS, state.restarts() - restarts.orElse(state.restarts()));
+        restarts = OptionalInt.of(state.restarts());
+        for (int count = 0; count < newRestarts; count++) {
+            restartTimes.add(now);
+        }
+        restartTimes.removeIf(time -> now.minus(time).compareTo(RESTART_WINDOW) > 0);
+        return Optional.of("has crashed " + MAX_RESTARTS + " times within " + DurationText.write(RESTART_WINDOW))
+                .filter(text -> restartTimes.size() >= MAX_RESTARTS);
+    }
+}
