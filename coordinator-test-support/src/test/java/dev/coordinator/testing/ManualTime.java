@@ -194,7 +194,7 @@ public final class ManualTime implements Time {
             }
         });
         try {
-            // If another thread has advanced the clock meanwhile, the timer has run on this thread, and has woken no one.
+            // If the clock was advanced meanwhile, the timer has already run, and has woken no one.
             if (!timer.isDone()) {
                 monitor.wait();
             }
