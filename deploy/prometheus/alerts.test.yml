@@ -557,6 +557,19 @@ tests:
           - {labels: '{alertname="CoordinatorStartFailed", severity="ticket"}', value: 1}
           - {labels: '{alertname="CoordinatorNoInstanceCanStart", severity="page"}', value: 1}
 
+  # A container keeps crashing. A failed term causes no alert.
+  - interval: 15s
+    input_series:
+      - series: 'coordinator_host_problems{job="coordinator", instance="n1", kind="part_down"}'
+        values: '1x40'
+      - series: 'coordinator_host_problems{job="coordinator", instance="n1", kind="term_failed"}'
+        values: '1x40'
+    promql_expr_test:
+      - expr: count by (alertname, kind) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorGroupNeedsRepair", kind="part_down"}', value: 1}
+
   # An overdue job and an interrupted run. A run that the next primary repeats within minutes causes no alert.
   - interval: 15s
     input_series:

@@ -188,6 +188,16 @@ groups:
             A program, a user or a directory is missing, or the host can't start a process. A failover to it would probably fail.
             coordctl doctor names the hosts and the reasons. See docs/guide/run.md#start-checks.
 
+      - alert: CoordinatorGroupNeedsRepair
+        expr: max by (job, kind) (coordinator_host_problems{kind=~"part_down|start_refused"}) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} instances report {{ $labels.kind }}"
+          description: >-
+            A part of a primary's group doesn't work, or a host would refuse to start its group. coordctl doctor names the
+            hosts and the reasons. See docs/guide/jobs.md#findings.
+
       - alert: CoordinatorJobsOverdue
         expr: max by (job) (coordinator_job_findings{kind="overdue"}) > 0
         for: 5m

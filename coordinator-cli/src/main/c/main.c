@@ -10,6 +10,7 @@
 
 #include "announcement.h"
 #include "channel.h"
+#include "holder.h"
 #include "program.h"
 #include "request.h"
 #include "service.h"
@@ -77,13 +78,16 @@ static int run_backstop(const char *request_file) {
     return stop_unguarded_service(&request) ? STATUS_DONE : STATUS_FAILED;
 }
 
-/* With other arguments than `--backstop FILE` or `--announce ADDRESS DEVICE`, it only checks that it can work on this host. */
+/* With other arguments than those of `--backstop`, `--announce` and `--hold`, it only checks that it can work on this host. */
 int main(int count, char **arguments) {
     if (count > 0) {
         take_own_name(arguments[0]);
     }
     if (count == 4 && strcmp(arguments[1], "--announce") == 0) {
         return announce_address(arguments[2], arguments[3]) ? STATUS_DONE : fail("announce the address");
+    }
+    if (count == 3 && strcmp(arguments[1], "--hold") == 0) {
+        return hold_address(arguments[2]) ? STATUS_DONE : fail("hold the address");
     }
     shield_from_signals();
     if (!supervision_prepare()) {

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
 import dev.coordinator.v1.CordonRequest;
+import dev.coordinator.v1.HostProblemKind;
 import dev.coordinator.v1.Job;
 import dev.coordinator.v1.JobResult;
+import dev.coordinator.v1.internal.GroupLabels;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -79,6 +81,41 @@ class DrainTest {
         golden.check(1, drain(""));
 
         assertThat(pools.operations).containsExactly("paused-elsewhere: cordon a1", "stubborn: switch to b1");
+    }
+
+    @Test
+    void noPrimaryMovesToAHostThatWouldRefuse() {
+        pools.add("three", "a1", "b1", "c1");
+        pools.add("two", "a1", "b1");
+        for (String pool : List.of("three", "two")) {
+            pools.instance(pool, "b1")
+                    .addProblemsBuilder()
+                    .setKind(HostProblemKind.HOST_PROBLEM_KIND_START_REFUSED)
+                    .setText("no gate");
+        }
+
+        assertThat(drain("").status()).isEqualTo(1);
+
+        assertThat(cli.err()).contains("no gate", "coordctl switchover two --to b1 --force");
+        assertThat(pools.operations).containsExactly("three: switch to c1", "three: cordon a1");
+    }
+
+    @Test
+    void theOldHostIsNotCordonedIfTheGroupFailsOnTheNewOne() {
+        pools.add("shop", "a1", "b1");
+        AtomicInteger readsAfterMove = new AtomicInteger();
+        pools.beforeRead = pool -> {
+            pools.pool(pool).getPrimaryBuilder().putLabels(GroupLabels.STARTED_EPOCH, "0");
+            if (!pools.operations.isEmpty() && readsAfterMove.incrementAndGet() == 5) {
+                pools.grant(pool, "a1");
+            }
+        };
+        pools.instance("shop", "b1").putLabels(GroupLabels.STARTED_EPOCH, "0");
+
+        assertThat(drain("").status()).isEqualTo(1);
+
+        assertThat(cli.err()).contains("b1 has lost the lease");
+        assertThat(pools.operations).containsExactly("shop: switch to b1");
     }
 
     @Test

@@ -53,6 +53,17 @@ class NodeFailoverTest {
         assertThat(two.timeouts()).first().isEqualTo(Duration.ofSeconds(3));
     }
 
+    @Test
+    void aConnectionThatTimesOutEarlyIsTriedAgain() {
+        two.close();
+        one.answers(PoolServiceGrpc.getGetPoolMethod(), request -> {
+            poolAt(one);
+            throw FakeNode.refusal(Code.UNAVAILABLE, "Keepalive failed");
+        });
+
+        assertThat(cli.run("pool", "orders", "--timeout", "100s").status()).isZero();
+    }
+
     /** A node cancels a call when its deadline expires there a moment sooner than in the client. */
     @Test
     void aReadTriesTheNextNodeWhenOneCancelsIt() {

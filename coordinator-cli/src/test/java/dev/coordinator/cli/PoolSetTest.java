@@ -13,6 +13,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What an operator sees before settings are changed. */
 class PoolSetTest {
@@ -68,6 +70,23 @@ class PoolSetTest {
         assertThat(node.requests(UpdatePoolSettingsRequest.class))
                 .extracting(request -> request.getSettings().getCheckInIntervalMs())
                 .containsExactly(0L, 0L, 5_000L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--failback, true",
+        "--failback=on, true",
+        "--failback=TRUE, true",
+        "--failback=no, false",
+        "--no-failback, false"
+    })
+    void aSwitchTakesTheWordsOfTheManual(String option, boolean isOn) {
+        assertThat(cli.run("pool", "set", option, "orders").status()).isZero();
+
+        assertThat(node.requests(UpdatePoolSettingsRequest.class))
+                .isNotEmpty()
+                .allMatch(request -> request.getSettings().hasFailback()
+                        && request.getSettings().getFailback() == isOn);
     }
 
     private void hasOwnSettings(PoolSettings.Builder own) {

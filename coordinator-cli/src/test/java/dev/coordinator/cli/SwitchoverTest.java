@@ -9,9 +9,14 @@ import dev.coordinator.testing.Timeouts;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeCause;
 import dev.coordinator.v1.ChangeKind;
+import dev.coordinator.v1.ExplainResponse;
 import dev.coordinator.v1.FailOverRequest;
 import dev.coordinator.v1.FailOverResponse;
 import dev.coordinator.v1.GetPoolResponse;
+import dev.coordinator.v1.HostProblem;
+import dev.coordinator.v1.HostProblemKind;
+import dev.coordinator.v1.Instance;
+import dev.coordinator.v1.ListInstancesResponse;
 import dev.coordinator.v1.Outlook;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
@@ -21,6 +26,7 @@ import dev.coordinator.v1.SwitchOverResponse;
 import dev.coordinator.v1.Synced;
 import dev.coordinator.v1.WatchRequest;
 import dev.coordinator.v1.WatchResponse;
+import dev.coordinator.v1.internal.GroupLabels;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.List;
@@ -61,6 +67,7 @@ class SwitchoverTest {
 
     @BeforeEach
     void answer() {
+        node.answers(PoolServiceGrpc.getListInstancesMethod(), question -> ListInstancesResponse.getDefaultInstance());
         node.answers(
                 PoolServiceGrpc.getGetPoolMethod(),
                 question -> GetPoolResponse.newBuilder().setPool(Samples.HELD).build());
@@ -107,6 +114,55 @@ class SwitchoverTest {
         assertThat(node.requests(WatchRequest.class))
                 .extracting(WatchRequest::getCursor)
                 .containsExactly("", "synced");
+    }
+
+    @Test
+    void aSuccessorThatWouldRefuseNeedsForce() {
+        successorReports(HostProblemKind.HOST_PROBLEM_KIND_START_REFUSED);
+        node.answers(
+                PoolServiceGrpc.getExplainMethod(),
+                question -> ExplainResponse.newBuilder()
+                        .setPool(Samples.HELD)
+                        .setHandoverTo("app-2")
+                        .build());
+
+        assertThat(cli.run("switchover", "orders").status()).isEqualTo(5);
+        assertThat(cli.err()).contains("no disk", "--force");
+        assertThat(cli.run("switchover", "orders", "--dry-run").status()).isEqualTo(5);
+        assertThat(node.requests(SwitchOverRequest.class)).isEmpty();
+
+        assertThat(cli.run("switchover", "orders", "--force", "--no-wait").status())
+                .isZero();
+        assertThat(cli.run("failover", "orders", "--no-wait").status()).isZero();
+    }
+
+    @Test
+    void aDoubtOnlyWarns() {
+        successorReports(HostProblemKind.HOST_PROBLEM_KIND_START_DOUBTED);
+
+        assertThat(cli.run("switchover", "orders", "--no-wait").status()).isZero();
+        assertThat(cli.err()).contains("no disk");
+    }
+
+    @Test
+    void aFailoverFailsWithTheReasonIfTheNewPrimaryLosesItsLease() {
+        successorReports(HostProblemKind.HOST_PROBLEM_KIND_TERM_FAILED);
+        watchSends(changed(GRANTED));
+
+        assertThat(cli.run("failover", "orders").status()).isEqualTo(1);
+        assertThat(cli.err()).contains("before its service ran: no disk");
+    }
+
+    private void successorReports(HostProblemKind kind) {
+        node.answers(
+                PoolServiceGrpc.getListInstancesMethod(),
+                question -> ListInstancesResponse.newBuilder()
+                        .addInstances(Instance.newBuilder()
+                                .setInstanceId("app-2")
+                                .putLabels(GroupLabels.STARTED_EPOCH, "0")
+                                .addProblems(
+                                        HostProblem.newBuilder().setKind(kind).setText("no disk")))
+                        .build());
     }
 
     @Test

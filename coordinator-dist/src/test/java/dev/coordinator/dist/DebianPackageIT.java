@@ -78,6 +78,8 @@ final class DebianPackageIT {
                         "coordctl-backup@.service",
                         "coordctl-backup@.timer",
                         "coordctl-cron@.service",
+                        "coordctl-doctor@.service",
+                        "coordctl-doctor@.timer",
                         "coordctl-renew@.service",
                         "coordctl-renew@.timer",
                         "coordctl-run@.service",

@@ -217,6 +217,7 @@ final class ManualExamplesIT {
         Files.createSymbolicLink(home.resolve("clients"), product.file("clients"));
         String mapped = ABSOLUTE.matcher(script.replace("VERSION", product.version()))
                 .replaceAll(root + "/")
+                .replace("-o coordinator", "-o $(id -u)")
                 .replace("localhost:7400", "127.0.0.1:" + apiPort)
                 .replaceAll("http://[\\w.]+:7402", "http://127.0.0.1:" + httpPort)
                 .replaceAll("https://[\\w.]+:7402", "https://127.0.0.1:" + httpsPort)

@@ -28,9 +28,17 @@ final class DoubtRules {
 
     /** Whether a failback would return the lease to a host on which the work has failed. */
     static boolean barsFailback(ApplyContext context, Instance preferred) {
+        ReportedJobs report = preferred.pool().reportOf(preferred);
         return doubtsItsJob(context, preferred)
-                || (context.usesRules(RulesVersion.V7)
-                        && preferred.pool().reportOf(preferred).has(ReportedJobs.ProblemKind.START_FAILED));
+                || (context.usesRules(RulesVersion.V7) && report.has(ReportedJobs.ProblemKind.START_FAILED))
+                // Rules before version 8 never store these kinds.
+                || report.has(ReportedJobs.ProblemKind.TERM_FAILED)
+                || refusesStart(preferred);
+    }
+
+    /** Whether the instance is certain that it would not start its work. Rules before version 8 never store that. */
+    static boolean refusesStart(Instance instance) {
+        return instance.pool().reportOf(instance).has(ReportedJobs.ProblemKind.START_REFUSED);
     }
 
     /** An instance reports its job once it has been primary. Called for each renewal, so the cheap conditions come first. */

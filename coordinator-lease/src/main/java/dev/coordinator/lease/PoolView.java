@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Read-only view of a pool.
@@ -30,6 +31,7 @@ import java.util.SortedMap;
  * @param jobInstances all instances if the pool has scheduled jobs; otherwise none
  * @param preferredSite the site whose instances rank first
  * @param account see {@link PoolShare#account}
+ * @param groupHosts live instances that have installed a group, at most {@link #MAX_GROUP_HOSTS}
  */
 public record PoolView(
         PoolName name,
@@ -60,10 +62,17 @@ public record PoolView(
         List<PoolJobs.LabelledInstance> jobInstances,
         Optional<String> preferredSite,
         JobsView jobs,
-        int account) {
+        int account,
+        List<PoolJobs.LabelledInstance> groupHosts) {
 
     /** Maximum number of notable instances in a view. */
     public static final int MAX_NOTABLE = 10;
+
+    /** Maximum number of hosts of a group in a view. */
+    public static final int MAX_GROUP_HOSTS = 32;
+
+    /** Label that the host of a group has. The lease rules never read it. */
+    private static final String GROUP_LABEL = "coordinator/started-epoch";
 
     static PoolView of(Pool pool, ClusterTime now, RulesVersion rules) {
         int displaceable = 0;
@@ -72,6 +81,7 @@ public record PoolView(
         int losses = 0;
         int maxInstanceLosses = 0;
         List<InstanceView> notable = new ArrayList<>();
+        List<PoolJobs.LabelledInstance> groupHosts = new ArrayList<>();
         for (Instance instance : pool.instances()) {
             displaceable += rules.isAtLeast(RulesVersion.V6) && pool.mayForget(instance) ? 1 : 0;
             live += instance.isLive() ? 1 : 0;
@@ -79,6 +89,10 @@ public record PoolView(
             int ofOne = instance.recentLosses(now);
             losses += ofOne;
             maxInstanceLosses = Math.max(maxInstanceLosses, ofOne);
+            SortedMap<String, String> labels = instance.attributes().labels();
+            if (instance.isLive() && groupHosts.size() < MAX_GROUP_HOSTS && labels.containsKey(GROUP_LABEL)) {
+                groupHosts.add(new PoolJobs.LabelledInstance(instance.id(), true, labels));
+            }
             boolean isLatePrimary = pool.isHeldBy(instance) && !instance.isFresh(now);
             if (isLatePrimary || (notable.size() < MAX_NOTABLE && InstanceView.isNotable(instance, ofOne))) {
                 notable.add(InstanceView.of(instance, now));
@@ -114,7 +128,8 @@ public record PoolView(
                 PoolJobs.instances(pool),
                 pool.preferredSite(),
                 JobsView.of(pool, now),
-                pool.share().account());
+                pool.share().account(),
+                groupHosts);
     }
 
     /** Whether a new pool has enough candidates, but none of them is in its preferred site. */
@@ -237,6 +252,7 @@ public record PoolView(
      * @param liveForMillis 0 if it is lost
      * @param left whether its incarnation has left or was evicted
      * @param eviction the eviction of its current incarnation, if any
+     * @param problems what it reports about its host; none unless it is live
      */
     public record InstanceView(
             InstanceId id,
@@ -252,7 +268,8 @@ public record PoolView(
             int recentLosses,
             Optional<SuspensionView> cordon,
             Optional<DuplicateId> duplicateId,
-            Optional<Eviction> eviction) {
+            Optional<Eviction> eviction,
+            List<ReportedJobs.ReportedProblem> problems) {
 
         /** Number of losses within the flap window from which an instance counts as flapping. */
         public static final int MIN_FLAPPING_LOSSES = 3;
@@ -274,7 +291,7 @@ public record PoolView(
                     instance.isLive(),
                     instance.isFresh(now),
                     instance.hasLeft(),
-                    instance.attributes(),
+                    withHost(instance),
                     instance.incarnation(),
                     instance.seq(),
                     now.millisSince(instance.lastCheckIn()),
@@ -282,7 +299,19 @@ public record PoolView(
                     instance.recentLosses(now),
                     instance.cordon().map(cordon -> SuspensionView.of(cordon, now)),
                     instance.duplicateId(),
-                    instance.eviction());
+                    instance.eviction(),
+                    instance.isLive() ? instance.pool().reportOf(instance).problems() : List.of());
+        }
+
+        /** A coordctl of release 1.4.0 lacks this label, and runs until its restart. A drain must not leave its group behind. */
+        private static InstanceAttributes withHost(Instance instance) {
+            InstanceAttributes reported = instance.attributes();
+            if (!reported.labels().containsKey(GROUP_LABEL)) {
+                return reported;
+            }
+            SortedMap<String, String> labels = new TreeMap<>(reported.labels());
+            labels.putIfAbsent("host", instance.id().value());
+            return reported.withLabels(labels);
         }
 
         private static Role role(Instance instance) {

@@ -74,12 +74,12 @@ final class Ranking implements Comparator<Instance> {
 
     /**
      * Successor for an operation without a target: the best eligible instance except the primary, fresh or stale, even
-     * in a paused pool.
+     * in a paused pool. One that would refuse the start comes last.
      */
     Optional<Instance> bestOther() {
         return pool.instances().stream()
                 .filter(instance -> instance.isEligible() && !pool.isPrimary(instance.id()))
-                .min(this);
+                .min(Comparator.comparing(DoubtRules::refusesStart).thenComparing(this));
     }
 
     /** Best fresh instance that is preferred to {@code holder} and has been eligible for the hold-down time. */

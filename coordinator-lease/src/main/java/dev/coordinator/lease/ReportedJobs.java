@@ -59,9 +59,9 @@ public record ReportedJobs(List<ReportedJob> jobs, List<JobEvent> events, List<R
         return problems.stream().anyMatch(problem -> problem.kind() == kind);
     }
 
-    /** Whether the instance has failed to start its program, or doubts that it could. */
+    /** Whether the instance has failed to start its program, would refuse to, or doubts that it could. */
     public boolean questionsStart() {
-        return has(ProblemKind.START_FAILED) || has(ProblemKind.START_DOUBTED);
+        return has(ProblemKind.START_FAILED) || has(ProblemKind.START_DOUBTED) || has(ProblemKind.START_REFUSED);
     }
 
     /** All texts that it contains. */
@@ -124,7 +124,10 @@ public record ReportedJobs(List<ReportedJob> jobs, List<JobEvent> events, List<R
         START_DOUBTED(RulesVersion.V6),
         DAEMON_STAYS(RulesVersion.V6),
         GUARD_STAND_IN(RulesVersion.V6),
-        RAN_ON_STANDBY(RulesVersion.V7);
+        RAN_ON_STANDBY(RulesVersion.V7),
+        TERM_FAILED(RulesVersion.V8),
+        START_REFUSED(RulesVersion.V8),
+        PART_DOWN(RulesVersion.V8);
 
         private final RulesVersion since;
 

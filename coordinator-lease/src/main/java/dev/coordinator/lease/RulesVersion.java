@@ -46,7 +46,14 @@ public enum RulesVersion {
      * without a doubt. The state has an {@linkplain ClusterPolicy#originWallMillis origin}. Instances report work on a
      * standby. The budget replaces the limit of 64 MiB for all checkpoints.
      */
-    V7(7);
+    V7(7),
+
+    /**
+     * Instances report a failed term, a start that they would refuse, and a part of their group that is down. No failback goes to
+     * an instance with one of the first two. An operation without a target prefers an instance that would not refuse the
+     * start, and a scheduled switchover needs one.
+     */
+    V8(8);
 
     private final int number;
 
@@ -60,7 +67,7 @@ public enum RulesVersion {
     }
 
     static RulesVersion latest() {
-        return V7;
+        return V8;
     }
 
     /**

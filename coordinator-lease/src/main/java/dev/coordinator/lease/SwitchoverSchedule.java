@@ -85,7 +85,7 @@ final class SwitchoverSchedule {
                 .process(new Operation.Switchover(scheduledSwitchover.to()));
     }
 
-    /** Returns why the switchover must be dropped: for the same reasons a request made now would be rejected. */
+    /** Returns why the switchover must be dropped: a request made now would be rejected, or would end the work. */
     private Optional<ChangeCause> reasonToDrop(ScheduledSwitchover scheduledSwitchover) {
         if (scheduledSwitchover.isOverdue(context.wallMillis())) {
             return Optional.of(ChangeCause.TOO_LATE);
@@ -94,7 +94,10 @@ final class SwitchoverSchedule {
             return Optional.of(ChangeCause.NO_PRIMARY);
         }
         if (scheduledSwitchover.to().isEmpty()) {
-            boolean hasSuccessor = new Ranking(pool, context.now()).bestOther().isPresent();
+            boolean hasSuccessor = new Ranking(pool, context.now())
+                    .bestOther()
+                    .filter(best -> !DoubtRules.refusesStart(best))
+                    .isPresent();
             return hasSuccessor ? Optional.empty() : Optional.of(ChangeCause.NO_SUCCESSOR);
         }
         if (scheduledSwitchover.to().filter(pool::isPrimary).isPresent()) {
@@ -103,7 +106,7 @@ final class SwitchoverSchedule {
         return scheduledSwitchover
                         .to()
                         .flatMap(pool::instance)
-                        .filter(Instance::isEligible)
+                        .filter(target -> target.isEligible() && !DoubtRules.refusesStart(target))
                         .isPresent()
                 ? Optional.empty()
                 : Optional.of(ChangeCause.TARGET_LOST);

@@ -6,6 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where a job goes if its hosts have doubts. The pool prefers them in the order a, b, c. */
 final class DoubtRulesTest {
@@ -60,6 +63,62 @@ final class DoubtRulesTest {
         checkIn("a", ReportedJobs.NONE, false);
 
         assertThat(checkIn("c", ReportedJobs.NONE, false).role()).isEqualTo(Role.DRAINING);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TERM_FAILED", "START_REFUSED"})
+    void aFailbackWaitsUntilTheReportEnds(ReportedJobs.ProblemKind kind) {
+        apply(new Command.SetPoolSettings(POOL, SettingsOverrides.NONE.with(PoolSetting.FAILBACK, 1), Requester.NONE));
+        checkIn("a", reportOf(kind), true);
+        for (int round = 0; round < 100; round++) {
+            assertThat(checkIn("b", ReportedJobs.NONE, false).role()).isEqualTo(Role.PRIMARY);
+            now += 10_000;
+            checkIn("a", reportOf(kind), false);
+        }
+
+        checkIn("a", ReportedJobs.NONE, false);
+
+        assertThat(checkIn("b", ReportedJobs.NONE, false).role()).isEqualTo(Role.DRAINING);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TERM_FAILED", "START_REFUSED", "PART_DOWN"})
+    void noReportStopsAPrimaryOrPreventsAFailover(ReportedJobs.ProblemKind kind) {
+        checkIn("b", reportOf(kind), false);
+        assertThat(checkIn("a", reportOf(kind), false).role()).isEqualTo(Role.PRIMARY);
+
+        checkIn("a", ReportedJobs.NONE, true);
+
+        assertThat(checkIn("b", reportOf(kind), false).role()).isEqualTo(Role.PRIMARY);
+    }
+
+    @Test
+    void aSwitchoverPassesOverAHostThatWouldRefuse() {
+        checkIn("b", reportOf(ReportedJobs.ProblemKind.START_REFUSED), false);
+        checkIn("c", ReportedJobs.NONE, false);
+
+        apply(new Command.Operate(POOL, new Operation.Switchover(Optional.empty()), Requester.NONE));
+
+        assertThat(machine.view(POOL).orElseThrow().target()).contains(new InstanceId("c"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aScheduledSwitchoverToAHostThatWouldRefuseIsDropped(boolean namesTarget) {
+        Optional<InstanceId> to = namesTarget ? Optional.of(new InstanceId("b")) : Optional.empty();
+        apply(new Command.Operate(POOL, new Operation.Schedule(to, 1_000), Requester.NONE));
+        checkIn("b", reportOf(ReportedJobs.ProblemKind.START_REFUSED), false);
+
+        now += 2_000;
+
+        assertThat(checkIn("a", ReportedJobs.NONE, false).role()).isEqualTo(Role.PRIMARY);
+        assertThat(machine.history(POOL).orElseThrow())
+                .map(Change::kind)
+                .contains(Change.ChangeKind.SWITCHOVER_DROPPED);
+    }
+
+    private static ReportedJobs reportOf(ReportedJobs.ProblemKind kind) {
+        return new ReportedJobs(List.of(), List.of(), List.of(new ReportedJobs.ReportedProblem(kind, "no disk")));
     }
 
     private CommandResult.CheckInResult checkIn(String id, ReportedJobs report, boolean releases) {

@@ -100,6 +100,7 @@ final class ArchitectureTest {
             "daemon.install",
             "daemon.cron",
             "daemon.run",
+            "daemon.group",
             "daemon.notify",
             "daemon.liveness",
             "daemon.startcheck",

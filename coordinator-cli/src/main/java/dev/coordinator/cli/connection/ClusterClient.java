@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Endpoints are tried in the order given. Each one gets an equal part of the remaining time, so that an unresponsive
  * one doesn't use up the time of the others. If nodes report that there is no leader, the round is repeated until the
- * time limit: elections are short.
+ * time limit: elections are short. It is also repeated if a connection has timed out before that limit.
  *
  * <p>Not thread-safe.
  */
@@ -256,7 +256,9 @@ public final class ClusterClient implements AutoCloseable {
     /** Sleeps before another round. Returns false at once if that is pointless, or if there is no time for it. */
     private boolean sleepUntilNextRound(Collection<FailedAttempt> attempts, long endNanos) {
         Optional<Duration> pause = attempts.stream()
-                .filter(failedAttempt -> failedAttempt.hasNoLeader() || failedAttempt.isNotLeader())
+                .filter(failedAttempt -> failedAttempt.hasNoLeader()
+                        || failedAttempt.isNotLeader()
+                        || failedAttempt.hasConnectionTimedOut())
                 .map(failedAttempt -> ErrorDetails.of(failedAttempt.failure())
                         .retryAfter()
                         .filter(wanted -> !wanted.isZero())

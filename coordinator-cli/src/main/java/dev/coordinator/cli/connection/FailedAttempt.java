@@ -9,6 +9,8 @@ import dev.coordinator.client.tls.TlsErrorMessages;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
@@ -54,6 +56,17 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
         return failure.getStatus().getCode() == Status.Code.CANCELLED
                 && !Context.current().isCancelled()
                 && !Thread.currentThread().isInterrupted();
+    }
+
+    /** Whether the connection has reached one of its own time limits, which may be shorter than that of the request. */
+    boolean hasConnectionTimedOut() {
+        return hasCause(cause ->
+                        cause instanceof SslHandshakeTimeoutException || cause instanceof ConnectTimeoutException)
+                || hasKeepaliveFailed();
+    }
+
+    private boolean hasKeepaliveFailed() {
+        return String.valueOf(failure.getStatus().getDescription()).startsWith("Keepalive failed");
     }
 
     /** Whether the server does not speak HTTP/2: the port is another one, such as that for HTTP/1.1. */
@@ -152,7 +165,7 @@ public record FailedAttempt(Endpoint endpoint, StatusRuntimeException failure, b
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED || wasCancelledByNode()) {
             return "no response in time";
         }
-        if (description.startsWith("Keepalive failed")) {
+        if (hasKeepaliveFailed()) {
             return "no response to keepalive probes";
         }
         if (status.getCode() == Status.Code.UNAVAILABLE

@@ -52,6 +52,7 @@ public record DoctorReport(List<CheckFinding> entries) {
             new DoctorCheck("wall-clock", HostChecks::wallClocks),
             new DoctorCheck("certificates", ofAllNodes(HostChecks::expiry)),
             new DoctorCheck("access", AccessChecks::sameRules),
+            new DoctorCheck("same-webhooks", WebhookChecks::sameWebhooks),
             new DoctorCheck("backup", BackupChecks::age),
             new DoctorCheck("largest-caller", BudgetChecks::largestCaller),
             new DoctorCheck("host-down", PoolChecks::hostsDown),
@@ -93,6 +94,12 @@ public record DoctorReport(List<CheckFinding> entries) {
         return entries.stream()
                 .filter(entry -> entry.finding().severity() == severity)
                 .count();
+    }
+
+    DoctorReport onlyProblems() {
+        return new DoctorReport(entries.stream()
+                .filter(entry -> entry.finding().severity() == Severity.PROBLEM)
+                .toList());
     }
 
     public boolean hasProblem() {

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.fleet;
 
 import com.google.common.collect.Comparators;
+import dev.coordinator.cli.operation.StartVerdict;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
 import dev.coordinator.v1.GetHistoryRequest;
@@ -10,6 +11,7 @@ import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.SwitchOverRequest;
 import dev.coordinator.v1.internal.MovePlanner;
+import dev.coordinator.v1.internal.ReportedWork;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -60,9 +62,25 @@ final class Handovers {
      * Hands the lease over, and returns the pool afterwards. If the pool has changed since it was read, the primary may
      * be any instance.
      *
-     * @throws PoolLeftException if the handover is cancelled, or no instance takes over
+     * @throws PoolLeftException if the handover is cancelled, no instance takes over, or its group isn't seen to run
      */
     Optional<PoolMembers> switchOver(PoolMembers before, String to, String requestedBy, String comment) {
+        Optional<PoolMembers> after = moveLease(before, to, requestedBy, comment);
+        Optional<Pool> starting = after.map(PoolMembers::pool)
+                .filter(now -> now.getPrimary().getEpoch()
+                        != before.pool().getPrimary().getEpoch())
+                .filter(now -> ReportedWork.isGroup(now.getPrimary().getLabelsMap()));
+        if (starting.isEmpty()) {
+            return after;
+        }
+        StartVerdict verdict = client.awaitStart(starting.get());
+        if (!verdict.isSuccess()) {
+            throw new PoolLeftException("its lease was handed over. " + verdict.text());
+        }
+        return awaitEnd();
+    }
+
+    private Optional<PoolMembers> moveLease(PoolMembers before, String to, String requestedBy, String comment) {
         try {
             boolean isConfirmed = client.writeOnce(
                     PoolOperationsServiceGrpc.getSwitchOverMethod(),

@@ -6,6 +6,8 @@ import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.connection.ClusterClient.OutcomeUnknownException;
 import dev.coordinator.cli.connection.PoolQueries;
+import dev.coordinator.cli.operation.ServiceStartWait;
+import dev.coordinator.cli.operation.StartVerdict;
 import dev.coordinator.client.internal.ErrorDetails;
 import dev.coordinator.v1.ListInstancesRequest;
 import dev.coordinator.v1.Pool;
@@ -49,6 +51,21 @@ final class PatientClient {
                                 .map(instance ->
                                         instance.toBuilder().clearInfo().build())
                                 .toList()));
+    }
+
+    /**
+     * Waits until the group of the pool's primary runs.
+     *
+     * @throws CancellationException if the run is stopped
+     */
+    StartVerdict awaitStart(Pool pool) {
+        StartVerdict verdict = new ServiceStartWait(
+                        pool.getPrimary().getInstanceId(), cluster.time(), stop::isCancelled, notice -> {})
+                .await(cluster, pool.getName(), pool.getPrimary().getEpoch());
+        if (stop.isCancelled()) {
+            throw new CancellationException();
+        }
+        return verdict;
     }
 
     static <A> Optional<A> unlessMissing(Supplier<A> request) {

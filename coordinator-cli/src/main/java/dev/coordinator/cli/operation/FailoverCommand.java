@@ -29,7 +29,8 @@ import picocli.CommandLine.Option;
             "  coordctl failover orders --to app-2 --unsafe-now",
             "",
             "Exit status: 0 if the lease has moved; 1 if the primary stays, if an instance other than --to takes over,"
-                    + " if no instance takes over in time, or if its installed service fails to start.",
+                    + " if no instance takes over in time, or if its installed service isn't seen to run; 4 if the"
+                    + " result can't be read.",
         })
 public final class FailoverCommand extends PoolOperation {
 

@@ -12,15 +12,26 @@ import dev.coordinator.cli.watch.ResumableWatch;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
+import dev.coordinator.v1.ExplainRequest;
+import dev.coordinator.v1.Finding;
+import dev.coordinator.v1.Instance;
+import dev.coordinator.v1.ListInstancesRequest;
 import dev.coordinator.v1.Outlook;
 import dev.coordinator.v1.Pool;
+import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.PoolState;
 import dev.coordinator.v1.WatchRequest;
 import dev.coordinator.v1.WatchResponse;
+import dev.coordinator.v1.internal.MovePlanner;
+import dev.coordinator.v1.internal.ReportedWork;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /**
@@ -43,6 +54,7 @@ final class PrimaryMove {
     private final ClusterClient cluster;
     private final String pool;
     private final Pool before;
+    private final List<Instance> instances;
 
     /** Reads the current pool. */
     PrimaryMove(CommandContext context, ClusterClient cluster, String pool) {
@@ -50,11 +62,45 @@ final class PrimaryMove {
         this.cluster = cluster;
         this.pool = pool;
         this.before = PoolQueries.fetch(cluster, pool);
+        this.instances = PoolQueries.listInstances(
+                        cluster, ListInstancesRequest.newBuilder().setPool(pool), Integer.MAX_VALUE)
+                .getInstancesList();
     }
 
     /** The pool before the move. */
     Pool before() {
         return before;
+    }
+
+    /** Why the move would stop the primary in vain: its successor is certain to refuse the start. */
+    Optional<String> refusal(MoveOptions options) {
+        if (!before.hasPrimary()
+                || instances.stream()
+                        .allMatch(each -> new ReportedWork(each).refusal().isEmpty())) {
+            return Optional.empty();
+        }
+        String successor = options.to().isEmpty()
+                ? cluster.read(
+                                PoolServiceGrpc.getExplainMethod(),
+                                ExplainRequest.newBuilder().setPool(pool).build())
+                        .getHandoverTo()
+                : options.to();
+        return workOf(successor).filter(work -> work.refusal().isPresent()).flatMap(ReportedWork::warning);
+    }
+
+    private Optional<ReportedWork> workOf(String id) {
+        return new MovePlanner(before, instances).instance(id).map(ReportedWork::new);
+    }
+
+    /** What puts a move to this successor in question, as sentences. */
+    static List<String> warnings(Pool pool, Optional<ReportedWork> successor) {
+        return Stream.concat(
+                        successor.flatMap(ReportedWork::warning).stream(),
+                        pool.getFindingsList().stream()
+                                .filter(finding -> finding.getCheck().equals("members-differ"))
+                                .map(Finding::getText))
+                .map(text -> "Warning: " + text + ".")
+                .toList();
     }
 
     /**
@@ -65,6 +111,7 @@ final class PrimaryMove {
     ExitStatus run(MoveOptions options, MoveRequest request) {
         String cursor = options.shouldWait() ? currentCursor() : "";
         Outlook outlook = request.send(cluster, before);
+        warnings(before, workOf(outlook.getSuccessor())).forEach(context::printError);
         if (options.shouldWait()) {
             return follow(cursor, new MoveProgress(before, outlook.getLogIndex(), options.to()), expected(outlook));
         }
@@ -95,7 +142,11 @@ final class PrimaryMove {
 
     private ExitStatus follow(String cursor, MoveProgress progress, Duration expected) {
         CancellationSignal cancellation = new CancellationSignal(context.time());
-        context.onInterrupt(cancellation::cancel);
+        AtomicBoolean isInterrupted = new AtomicBoolean();
+        context.onInterrupt(() -> {
+            isInterrupted.set(true);
+            cancellation.cancel();
+        });
         schedule(expected, () -> warnOfDelay(expected, cancellation));
         Duration timeout = expected.plus(RETRY_FOR);
         long endNanos = context.time().nanoTime() + timeout.toNanos();
@@ -113,9 +164,9 @@ final class PrimaryMove {
             if (!progress.hasMovedToTarget()) {
                 return ExitStatus.FAILED;
             }
-            return before.getPrimary().containsLabels(ServiceLabels.STARTED_EPOCH)
-                    ? new ServiceStartWait(context, cluster, pool)
-                            .await(progress.primary(), progress.epoch(), cancellation)
+            cancellation.finish(); // The lease has moved, so the warning of a delay no longer applies.
+            return instances.stream().anyMatch(each -> ReportedWork.isGroup(each.getLabelsMap()))
+                    ? awaitStart(progress, isInterrupted::get)
                     : ExitStatus.OK;
         } catch (ClusterUnavailableException unavailable) {
             printContinuationHint(progress);
@@ -123,6 +174,18 @@ final class PrimaryMove {
         } finally {
             cancellation.finish();
         }
+    }
+
+    private ExitStatus awaitStart(MoveProgress progress, BooleanSupplier isInterrupted) {
+        StartVerdict verdict = new ServiceStartWait(
+                        progress.primary(), context.time(), isInterrupted, context::printNotice)
+                .await(cluster, pool, progress.epoch());
+        if (verdict.isSuccess()) {
+            context.printUnlessJson(verdict.text() + ".");
+        } else {
+            context.printError(verdict.text() + ". See: coordctl pool " + pool);
+        }
+        return verdict.status();
     }
 
     /** The task runs on a thread of its own, because it may block on the output. */

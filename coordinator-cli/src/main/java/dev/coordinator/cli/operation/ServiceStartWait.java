@@ -1,61 +1,129 @@
 package dev.coordinator.cli.operation;
 
-import com.google.common.primitives.Longs;
-import dev.coordinator.cli.command.CancellationSignal;
-import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.connection.PoolQueries;
+import dev.coordinator.common.text.DurationText;
+import dev.coordinator.time.Time;
+import dev.coordinator.v1.Instance;
+import dev.coordinator.v1.Pool;
+import dev.coordinator.v1.internal.GroupSighting;
+import dev.coordinator.v1.internal.GroupSighting.SightedState;
+import dev.coordinator.v1.internal.ReportedWork;
 import io.grpc.StatusRuntimeException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** Wait until a new primary has started its installed service. Other instances don't report their start. */
-final class ServiceStartWait {
+/** Wait until the group of one primary runs. Each command that starts or moves a group takes its verdict from here. */
+public final class ServiceStartWait {
 
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    /** Longer than a host lets a start take by default. */
+    static final Duration LIMIT = Duration.ofMinutes(11);
+
+    /** A container may crash a few times while its database starts. */
+    static final Duration PART_DOWN_LIMIT = Duration.ofSeconds(45);
+
+    /** How long all looks may fail. */
+    static final Duration BLIND_LIMIT = Duration.ofSeconds(90);
+
+    private static final Duration NOTICE_AFTER = Duration.ofSeconds(10);
     private static final Duration PAUSE = Duration.ofMillis(300);
 
-    private final CommandContext context;
-    private final ClusterClient cluster;
-    private final String pool;
+    private final String host;
+    private final Time time;
+    private final BooleanSupplier isCancelled;
+    private final Consumer<String> notices;
 
-    ServiceStartWait(CommandContext context, ClusterClient cluster, String pool) {
-        this.context = context;
-        this.cluster = cluster;
-        this.pool = pool;
+    public ServiceStartWait(String host, Time time, BooleanSupplier isCancelled, Consumer<String> notices) {
+        this.host = host;
+        this.time = time;
+        this.isCancelled = isCancelled;
+        this.notices = notices;
     }
 
-    /** Fails only if the instance is known to have lost this lease before its service ran. */
-    ExitStatus await(String id, long epoch, CancellationSignal cancellation) {
-        long start = context.time().nanoTime();
-        try {
-            while (context.time().since(start).compareTo(LIMIT) < 0
-                    && !cancellation.context().isCancelled()) {
-                boolean holds = PoolQueries.fetch(cluster, pool).getPrimary().getEpoch() == epoch;
-                if (!isYetToStart(id, epoch)) {
-                    return ExitStatus.OK;
+    /** Follows what the host reports to the cluster about this epoch. */
+    public StartVerdict await(ClusterClient cluster, String pool, long epoch) {
+        return await(() -> {
+            Pool current = PoolQueries.fetch(cluster, pool);
+            Instance instance = PoolQueries.findInstance(cluster, pool, host).orElse(Instance.getDefaultInstance());
+            return new ReportedWork(instance).sightingIn(current, epoch);
+        });
+    }
+
+    /** Looks until there is a verdict. A look that fails is repeated. */
+    public StartVerdict await(Supplier<GroupSighting> look) {
+        long start = time.nanoTime();
+        long seenNanos = start;
+        Optional<Long> firstDownNanos = Optional.empty();
+        boolean hasNotified = false;
+        GroupSighting latest = new GroupSighting(SightedState.STARTING, "");
+        do {
+            try {
+                latest = look.get();
+                seenNanos = time.nanoTime();
+            } catch (StatusRuntimeException | ClusterUnavailableException | UncheckedIOException failure) {
+                if (hasPassed(BLIND_LIMIT, seenNanos)) {
+                    return unknown(latest, ExitStatus.UNAVAILABLE, "its state can't be read: " + failure.getMessage());
                 }
-                if (!holds) {
-                    context.printError(
-                            id + " has lost the lease before its service ran. To see why: coordctl history " + pool);
-                    return ExitStatus.FAILED;
-                }
-                context.time().sleep(PAUSE);
+                continue;
             }
-            context.printNotice("coordctl: The service is still starting on " + id + ".");
+            if (latest.state() == SightedState.PART_DOWN && firstDownNanos.isEmpty()) {
+                firstDownNanos = Optional.of(seenNanos);
+            }
+            boolean isFinal = switch (latest.state()) {
+                case STARTING -> hasPassed(LIMIT, start);
+                case PART_DOWN -> hasPassed(PART_DOWN_LIMIT, firstDownNanos.orElseThrow());
+                case RUNNING, NOT_REPORTED, LEASE_LOST -> true;
+            };
+            if (isFinal) {
+                return verdictOn(latest);
+            }
+            if (!hasNotified && hasPassed(NOTICE_AFTER, start)) {
+                hasNotified = true;
+                notices.accept(
+                        "coordctl: Waiting until the service runs on " + host + ". Ctrl-C stops only this command.");
+            }
+        } while (pause());
+        return unknown(latest, ExitStatus.FAILED, "the command was interrupted");
+    }
+
+    private StartVerdict verdictOn(GroupSighting last) {
+        SightedState state = last.state();
+        String reason = last.reason().isEmpty() ? "" : ": " + last.reason();
+        return switch (state) {
+            case RUNNING -> new StartVerdict(state, ExitStatus.OK, "The service runs on " + host);
+            case NOT_REPORTED -> unknown(last, ExitStatus.OK, "that instance doesn't report it");
+            case STARTING ->
+                unknown(last, ExitStatus.FAILED, "it is still starting after " + DurationText.write(LIMIT));
+            case PART_DOWN -> new StartVerdict(state, ExitStatus.FAILED, "Not everything works on " + host + reason);
+            case LEASE_LOST ->
+                new StartVerdict(
+                        state, ExitStatus.FAILED, host + " has lost the lease before its service ran" + reason);
+        };
+    }
+
+    private StartVerdict unknown(GroupSighting last, ExitStatus status, String why) {
+        return new StartVerdict(
+                last.state(), status, "It is unknown whether the service runs on " + host + ", because " + why);
+    }
+
+    private boolean hasPassed(Duration limit, long sinceNanos) {
+        return time.since(sinceNanos).compareTo(limit) >= 0;
+    }
+
+    /** Returns whether the wait continues. */
+    private boolean pause() {
+        try {
+            time.sleep(PAUSE);
+            return !isCancelled.getAsBoolean();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (StatusRuntimeException | ClusterUnavailableException unknown) {
-            // The lease has moved, and nothing more is known.
+            return false;
         }
-        return ExitStatus.OK;
-    }
-
-    private boolean isYetToStart(String id, long epoch) {
-        return PoolQueries.findInstance(cluster, pool, id)
-                .map(instance -> Longs.tryParse(instance.getLabelsOrDefault(ServiceLabels.STARTED_EPOCH, "")))
-                .filter(started -> started < epoch)
-                .isPresent();
     }
 }

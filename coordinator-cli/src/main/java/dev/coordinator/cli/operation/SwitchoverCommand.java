@@ -27,6 +27,7 @@ import dev.coordinator.v1.ScheduleSwitchOverResponse;
 import dev.coordinator.v1.ScheduledSwitchover;
 import dev.coordinator.v1.SwitchOverRequest;
 import dev.coordinator.v1.SwitchOverResponse;
+import dev.coordinator.v1.internal.ReportedWork;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,13 +53,15 @@ import picocli.CommandLine.Option;
             "  coordctl switchover orders --cancel",
             "",
             "Exit status: 0 if the lease has moved; 1 if the primary stays, if an instance other than --to takes over,"
-                    + " if no instance takes over in time, or if an installed service fails to start there."
+                    + " if no instance takes over in time, or if an installed service isn't seen to run there; 4 if"
+                    + " the result can't be read; 5 if the new primary would refuse the start."
                     + " With --dry-run: 0 if the cluster would accept the"
                     + " request, otherwise the status of the rejection.",
         })
 public final class SwitchoverCommand extends PoolOperation {
 
     private static final Duration MAX_AHEAD = Duration.ofDays(30);
+    private static final String FORCE_HINT = "To switch over anyway, add --force.";
 
     @Mixin
     private final MoveOptions move = new MoveOptions();
@@ -79,8 +82,16 @@ public final class SwitchoverCommand extends PoolOperation {
     @Option(names = "--cancel", description = "Cancel the scheduled switchover.")
     private boolean cancel;
 
+    @Option(
+            names = "--force",
+            description = "Stop the primary even if the new one reports that it would refuse the start.")
+    private boolean force;
+
     @Override
     public Integer call() {
+        if (force && (cancel || !at.isEmpty())) {
+            throw new UsageException("--force can't be combined with --at or --cancel.");
+        }
         if (cancel && (dryRun || !at.isEmpty() || !move.to().isEmpty())) {
             throw new UsageException("--cancel can't be combined with --at, --to or --dry-run.");
         }
@@ -95,14 +106,22 @@ public final class SwitchoverCommand extends PoolOperation {
             if (later.isPresent()) {
                 return schedule(cluster, move.to(), later.get()).code();
             }
-            return new PrimaryMove(context, cluster, pool)
-                    .run(move, this::request)
-                    .code();
+            return switchNow(cluster).code();
         }
     }
 
+    private ExitStatus switchNow(ClusterClient cluster) {
+        PrimaryMove switchover = new PrimaryMove(context, cluster, pool);
+        Optional<String> refusal = force ? Optional.empty() : switchover.refusal(move);
+        if (refusal.isPresent()) {
+            context.printError(refusal.get() + ". Nothing was changed. " + FORCE_HINT);
+            return ExitStatus.PRECONDITION;
+        }
+        return switchover.run(move, this::request);
+    }
+
     private ExitStatus dryRun(ClusterClient cluster) {
-        SwitchoverDryRun switchoverDryRun = SwitchoverDryRun.of(cluster, pool, move.to());
+        SwitchoverDryRun switchoverDryRun = SwitchoverDryRun.of(cluster, pool, move.to(), force);
         context.printResult(() -> json(switchoverDryRun), () -> print(switchoverDryRun));
         return switchoverDryRun.exitStatus();
     }
@@ -234,19 +253,23 @@ public final class SwitchoverCommand extends PoolOperation {
         }
 
         /** @param to the requested new primary; empty for the best candidate */
-        static SwitchoverDryRun of(ClusterClient cluster, String pool, String to) {
+        static SwitchoverDryRun of(ClusterClient cluster, String pool, String to, boolean isForced) {
             ExplainResponse explanation = cluster.read(
                     PoolServiceGrpc.getExplainMethod(),
                     ExplainRequest.newBuilder().setPool(pool).build());
             String successor = to.isEmpty() ? explanation.getHandoverTo() : to;
             Optional<Instance> instance =
                     successor.isEmpty() ? Optional.empty() : PoolQueries.findInstance(cluster, pool, successor);
-            return evaluate(explanation, to, successor, instance);
+            return evaluate(explanation, to, successor, instance, isForced);
         }
 
         /** Same checks as in the cluster, in the same order. */
         private static SwitchoverDryRun evaluate(
-                ExplainResponse explanation, String to, String successor, Optional<Instance> instance) {
+                ExplainResponse explanation,
+                String to,
+                String successor,
+                Optional<Instance> instance,
+                boolean isForced) {
             Pool pool = explanation.getPool();
             if (pool.getState() == PoolState.POOL_STATE_DELETED) {
                 return rejected("POOL_DELETED", pool.getName() + " was deleted and grants no lease yet.", explanation);
@@ -263,6 +286,12 @@ public final class SwitchoverCommand extends PoolOperation {
             }
             if (successor.isEmpty()) {
                 return rejected("NO_SUCCESSOR", "No other instance can take over.", explanation);
+            }
+            Optional<String> refusal = instance.map(ReportedWork::new)
+                    .filter(work -> work.refusal().isPresent())
+                    .flatMap(ReportedWork::warning);
+            if (refusal.isPresent() && !isForced) {
+                return new SwitchoverDryRun("UNFIT_TARGET", List.of(refusal.get() + ".", FORCE_HINT), "", explanation);
             }
             return new SwitchoverDryRun("", steps(pool, successor, instance), successor, explanation);
         }
@@ -310,6 +339,7 @@ public final class SwitchoverCommand extends PoolOperation {
             if (pool.getPaused()) {
                 sentences.add("The pool is paused, which does not stop a switchover.");
             }
+            sentences.addAll(PrimaryMove.warnings(pool, instance.map(ReportedWork::new)));
             return sentences;
         }
 

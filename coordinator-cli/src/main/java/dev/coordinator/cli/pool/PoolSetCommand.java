@@ -23,14 +23,17 @@ import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 @Command(
         name = "set",
@@ -283,6 +286,7 @@ public final class PoolSetCommand extends CliCommand {
         @Option(
                 names = "--failback",
                 negatable = true,
+                converter = SwitchConverter.class,
                 description = "Hand the lease over to an instance of higher priority when it is available again.")
         @Nullable
         private Boolean failback;
@@ -388,6 +392,19 @@ public final class PoolSetCommand extends CliCommand {
                 sentences.add("Instances that have not checked in for more than "
                         + DurationText.exact(then.getRetentionMs()) + " are forgotten.");
             }
+        }
+    }
+
+    /** Converter for each word with which the manual and the output show a switch. */
+    static final class SwitchConverter implements ITypeConverter<Boolean> {
+
+        @Override
+        public Boolean convert(String value) {
+            return switch (value.toLowerCase(Locale.ROOT)) {
+                case "on", "yes", "true" -> true;
+                case "off", "no", "false", "" -> false;
+                default -> throw new TypeConversionException("'" + value + "' is not one of on, off");
+            };
         }
     }
 }

@@ -15,6 +15,7 @@ import { kindOf } from './format.js';
 import { ineligibleReason } from './instance-text.js';
 import { RESULTS } from './operation-text.js';
 import { actionButton, command, commandLine, icon } from './parts.js';
+import { groupTrouble } from './pool-text.js';
 import { RequestForm, isTemporary, messageOf, operationFailed } from './request-form.js';
 
 const MAX_MS = 365 * 86_400_000;
@@ -37,7 +38,7 @@ export class Actions {
   #context;
   #name;
   #feed;
-  /** @type {{text: string, tone: Tone, move: {logIndex: number, from: string} | null} | null} */
+  /** @type {{text: string, tone: Tone, move: {logIndex: number, from: string, isGranted?: boolean} | null} | null} */
   #notice = null;
 
   /**
@@ -200,7 +201,7 @@ export class Actions {
   }
 
   /**
-   * Follows a move to its end.
+   * Follows a move to its end, and then the start of a group.
    *
    * @param {PoolData} data just read
    */
@@ -209,7 +210,11 @@ export class Actions {
     if (move && Number(explanation.logIndex) >= move.logIndex && explanation.pool.state === 'POOL_STATE_HELD') {
       const end = changes.find((change) => ['GRANTED', 'DRAIN_CALLED_OFF'].includes(kindOf(change)));
       const hasMoved = explanation.pool.primary?.instanceId !== move.from;
-      this.#notice = { text: `${end?.text ?? 'The handover has ended'}.`, tone: hasMoved ? 'good' : 'doubtful', move: null };
+      const text = `${end?.text ?? 'The handover has ended'}.`;
+      const trouble = hasMoved && groupTrouble(explanation.pool);
+      this.#notice = trouble
+        ? { text: `${text} Waiting for the service: ${trouble.text}.`, tone: trouble.severity === 'SEVERITY_INFO' ? 'plain' : 'doubtful', move: { ...move, isGranted: true } }
+        : { text, tone: hasMoved ? 'good' : 'doubtful', move: null };
     }
   }
 
@@ -236,6 +241,7 @@ export class Actions {
         {},
         h('p', {}, text),
         move &&
+          !move.isGranted &&
           h('ol', { class: 'progress' }, step(true, 'Requested'), move.from && step(hasStopped, `${move.from} stops`), step(false, 'The next primary checks in')),
       ),
       h('button', { type: 'button', onclick }, 'Dismiss'),

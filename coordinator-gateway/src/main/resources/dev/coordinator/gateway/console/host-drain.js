@@ -17,6 +17,7 @@ import { delay } from './backoff.js';
 import { open } from './dialog.js';
 import { fill, h } from './dom.js';
 import { command, commandLine, counted, icon, number } from './parts.js';
+import { groupTrouble } from './pool-text.js';
 import { MAX_COMMENT, RequestForm, isTemporary, messageOf, operationFailed } from './request-form.js';
 import { toPool } from './route.js';
 
@@ -29,6 +30,9 @@ const MAX_ROUNDS = 3;
 const PATIENCE_MS = 30_000;
 /** For running jobs, in all pools together. The same as the default of `coordctl drain`. */
 const JOB_PATIENCE_MS = 600_000;
+/** For the start of a group, and for a part of it that is down. The same as in coordctl. */
+const START_PATIENCE_MS = 660_000;
+const PART_PATIENCE_MS = 45_000;
 
 /** @param {DrainStep} step */
 const kindOf = (step) => step.kind.replace('DRAIN_STEP_KIND_', '');
@@ -257,6 +261,7 @@ async function finish(run, first, redraw) {
   };
   let began = performance.now();
   let hasSwitched = false;
+  let hasStarted = false;
   let refusal = '';
   let rounds = 0;
   while (!run.isStopped) {
@@ -299,6 +304,12 @@ async function finish(run, first, redraw) {
       await delay(POLL_MS);
     } else if (kind === 'SWITCH_OVER' || kind === 'WAIT') {
       return refusal || 'the primary did not hand over';
+    } else if (hasSwitched && !hasStarted) {
+      const failure = await awaitStart(run, path);
+      if (failure) {
+        return failure;
+      }
+      hasStarted = true;
     } else if (rounds++ === MAX_ROUNDS) {
       return 'it keeps changing';
     } else if (kind === 'UNCORDON') {
@@ -308,6 +319,30 @@ async function finish(run, first, redraw) {
     }
   }
   return 'stopped before it was finished';
+}
+
+/**
+ * Waits until the group of the new primary runs, if it has one. Returns why it doesn't; empty if it does.
+ *
+ * @param {Run} run
+ * @param {string} path of the pool
+ */
+async function awaitStart(run, path) {
+  let end = performance.now() + START_PATIENCE_MS;
+  let { pool } = await patiently(() => get(path, {}));
+  const { primary } = pool;
+  while (primary && pool.primary?.epoch === primary.epoch) {
+    const trouble = groupTrouble(pool);
+    if (!trouble || run.isStopped || performance.now() > end) {
+      return trouble?.text ?? '';
+    }
+    if (trouble.check === 'part-down' && !trouble.text.includes('is still starting')) {
+      end = Math.min(end, performance.now() + PART_PATIENCE_MS);
+    }
+    await delay(RETRY_MS);
+    ({ pool } = await patiently(() => get(path, {})));
+  }
+  return primary ? `${primary.instanceId} has lost the lease before its service ran` : 'no instance has taken over';
 }
 
 /**

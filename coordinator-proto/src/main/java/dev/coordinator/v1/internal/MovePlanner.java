@@ -70,6 +70,7 @@ public final class MovePlanner {
         DrainStep.Builder step = step(DrainStepKind.DRAIN_STEP_KIND_SWITCH_OVER, text)
                 .setSuccessor(to)
                 .setWithinMs(handoverMillis());
+        instance(to).flatMap(successor -> new ReportedWork(successor).warning()).ifPresent(step::setWarning);
         Optional<String> busy = JobTiming.busyJob(pool);
         if (request.getInterruptJobs()) {
             busy.ifPresent(job -> step.setWarning("the handover interrupts the job " + job));
@@ -101,16 +102,31 @@ public final class MovePlanner {
 
     /**
      * The instances that may receive the lease, including the primary. One that has joined on a drained host has no cordon,
-     * but is none of them.
+     * but is none of them. Nor is a standby that would refuse the start.
      *
      * @param drainedLabels each as {@code KEY=VALUE}
      */
     public List<Instance> candidates(Set<String> drainedLabels) {
         return instances.stream()
-                .filter(each -> isEligible(each) && each.getFresh())
+                .filter(each -> isEligible(each) && each.getFresh() && !isRefusingStandby(each))
                 .filter(each -> each.getLabelsMap().entrySet().stream()
                         .noneMatch(label -> drainedLabels.contains(label.getKey() + "=" + label.getValue())))
                 .toList();
+    }
+
+    private boolean isRefusingStandby(Instance instance) {
+        return !instance.getInstanceId().equals(pool.getPrimary().getInstanceId())
+                && new ReportedWork(instance).refusal().isPresent();
+    }
+
+    /** The step that leaves the pool as it is, if one of these instances is no candidate only because it would refuse. */
+    Optional<DrainStep.Builder> skipForRefusal(List<Instance> targets) {
+        return targets.stream()
+                .filter(each -> isEligible(each) && isRefusingStandby(each))
+                .findFirst()
+                .map(each -> skip(new ReportedWork(each).warning().orElseThrow())
+                        .setRemedy("To move it anyway: coordctl switchover " + pool.getName() + " --to "
+                                + each.getInstanceId() + " --force"));
     }
 
     /** The order that failback restores: the preferred site first, and then the higher priority. */

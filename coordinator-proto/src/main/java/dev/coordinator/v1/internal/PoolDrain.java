@@ -94,7 +94,9 @@ final class PoolDrain {
                 takesCandidate ? hasSuccessor : elsewhere.stream().anyMatch(each -> !each.hasCordon());
         return keepsCandidate
                 ? Optional.empty()
-                : Optional.of(skip("no other instance can be primary", "Start or uncordon one on another host"));
+                : move.skipForRefusal(elsewhere)
+                        .or(() -> Optional.of(
+                                skip("no other instance can be primary", "Start or uncordon one on another host")));
     }
 
     private boolean losesLastStandby() {

@@ -1,5 +1,6 @@
 /**
- * The rules by which a command moves the primary of a pool. Nodes plan with them. So does {@code coordctl} for {@code
+ * The rules by which a command moves the primary of a pool, and judges the result.
+ * Nodes plan with them. So does {@code coordctl} for {@code
  * rebalance}, and in place of a node that is too old. They are not part of the API, and may change in any release.
  */
 @NullMarked

@@ -57,7 +57,7 @@ public final class StateMetrics {
         hostProblems = metrics.settableGauge(
                 "coordinator_host_problems",
                 "Instances that report a problem of their host: start_failed, start_doubted, process_survives, daemon_stays,"
-                        + " guard_stand_in, ran_on_standby, line_rejected or file_unreadable.",
+                        + " start_refused, term_failed, part_down, guard_stand_in, ran_on_standby, line_rejected or file_unreadable.",
                 "kind");
         idle = metrics.settableGauge("coordinator_pools_idle", "Pools that all their instances have left in order.");
         withoutPrimary = metrics.settableGauge(

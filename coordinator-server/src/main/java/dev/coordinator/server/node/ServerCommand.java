@@ -18,6 +18,7 @@ import dev.coordinator.server.node.setup.BootstrapCommand;
 import dev.coordinator.server.node.setup.ConfigureCommand;
 import dev.coordinator.server.node.setup.InstallCommand;
 import dev.coordinator.server.node.setup.JoinCommand;
+import dev.coordinator.server.node.setup.NodeUserAccess;
 import dev.coordinator.server.node.setup.ReaddressCommand;
 import dev.coordinator.server.node.setup.RecoverCommand;
 import dev.coordinator.server.node.setup.Restore;
@@ -127,6 +128,7 @@ public final class ServerCommand implements Callable<Integer>, ServerInvocation 
             description = {
                 "Checks a configuration and the files that it names.",
                 "These are access rules, certificates, keys and secrets. Starts and changes nothing.",
+                "If root runs it, the owner of the data directory must be able to read them.",
                 "",
                 "Ends with 0 if a node can use them, else with 2 and the reasons."
             })
@@ -146,6 +148,7 @@ public final class ServerCommand implements Callable<Integer>, ServerInvocation 
             StartupChecks.requireFiles(loaded, ServerInvocation.timeOf(spec))
                     .missingNames(loaded.self())
                     .forEach(each -> spec.commandLine().getErr().println("Warning: " + each));
+            NodeUserAccess.require(loaded, spec.commandLine().getErr(), ServerInvocation.timeOf(spec));
             spec.commandLine()
                     .getOut()
                     .printf(

@@ -318,7 +318,8 @@ final class WatchHubTest {
                         List.of(),
                         Optional.empty(),
                         JobsView.NONE,
-                        0))
+                        0,
+                        List.of()))
                 .toList();
     }
 }

@@ -337,6 +337,8 @@ class RunIT {
         Files.createFile(cluster.file("hung-" + second.epoch()));
         assertThat(cluster.awaitProgram(pool, 2).instance()).isEqualTo("b");
         assertThat(second.isAlive()).isFalse();
+        assertThat(cluster.run("pool", "set", pool, "--failback")).isZero();
+        awaitFinding("failback waits, because the last term has failed on a: the liveness check");
         stop(coordctl, 143);
         stop(rival, 3);
     }

@@ -129,23 +129,31 @@ final class FirstFormatIT {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5})
-    void aFailedStartIsStoredOnceTheUpgradeIsFinalized(int release) throws Exception {
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
+    void newProblemsOfHostsAreStoredOnceTheUpgradeIsFinalized(int release) throws Exception {
         unpack(release);
         Path configuration = configuration("first-format", "data", URI.create("http://127.0.0.1:1/"));
         String checkIn = "/v1/pools/held/instances/new:checkIn";
-        String report = "{'jobReport': {'problems': [{'kind': 'HOST_PROBLEM_KIND_START_FAILED', 'text': 'no disk'}]}}";
+        String report = "{'jobReport': {'problems': [{'kind': 'HOST_PROBLEM_KIND_START_FAILED', 'text': 'no disk'},"
+                + " {'kind': 'HOST_PROBLEM_KIND_TERM_FAILED', 'text': 'crashed'},"
+                + " {'kind': 'HOST_PROBLEM_KIND_START_REFUSED', 'text': 'no gate'},"
+                + " {'kind': 'HOST_PROBLEM_KIND_PART_DOWN', 'text': 'no web'}]}}";
+        String[] ofVersion8 = {"on new: crashed", "on new: no gate", "on new: no web"};
         try (CoordinatorNode node = start(configuration)) {
             assertThat(node.httpPort()).hasValue(ports.get(2));
             post(checkIn, report);
-            assertThat(get("/v1/pools/held").body()).doesNotContain("no disk");
+            String pool = get("/v1/pools/held").body();
+            assertThat(pool).doesNotContain(ofVersion8);
+            assertThat(pool.contains("no disk")).isEqualTo(release >= 6);
 
             post("/v1/cluster:finalizeUpgrade", "{}");
             post(checkIn, report);
         }
         try (CoordinatorNode node = start(configuration)) {
             assertThat(node.httpPort()).hasValue(ports.get(2));
-            assertThat(get("/v1/pools/held").body()).contains("start-failed", "on new: no disk");
+            assertThat(get("/v1/pools/held").body())
+                    .contains("start-failed", "on new: no disk")
+                    .contains(ofVersion8);
         }
     }
 

@@ -31,6 +31,7 @@ final class AddressPlacementIT {
             read_clock() { now=$((pauses * 50)); }
             systemd-notify() { :; }
             arping() { echo iputils; }
+            rest() { sleep; }
             exec 3<changes
             sleep() {
                 local change

@@ -8,7 +8,6 @@ import dev.coordinator.cli.daemon.service.FloatingAddress;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.ServicePlan;
-import dev.coordinator.client.Epoch;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +17,6 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -26,12 +24,15 @@ import java.util.stream.Stream;
 
 /**
  * A {@link ManagedService} in place of the program of {@code run}. Its guard owns the gate and the deadlines, and a
- * {@code ServiceWatch} starts and observes it. Safe for use by any thread.
+ * {@code GroupRunner} starts and observes it. Safe for use by any thread.
  *
  * <p>Whenever no guard is known to have seen its end, the <i>backstop</i> stops it: the guard's program, started again. The
  * unit of coordctl runs that too, from the files that this class keeps in the unit's runtime directory.
  */
 public final class GuardedService {
+
+    /** File in the runtime folder of a coordctl that ends a forced start. One of release 1.3.0 may still run after an upgrade. */
+    public static final String STRAY_WORK_MARK = "stops-stray-work";
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
@@ -48,8 +49,6 @@ public final class GuardedService {
 
     /** The plan that the latest guard has received. */
     private volatile ServicePlan guarded;
-
-    private volatile Optional<Epoch> startedEpoch = Optional.empty();
 
     GuardedService(ManagedService service, ServicePlan plan, String systemctl, String notifySocket, Path runtime) {
         this.service = service;
@@ -136,7 +135,7 @@ public final class GuardedService {
         if (!addresses.isEmpty()) {
             replace(addressScript, RunResources.FLOATING_IP_SCRIPT.getBytes(StandardCharsets.UTF_8));
         }
-        replace(backstopRequest.resolveSibling(StrayWork.MARK), new byte[0]);
+        replace(backstopRequest.resolveSibling(STRAY_WORK_MARK), new byte[0]);
         replace(backstopRequest, request(List.of(), stopTime).forBackstop());
         Path next = backstopGuard.resolveSibling("next");
         Files.move(Files.createSymbolicLink(next, guard.backstopFile()), backstopGuard, StandardCopyOption.ATOMIC_MOVE);
@@ -164,15 +163,6 @@ public final class GuardedService {
         } catch (IOException e) {
             // They keep the earlier time, which is safe.
         }
-    }
-
-    /** Notes that all members have started. */
-    public void noteStart(Epoch epoch) {
-        startedEpoch = Optional.of(epoch);
-    }
-
-    public Optional<Epoch> startedEpoch() {
-        return startedEpoch;
     }
 
     private GuardRequest request(List<String> variables, Duration stopTime) {
@@ -248,8 +238,8 @@ public final class GuardedService {
         return true;
     }
 
-    /** The wait needs no time limit, because the backstop has its own. */
-    private boolean runBackstop() {
+    /** Returns whether it has proven the end. The wait needs no time limit, because the backstop has its own. */
+    public boolean runBackstop() {
         try {
             return new ProcessBuilder(backstopGuard.toString(), "--backstop", backstopRequest.toString())
                             .inheritIO()
@@ -259,13 +249,13 @@ public final class GuardedService {
                             .join()
                             .exitValue()
                     == 0;
-        } catch (IOException canStartNoProcess) {
+        } catch (IOException | OutOfMemoryError canStartNoProcess) {
             return false;
         }
     }
 
     /** Says why the end of the service is not proven, for people. */
-    String whyNotEnded() {
+    public String whyNotEnded() {
         return subject() + " can't be stopped: "
                 + (guarded.hasProcess()
                         ? "a process has survived KILL, and may wait for a disk or a network file system"

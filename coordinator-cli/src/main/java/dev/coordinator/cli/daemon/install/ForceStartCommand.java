@@ -3,7 +3,7 @@ package dev.coordinator.cli.daemon.install;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.daemon.guard.StrayWork;
+import dev.coordinator.cli.daemon.guard.GuardedService;
 import dev.coordinator.cli.daemon.notify.UnitStatusText;
 import dev.coordinator.cli.daemon.service.FloatingAddress;
 import dev.coordinator.cli.daemon.service.HostCommands;
@@ -13,6 +13,8 @@ import dev.coordinator.cli.daemon.service.ServicePlan;
 import dev.coordinator.cli.daemon.service.SystemCommands;
 import dev.coordinator.cli.daemon.service.UnitProperties;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
+import dev.coordinator.cli.operation.ServiceStartWait;
+import dev.coordinator.cli.operation.StartVerdict;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.cli.text.SanitizedText;
 import java.io.IOException;
@@ -81,7 +83,7 @@ public final class ForceStartCommand extends CliCommand {
         HostUnit unit = HostUnit.of(group);
         ServicePlan plan = group.inspect();
         requireOutage(unit, commands);
-        if (!Files.exists(Path.of(ManagedService.RUNTIME_FOLDERS, group.key(), StrayWork.MARK))) {
+        if (!Files.exists(Path.of(ManagedService.RUNTIME_FOLDERS, group.key(), GuardedService.STRAY_WORK_MARK))) {
             throw new UnsafeServiceException(
                     unit.unit()
                             + " still runs an earlier release, which wouldn't stop the service when the cluster is back",
@@ -102,13 +104,18 @@ public final class ForceStartCommand extends CliCommand {
         }
         host.add("Start " + group.subject(), plan::start);
         execution.carryOut(host.steps());
+        StartVerdict verdict = new ServiceStartWait("this host", context.time(), () -> false, context::printNotice)
+                .await(new ForcedStartLook(plan, context.time()));
         execution.printResult(
                 unit,
                 host.steps(),
                 new JsonObjectBuilder().with("pool", pool),
-                "It runs without a lease. When 'systemctl status " + unit.unit()
-                        + "' shows Primary, enable that unit on the other hosts again.");
-        return ExitStatus.OK.code();
+                (verdict.isSuccess() ? "It runs" : "It was started") + " without a lease. When 'systemctl status "
+                        + unit.unit() + "' shows Primary, enable that unit on the other hosts again.");
+        if (!verdict.isSuccess()) {
+            context.printError(verdict.text() + ".");
+        }
+        return verdict.status().code();
     }
 
     /** The running coordctl knows best whether it reaches the cluster. It also ends the forced start when it does again. */

@@ -132,6 +132,7 @@ final class GateFiles {
             for (String folder : plan.list(MASKS, "*.{wants,requires}")) {
                 plan.remove(folder + "/" + rule.getKey());
             }
+            plan.remove(ProjectSteps.dropInOf(rule.getKey()));
             plan.remove(rule.getValue());
         }
         return !rules.isEmpty();

@@ -5,9 +5,11 @@ import com.google.common.collect.Streams;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.daemon.guard.ServiceStopTime;
+import dev.coordinator.cli.daemon.guard.StopTimeBudget;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.LeaseSettings;
 import dev.coordinator.cli.daemon.install.Installation.InspectedService;
 import dev.coordinator.cli.daemon.install.TiedUnits.TiedUnit;
+import dev.coordinator.cli.daemon.service.ComposeProject;
 import dev.coordinator.cli.daemon.service.FloatingAddress;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
@@ -15,6 +17,7 @@ import dev.coordinator.cli.daemon.service.MemberPlan;
 import dev.coordinator.cli.daemon.service.ServicePlan;
 import dev.coordinator.cli.operation.ServiceLabels;
 import dev.coordinator.cli.text.SanitizedText;
+import dev.coordinator.common.text.DurationText;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -32,6 +36,7 @@ final class GroupWarnings {
     private final HostCommands commands;
     private final ManagedService group;
     private final ServicePlan plan;
+    private final ProjectOptions projectOptions;
     private final DaemonArguments arguments;
     private final List<String> warnings = new ArrayList<>();
 
@@ -41,6 +46,7 @@ final class GroupWarnings {
         this.commands = commands;
         this.group = inspected.service();
         this.plan = inspected.plan();
+        this.projectOptions = inspected.projectOptions();
         this.arguments = arguments;
     }
 
@@ -57,10 +63,19 @@ final class GroupWarnings {
         addTies(file, ownId);
         for (MemberPlan member : plan.members()) {
             warnings.addAll(member.member().warnings());
-            ServiceStopTime.warning(member, lease).ifPresent(warnings::add);
+            aboutStopTime(member, lease).ifPresent(warnings::add);
+            member.member()
+                    .doubtAfterInstallation()
+                    .ifPresent(
+                            doubt -> warnings.add(Character.toUpperCase(doubt.charAt(0)) + doubt.substring(1) + "."));
         }
-        group.doubts()
-                .forEach(doubt -> warnings.add(Character.toUpperCase(doubt.charAt(0)) + doubt.substring(1) + "."));
+        for (ComposeProject project : group.members(ComposeProject.class)) {
+            for (String unit : TiedUnits.startersOf(project, new HostPlan(cluster.root(), commands), commands)) {
+                warnings.add(unit + " also runs Compose for " + project.subject()
+                        + ". It fails on a standby, and can stop the project on the primary. Run: sudo systemctl disable "
+                        + unit);
+            }
+        }
         for (FloatingAddress address : group.members(FloatingAddress.class)) {
             AddressProbe probe = new AddressProbe(cluster, commands, address);
             probe.keepalivedWarning().ifPresent(warnings::add);
@@ -76,8 +91,16 @@ final class GroupWarnings {
                         && !group.subjects().contains(member.subject()))
                 .forEach(member -> warnings.add("No lease controls " + member.subject()
                         + " any more. It is stopped, but if it starts at boot, it can run on several hosts."));
-        addOptions();
+        warnings.addAll(aboutOptions(group, option -> arguments.value(option).isPresent()));
         return warnings;
+    }
+
+    /** A short limit, such as the 5 s of nginx, marks a service that may be killed, not one that needs time. */
+    static Optional<String> aboutStopTime(MemberPlan member, LeaseSettings lease) {
+        boolean isShort = member.stopTimeout()
+                .filter(limit -> limit.compareTo(StopTimeBudget.DEFAULT) <= 0)
+                .isPresent();
+        return isShort ? Optional.empty() : ServiceStopTime.warning(member, lease);
     }
 
     private void addTies(Path file, Optional<String> ownId) throws IOException {
@@ -93,6 +116,10 @@ final class GroupWarnings {
                         Stream.of(file.toString(), "--pool=" + group.pool()),
                         members,
                         arguments.optionsBesideMembers("--id").stream(),
+                        projectOptions
+                                .startTimeout()
+                                .map(limit -> "--start-timeout=" + DurationText.write(limit))
+                                .stream(),
                         ownId.map(id -> "--id=" + id).stream())
                 .map(word -> word.matches("[\\w./:@=,+-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
                 .collect(Collectors.joining(" "));
@@ -104,7 +131,17 @@ final class GroupWarnings {
         return ties.stream().filter(tie -> tie.isDependency() == ofDependencies).map(tie -> "--unit=" + tie.name());
     }
 
-    private static String describe(TiedUnit tie) {
+    static String describe(TiedUnit tie) {
+        return risk(tie)
+                + tie.bootCommand()
+                        .filter(command -> tie.isDependency())
+                        .map(command ->
+                                " A standby doesn't start it at boot. If standbys need it, as for --health-command, run: "
+                                        + command)
+                        .orElse("");
+    }
+
+    private static String risk(TiedUnit tie) {
         if (tie.name().endsWith(".mount")) {
             return tie.member() + " is tied to " + tie.name()
                     + ", which no lease can control. It stays mounted after a move,"
@@ -128,14 +165,17 @@ final class GroupWarnings {
         }
     }
 
-    private void addOptions() {
-        if (arguments.value("--on-standby").isPresent()) {
-            warnings.add(
-                    "--on-standby doesn't run if coordctl is killed, so what it should undo can stay on two hosts. For an address, use --floating-ip.");
+    static List<String> aboutOptions(ManagedService group, Predicate<String> isGiven) {
+        int addresses = group.members(FloatingAddress.class).size();
+        List<String> found = new ArrayList<>();
+        if (isGiven.test("--on-standby")) {
+            found.add("--on-standby doesn't run if coordctl is killed, so what it should undo can stay on two hosts."
+                    + (addresses == 0 ? " For an address, use --floating-ip." : ""));
         }
-        if (arguments.value("--health-command").isPresent()) {
-            warnings.add("--health-command must succeed while " + group.subject()
+        if (isGiven.test("--health-command") && addresses < group.members().size()) {
+            found.add("--health-command must succeed while " + group.subject()
                     + " is stopped, or that never starts. To check the running service, use --liveness-command.");
         }
+        return found;
     }
 }

@@ -1,9 +1,12 @@
 package dev.coordinator.cli.daemon.install;
 
+import com.google.protobuf.util.Values;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.ErrorReporter;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.daemon.install.HostPlan.HostStep;
 import dev.coordinator.cli.daemon.install.InstallationReader.InstallRequest;
 import dev.coordinator.cli.daemon.install.JoinWait.JoinOutcome;
@@ -13,6 +16,7 @@ import dev.coordinator.cli.daemon.service.ServiceOptions;
 import dev.coordinator.cli.daemon.service.SystemCommands;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.cli.text.SanitizedText;
+import dev.coordinator.client.internal.Secrets;
 import dev.coordinator.client.internal.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +44,8 @@ import picocli.CommandLine.Unmatched;
         description = {
             "Set up services, addresses, containers, a program or a crontab to run on one host at a time.",
             "Run it as root on each host. It creates a unit of systemd, which starts now and at each boot, and waits "
-                    + "until this host has joined its pool. It is safe to repeat, and 'coordctl uninstall' undoes it.",
+                    + "until this host has joined its pool, and a group runs on the primary. "
+                    + "It is safe to repeat, and 'coordctl uninstall' undoes it.",
         },
         footer = {
             "",
@@ -99,6 +104,8 @@ public final class HostInstallCommand extends CliCommand {
     @Unmatched
     private final List<String> others = new ArrayList<>();
 
+    private final List<String> warnings = new ArrayList<>();
+
     @Override
     public Integer call() throws InterruptedException {
         PlanExecution execution = new PlanExecution(context, work.isDryRun());
@@ -125,22 +132,37 @@ public final class HostInstallCommand extends CliCommand {
                         Optional.ofNullable(user),
                         others));
         execution.requireRootAndSystemd();
-        Installation wanted = reader.read();
+        Installation wanted;
+        try {
+            wanted = reader.read();
+        } catch (ClusterUnavailableException unavailable) {
+            // Only this context knows that the endpoints are from the connection file.
+            return new ErrorReporter(cluster).report(unavailable).code();
+        }
         List<HostStep> steps = new InstallPlanner(context.root(), commands)
                 .install(wanted, ShippedUnits.ofThisProcess())
                 .steps();
-        reader.warnings().forEach(warning -> context.printDiagnostic("Warning: " + SanitizedText.of(warning)));
+        reader.warnings().forEach(this::warn);
         execution.carryOut(steps);
-        JoinOutcome outcome =
-                work.isDryRun() ? new JoinOutcome("", true, "") : new JoinWait(cluster, commands, wanted).await();
-
-        JsonObjectBuilder details = new JsonObjectBuilder().with("role", outcome.role());
+        JoinWait wait = new JoinWait(cluster, commands, wanted);
+        JoinOutcome outcome = work.isDryRun() ? new JoinOutcome("", true, "") : wait.await();
+        wait.warning().ifPresent(clause -> warn(clause + "."));
+        JsonObjectBuilder details = new JsonObjectBuilder()
+                .with("role", outcome.role())
+                .with("outcome", Secrets.hide(outcome.text()))
+                .with("warnings", Values.of(warnings.stream().map(Values::of).toList()));
         wanted.member().ifPresent(member -> details.with("pool", member.pool()).with("instanceId", member.id()));
         execution.printResult(wanted.unit(), steps, details, outcome.isWorking() ? outcome.text() : "");
         if (!outcome.isWorking()) {
             context.printError(outcome.text());
         }
         return (outcome.isWorking() ? ExitStatus.OK : ExitStatus.FAILED).code();
+    }
+
+    private void warn(String text) {
+        String shown = Secrets.hide(SanitizedText.of(text));
+        warnings.add(shown);
+        context.printDiagnostic("Warning: " + shown);
     }
 
     private String readConnection() {

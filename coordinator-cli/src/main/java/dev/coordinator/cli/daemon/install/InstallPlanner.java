@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.install;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.install.HostUnit.UnitKind;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +25,9 @@ final class InstallPlanner {
 
     private static final String OWN_UNITS = "/etc/systemd/system/";
     private static final String NEEDRESTART_RULES = "/etc/needrestart/conf.d/coordinator.conf";
+
+    /** Within the limit of the backstop, and of the wait for the join. */
+    private static final Duration LONGEST_STOP_BY_UNIT = Duration.ofSeconds(30);
 
     private final HostCommands commands;
     private final HostPlan plan;
@@ -44,6 +49,8 @@ final class InstallPlanner {
                 .orElse(List.of());
         requireOwnPool(wanted, replaced);
         UnitProperties loaded = stateOf(unit);
+        Optional<ProjectSteps> project =
+                wanted.service().isPresent() ? prepareProject(wanted.service().get()) : Optional.empty();
         boolean membersChange =
                 wanted.service().isPresent() && prepareMembers(wanted.service().get(), replaced);
         createUserIfMissing(wanted);
@@ -67,15 +74,22 @@ final class InstallPlanner {
                             .filter(group -> !replaced.contains(group))
                             .toList());
         }
+        unitsChange |= project.isPresent() && project.get().writeDropIn();
         if (unitsChange || loaded.is("NeedDaemonReload", "yes")) {
             reloadSystemd();
         }
         boolean isActive = loaded.is("ActiveState", "active") && !membersChange;
+        if (project.isPresent() && (!isActive || needsRestart)) {
+            project.get().requireConsent();
+        }
         if (wanted.service().isPresent() && !isActive) {
-            if (!membersChange) {
+            if (!membersChange
+                    && (project.isPresent() || !canUnitStop(wanted.service().get()))) {
                 stopIfRunning(wanted.service().get().plan().members());
             }
-            createContainers(wanted.service().get().service());
+            if (project.isPresent()) {
+                project.get().createContainers();
+            }
         }
         if (!loaded.is("UnitFileState", "enabled")) {
             plan.run("Enable " + unit.unit(), "systemctl", "enable", "--", unit.unit());
@@ -97,16 +111,18 @@ final class InstallPlanner {
         plan.beginWith(() -> Files.write(mark, new byte[0]));
     }
 
+    private Optional<ProjectSteps> prepareProject(InspectedService wanted) throws IOException {
+        List<ComposeProject> projects = wanted.service().members(ComposeProject.class);
+        if (projects.isEmpty()) {
+            return Optional.empty();
+        }
+        ProjectSteps steps = new ProjectSteps(plan, commands, projects.get(0), wanted.projectOptions());
+        steps.prepare();
+        return Optional.of(steps);
+    }
+
     /** Returns whether the members of an installed group change. */
     private boolean prepareMembers(InspectedService wanted, List<ManagedService> replaced) throws IOException {
-        // If that fails, the application still runs.
-        for (ComposeProject project : wanted.service().members(ComposeProject.class)) {
-            for (String image : project.imagesToPull()) {
-                plan.run(
-                        "Pull the image " + image,
-                        ComposeProject.pullCommand(image).toArray(String[]::new));
-            }
-        }
         List<ManagedService> changed = replaced.stream()
                 .filter(earlier -> !earlier.options().equals(wanted.service().options()))
                 .toList();
@@ -298,12 +314,13 @@ final class InstallPlanner {
         }
     }
 
-    private void createContainers(ManagedService group) throws IOException {
-        for (ComposeProject project : group.members(ComposeProject.class)) {
-            plan.run(
-                    "Create the containers of " + project.subject(),
-                    project.command("up", "--no-start").toArray(String[]::new));
-        }
+    /** The unit stops the group just before it joins. If that cuts no member short, the group can serve while Java starts. */
+    private static boolean canUnitStop(InspectedService wanted) {
+        Duration allowed = Comparators.min(wanted.stopTime(), LONGEST_STOP_BY_UNIT);
+        return wanted.plan()
+                .stopTimeout()
+                .filter(needed -> needed.compareTo(allowed) <= 0)
+                .isPresent();
     }
 
     private static Optional<String> otherThanRoot(String user) {

@@ -27,5 +27,12 @@ record Installation(
 
     record PoolMember(String pool, String id) {}
 
-    record InspectedService(ManagedService service, ServicePlan plan) {}
+    /** @param stopTime how long its unit lets the group take to stop */
+    record InspectedService(
+            ManagedService service, ServicePlan plan, ProjectOptions projectOptions, Duration stopTime) {
+
+        InspectedService(ManagedService service, ServicePlan plan) {
+            this(service, plan, new ProjectOptions(), Duration.ZERO);
+        }
+    }
 }

@@ -6,6 +6,7 @@ import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.daemon.agent.AgentCommand;
 import dev.coordinator.cli.daemon.cron.CronCommand;
+import dev.coordinator.cli.daemon.guard.ServiceStopTime;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.LeaseSettings;
 import dev.coordinator.cli.daemon.install.HostUnit.UnitKind;
@@ -16,6 +17,7 @@ import dev.coordinator.cli.daemon.service.ComposeProject;
 import dev.coordinator.cli.daemon.service.FloatingAddress;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
+import dev.coordinator.cli.daemon.service.ServicePlan;
 import dev.coordinator.cli.daemon.service.UnitProperties;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import dev.coordinator.client.ConnectionFile;
@@ -83,6 +85,11 @@ final class InstallationReader {
                 && (request.service().isPresent() || request.work().isAgent())) {
             throw new UsageException("--user is only for a program or a crontab.");
         }
+        request.work()
+                .project()
+                .validate(request.service()
+                        .filter(group -> !group.members(ComposeProject.class).isEmpty())
+                        .isPresent());
     }
 
     Installation read() throws IOException, InterruptedException {
@@ -119,9 +126,9 @@ final class InstallationReader {
         }
         if (known.filter(instance -> instance.getLive() && instance.getFresh() && !instance.getLeft())
                 .isPresent()) {
-            throw new UsageException(
-                    "Another process checks in as " + member.id() + " in the pool " + member.pool()
-                            + ". If two hosts have the same name, give this one its own --id. Otherwise stop that process first.");
+            throw new UsageException("Another process checks in as " + member.id() + " in the pool " + member.pool()
+                    + ". If two hosts have the same name, give this one its own --id. Otherwise stop that process first."
+                    + " If it has just ended, or its host was rebuilt, wait for one lease and try again.");
         }
     }
 
@@ -147,17 +154,40 @@ final class InstallationReader {
         InstalledGroups installed = new InstalledGroups(cluster.root(), commands);
         for (ComposeProject project : group.members(ComposeProject.class)) {
             installed.requireNoContainerOf(project);
+            installed.requireOwnSlice(project);
         }
-        InspectedService inspected = new InspectedService(group, group.inspect());
+        ServicePlan plan = inspect(group);
         for (FloatingAddress address : group.members(FloatingAddress.class)) {
             address.requireUsableInNetwork();
         }
         DaemonArguments arguments = runArguments(pool, group.options());
         Optional<PoolMember> member = memberOf(pool, arguments);
         List<ManagedService> replaced = installed.replacedBy(group);
+        LeaseSettings lease = leaseFor(group, arguments);
+        InspectedService inspected =
+                new InspectedService(group, plan, request.work().project(), stopTime(plan, arguments, lease));
         warnings = new GroupWarnings(cluster, commands, inspected, arguments)
-                .collect(request.file(), ownId(arguments), leaseFor(group, arguments), replaced);
+                .collect(request.file(), ownId(arguments), lease, replaced);
         return installation(HostUnit.of(group), arguments, member, Optional.of(inspected));
+    }
+
+    /** The failure of another program has the exit status of a failure, not that of a refusal. */
+    private static ServicePlan inspect(ManagedService group) throws IOException {
+        try {
+            return group.inspect();
+        } catch (UnsafeServiceException refused) {
+            throw refused.getCause() == null ? refused : new IOException(refused.getMessage(), refused);
+        }
+    }
+
+    private static Duration stopTime(ServicePlan plan, DaemonArguments arguments, LeaseSettings lease) {
+        Optional<Duration> stated = arguments.value("--stop-timeout").map(new DurationConverter()::convert);
+        try {
+            return StopTimeBudget.of(stated, ServiceStopTime.wanted(plan), Optional.of(lease))
+                    .stop();
+        } catch (IllegalArgumentException reportedByUnit) {
+            return Duration.ZERO;
+        }
     }
 
     private static void requireNoEngine(ManagedService group) throws UnsafeServiceException {

@@ -3,6 +3,7 @@ package dev.coordinator.cli.daemon.install;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.service.ComposeProject;
 import dev.coordinator.cli.daemon.service.EngineContainer;
+import dev.coordinator.cli.daemon.service.GroupMember;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.ServiceOptions;
@@ -73,6 +74,20 @@ final class InstalledGroups {
             }
         }
         return replaced;
+    }
+
+    /** The name of a slice has only the last part of a folder. */
+    void requireOwnSlice(ComposeProject project) {
+        for (ManagedService group : groups) {
+            for (GroupMember other : group.members()) {
+                if (other.slice().equals(project.slice()) && !other.subject().equals(project.subject())) {
+                    throw new UsageException("This host has installed " + other.subject() + ", whose gate "
+                            + project.slice().orElseThrow() + " would also be that of " + project.subject()
+                            + ": a gate is named after the last part of the folder. Rename the folder, and keep the name"
+                            + " of the project with COMPOSE_PROJECT_NAME in its file .env.");
+                }
+            }
+        }
     }
 
     /** The guard of a container that is installed alone would keep stopping it. */

@@ -9,8 +9,14 @@ import dev.coordinator.cli.daemon.install.Installation.PoolMember;
 import dev.coordinator.cli.daemon.run.FailedUnit;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.UnitProperties;
+import dev.coordinator.cli.operation.ServiceStartWait;
+import dev.coordinator.cli.operation.StartVerdict;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.Instance;
+import dev.coordinator.v1.Primary;
+import dev.coordinator.v1.Role;
+import dev.coordinator.v1.internal.GroupSighting.SightedState;
+import dev.coordinator.v1.internal.ReportedWork;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,17 +32,26 @@ final class JoinWait {
     /** A program or service that fails at its start must not pass for one that runs. */
     private static final Duration STEADY = Duration.ofSeconds(3);
 
-    /** @param role "primary", "standby", or empty if the unit has none */
-    record JoinOutcome(String role, boolean isWorking, boolean hasFailed, String text) {
+    /** The start may fail on another host, and this one then takes over. */
+    private static final int MAX_PRIMARIES = 3;
+
+    /**
+     * @param role "primary", "standby", or empty if the unit has none
+     * @param term that of the pool's primary, if the unit has a role
+     */
+    record JoinOutcome(String role, boolean isWorking, boolean hasFailed, String text, Optional<SeenTerm> term) {
 
         JoinOutcome(String role, boolean isWorking, String text) {
-            this(role, isWorking, false, text);
+            this(role, isWorking, false, text, Optional.empty());
         }
     }
+
+    record SeenTerm(String primary, long epoch) {}
 
     private final CommandContext context;
     private final HostCommands commands;
     private final Installation installed;
+    private Optional<String> warning = Optional.empty();
 
     JoinWait(CommandContext context, HostCommands commands, Installation installed) {
         this.context = context;
@@ -45,35 +60,72 @@ final class JoinWait {
     }
 
     JoinOutcome await() throws IOException, InterruptedException {
+        try (ClusterClient cluster = context.clusterClient()) {
+            for (int primaries = 0; primaries < MAX_PRIMARIES; primaries++) {
+                JoinOutcome joined = awaitRole(cluster);
+                if (installed.service().isEmpty() || joined.term().isEmpty()) {
+                    return joined;
+                }
+                PoolMember member = installed.member().orElseThrow();
+                SeenTerm term = joined.term().get();
+                StartVerdict verdict = new ServiceStartWait(
+                                term.primary(), context.time(), () -> false, context::printNotice)
+                        .await(cluster, member.pool(), term.epoch());
+                if (verdict.state() != SightedState.LEASE_LOST || term.primary().equals(member.id())) {
+                    return ofGroup(joined, term.primary(), verdict);
+                }
+            }
+        }
+        return pending("has joined a pool whose primary keeps changing");
+    }
+
+    private JoinOutcome ofGroup(JoinOutcome joined, String primary, StartVerdict verdict) {
+        String unit = installed.unit().unit();
+        String place = joined.role().equals("primary") ? "here" : "on " + primary;
+        if (verdict.state() == SightedState.RUNNING) {
+            String subject = installed.service().orElseThrow().service().subject();
+            return new JoinOutcome(
+                    joined.role(), true, describeRole(primary) + ": " + subject + " runs " + place + ".");
+        }
+        String text = verdict.text() + ". See " + place + ": journalctl --unit " + unit;
+        return verdict.state() == SightedState.LEASE_LOST
+                ? new JoinOutcome("", false, unit + " is installed, but " + text)
+                : new JoinOutcome(joined.role(), verdict.isSuccess(), joined.text() + " " + text);
+    }
+
+    private JoinOutcome awaitRole(ClusterClient cluster) throws IOException, InterruptedException {
         Time time = context.time();
         long start = time.nanoTime();
         long since = start;
         String process = mainProcess();
         JoinOutcome latest = pending("has not started");
-        try (ClusterClient cluster = context.clusterClient()) {
-            while (time.since(start).compareTo(LIMIT) < 0) {
-                if (process.equals("0") || !process.equals(mainProcess())) {
-                    return pending("has ended");
-                }
-                JoinOutcome now = look(cluster);
-                if (!now.equals(latest)) {
-                    latest = now;
-                    since = time.nanoTime();
-                }
-                if (latest.hasFailed() || (time.since(since).compareTo(STEADY) >= 0 && latest.isWorking())) {
-                    break;
-                }
-                time.sleep(PAUSE);
+        while (time.since(start).compareTo(LIMIT) < 0) {
+            if (process.equals("0") || !process.equals(mainProcess())) {
+                return pending("has ended");
             }
+            JoinOutcome now = look(cluster);
+            if (!now.equals(latest)) {
+                latest = now;
+                since = time.nanoTime();
+            }
+            if (latest.hasFailed() || (time.since(since).compareTo(STEADY) >= 0 && latest.isWorking())) {
+                return latest;
+            }
+            time.sleep(PAUSE);
         }
-        return latest;
+        return latest.isWorking() ? pending("has no steady role") : latest;
+    }
+
+    /** What the instance has last reported against its own start. */
+    Optional<String> warning() {
+        return warning;
     }
 
     private String mainProcess() throws IOException {
         return UnitProperties.of(commands, installed.unit().unit(), "MainPID").get("MainPID");
     }
 
-    private JoinOutcome look(ClusterClient cluster) throws IOException {
+    private JoinOutcome look(ClusterClient cluster) {
         if (installed.member().isEmpty()) {
             return Files.exists(context.root().resolve("run/coordinator-agent/api.sock"))
                     ? new JoinOutcome(
@@ -86,11 +138,11 @@ final class JoinWait {
         try {
             return lookAt(installed.member().get(), cluster);
         } catch (StatusRuntimeException | ClusterUnavailableException notYet) {
-            return pending("has not joined its pool");
+            return pending("can't be seen in its pool (" + notYet.getMessage() + ")");
         }
     }
 
-    private JoinOutcome lookAt(PoolMember member, ClusterClient cluster) throws IOException {
+    private JoinOutcome lookAt(PoolMember member, ClusterClient cluster) {
         Optional<Instance> instance = PoolQueries.findInstance(cluster, member.pool(), member.id())
                 .filter(found -> found.getLive() && !found.getLeft());
         if (instance.isEmpty()) {
@@ -99,33 +151,44 @@ final class JoinWait {
         if (installed.unit().kind() == UnitKind.CRONTAB
                 && !instance.get().getUnelectableReason().startsWith(FailedUnit.REASON_PREFIX)) {
             return new JoinOutcome(
-                    "", true, "This host has joined the jobs of " + member.pool() + ". See: coordctl jobs");
+                    "",
+                    true,
+                    "This host has joined the jobs of " + member.pool() + ". See: sudo coordctl jobs --connection "
+                            + installed.unit().connectionFile());
         }
         if (!instance.get().getElectable()) {
             JoinOutcome unelectable =
                     pending("is unelectable (" + instance.get().getUnelectableReason() + ")");
             // A service may still be stopping, and then recovers.
-            return new JoinOutcome("", false, installed.service().isEmpty(), unelectable.text());
+            return new JoinOutcome("", false, installed.service().isEmpty(), unelectable.text(), Optional.empty());
         }
-        String primary = PoolQueries.fetch(cluster, member.pool()).getPrimary().getInstanceId();
-        if (primary.isEmpty()) {
+        Primary primary = PoolQueries.fetch(cluster, member.pool()).getPrimary();
+        String id = primary.getInstanceId();
+        if (id.isEmpty()) {
             return pending("has joined the pool " + member.pool() + ", but that has no primary");
         }
-        String subject =
-                installed.service().map(each -> each.service().subject()).orElse("the program");
-        if (!primary.equals(member.id())) {
-            return new JoinOutcome(
-                    "standby",
-                    true,
-                    "This host is a standby in the pool " + member.pool() + ": " + subject + " runs on " + primary
-                            + ".");
+        boolean isPrimary = id.equals(member.id());
+        if (isPrimary && instance.get().getRole() == Role.ROLE_STANDBY) {
+            return pending("waits until the lease of its earlier process has ended");
         }
-        return installed.service().isEmpty() || installed.service().get().plan().runs()
-                ? new JoinOutcome(
-                        "primary",
-                        true,
-                        "This host is primary of the pool " + member.pool() + ": " + subject + " runs here.")
-                : pending("is primary, but " + subject + " doesn't run");
+        warning = isPrimary ? Optional.empty() : new ReportedWork(instance.get()).warning();
+        // No program reports whether it works.
+        String hint = installed.service().isPresent()
+                ? ""
+                : " For the output of the program, run on " + id + ": journalctl --unit "
+                        + installed.unit().unit();
+        return new JoinOutcome(
+                isPrimary ? "primary" : "standby",
+                true,
+                false,
+                describeRole(id) + "." + hint,
+                Optional.of(new SeenTerm(id, primary.getEpoch())));
+    }
+
+    private String describeRole(String primary) {
+        PoolMember member = installed.member().orElseThrow();
+        return "This host is " + (primary.equals(member.id()) ? "primary of" : "a standby in") + " the pool "
+                + member.pool();
     }
 
     private JoinOutcome pending(String state) {

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.install;
 
+import dev.coordinator.cli.daemon.service.ComposeProject;
 import dev.coordinator.cli.daemon.service.GatedUnit;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ServicePlan;
@@ -8,7 +9,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -27,8 +30,14 @@ final class TiedUnits {
     private static final Pattern OF_APPLICATION = Pattern.compile(
             "(?!systemd-|coordctl-|coordinator-|dbus\\.|-\\.|tmp\\.mount).*\\.(service|timer|socket|path|mount)");
 
-    /** @param isDependency whether the member needs it; otherwise it needs or starts the member */
-    record TiedUnit(String name, String member, boolean isDependency, boolean canBeMember) {}
+    /**
+     * One such unit.
+     *
+     * @param isDependency whether the member needs it; otherwise it needs or starts the member
+     * @param bootCommand lets it start at each boot; empty if a target starts it already
+     */
+    record TiedUnit(
+            String name, String member, boolean isDependency, boolean canBeMember, Optional<String> bootCommand) {}
 
     private final HostCommands commands;
     private final Set<String> seen = new HashSet<>();
@@ -52,6 +61,27 @@ final class TiedUnits {
         return ties.found;
     }
 
+    /** The operator's own enabled units that run Compose for a project. */
+    static Set<String> startersOf(ComposeProject project, HostPlan host, HostCommands commands) throws IOException {
+        Pattern folder = Pattern.compile(
+                "(?<![\\w/.])" + Pattern.quote(project.folder().toString()) + "(/|/[^/\\s]+\\.ya?ml)?(?![\\w/.-])");
+        Set<String> starters = new TreeSet<>();
+        for (String links : host.list(GatedUnit.FOLDER, "*.{wants,requires}")) {
+            for (String link : host.list(links, "*[!@].service")) {
+                String name = link.substring(links.length() + 1);
+                if (OF_APPLICATION.matcher(name).matches()
+                        && host.read(link).orElse("").contains("compose")) {
+                    UnitProperties unit = UnitProperties.of(commands, name, "WorkingDirectory,ExecStart");
+                    if (folder.matcher(unit.get("WorkingDirectory") + " " + unit.get("ExecStart"))
+                            .find()) {
+                        starters.add(name);
+                    }
+                }
+            }
+        }
+        return starters;
+    }
+
     private void search(String member, boolean forDependencies) throws IOException {
         List<String> relations = forDependencies ? DEPENDENCIES : DEPENDENTS;
         UnitProperties loaded = UnitProperties.of(commands, member, String.join(",", relations));
@@ -66,7 +96,8 @@ final class TiedUnits {
     }
 
     private void consider(String name, String member, boolean isDependency) throws IOException {
-        UnitProperties unit = UnitProperties.of(commands, name, "LoadState,Type,RequiredBy,WantedBy,FragmentPath");
+        UnitProperties unit =
+                UnitProperties.of(commands, name, "LoadState,Type,RequiredBy,WantedBy,FragmentPath,UnitFileState");
         if (!unit.is("LoadState", "loaded") || (name.endsWith(".mount") && belongsToHost(unit))) {
             return;
         }
@@ -78,7 +109,20 @@ final class TiedUnits {
                         name,
                         member,
                         isDependency,
-                        name.matches(".*\\.(service|timer|socket)") && !unit.is("Type", "oneshot")));
+                        name.matches(".*\\.(service|timer|socket)") && !unit.is("Type", "oneshot"),
+                        bootCommand(name, unit)));
+    }
+
+    /** {@code enable} does nothing for a unit without the section [Install]. */
+    private static Optional<String> bootCommand(String name, UnitProperties unit) {
+        if (Stream.of("RequiredBy", "WantedBy")
+                .flatMap(relation -> unit.words(relation).stream())
+                .anyMatch(other -> other.endsWith(".target"))) {
+            return Optional.empty();
+        }
+        String word = name.contains("\\") ? "'" + name + "'" : name;
+        return Optional.of("sudo systemctl "
+                + (unit.is("UnitFileState", "disabled") ? "enable --now " : "add-wants multi-user.target ") + word);
     }
 
     /** Every host mounts it at its boot, with or without the service. */

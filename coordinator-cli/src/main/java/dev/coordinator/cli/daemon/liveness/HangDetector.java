@@ -22,6 +22,14 @@ public interface HangDetector {
         return List.of();
     }
 
+    static HangDetector allOf(List<HangDetector> detectors) {
+        return (epoch, onHang) -> {
+            List<Registration> watches =
+                    detectors.stream().map(each -> each.watch(epoch, onHang)).toList();
+            return () -> watches.forEach(Registration::close);
+        };
+    }
+
     /** Wait that returns the reason of a hang. */
     @FunctionalInterface
     interface HangWait {

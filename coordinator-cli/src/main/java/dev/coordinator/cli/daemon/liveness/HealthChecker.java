@@ -14,6 +14,10 @@ import java.util.function.Supplier;
 /** Health checker that runs a command periodically, and reports whether this instance may be primary. */
 public final class HealthChecker {
 
+    /** @param isUnhealthy whether enough checks in a row have failed */
+    public record HealthFailure(String result, boolean isUnhealthy) {}
+
+    private final HealthMode mode;
     private final Probe command;
     private final Duration interval;
     private final Duration timeout;
@@ -21,6 +25,7 @@ public final class HealthChecker {
     private final Consumer<String> reporter;
     private final Time time;
     private String latestResult = "";
+    private volatile Optional<HealthFailure> latestFailure = Optional.empty();
 
     /**
      * Creates a checker; runs nothing yet.
@@ -33,10 +38,12 @@ public final class HealthChecker {
             Duration interval,
             Duration timeout,
             int failuresNeeded,
+            HealthMode mode,
             Consumer<String> reporter,
             Time time) {
         // A health command that is missing has failed: it may be on the file system that it is meant to check.
         this.command = new CommandProbe(guard, command, Set.of(), time);
+        this.mode = mode;
         this.interval = interval;
         this.timeout = timeout;
         this.health = new HealthState(failuresNeeded);
@@ -44,15 +51,24 @@ public final class HealthChecker {
         this.time = time;
     }
 
+    public boolean isRequired() {
+        return mode == HealthMode.REQUIRE;
+    }
+
+    /** Empty if the latest check with a result has succeeded. */
+    public Optional<HealthFailure> failure() {
+        return latestFailure;
+    }
+
     /**
-     * Waits for the first success.
+     * Waits for the first success. If that isn't required, it checks once.
      *
      * @param ends waits this long, and returns true if the incarnation is to end
      * @return false if the incarnation is to end
      */
     public boolean awaitFirstSuccess(Predicate<Duration> ends) throws InterruptedException {
         boolean reported = false;
-        while (!check()) {
+        while (!check() && isRequired()) {
             if (!reported) {
                 reporter.accept("The health command " + latestResult + "; the instance joins the pool when it succeeds."
                         + " To check a program that runs only on the primary, use --liveness-command.");
@@ -67,14 +83,25 @@ public final class HealthChecker {
 
     /** Reports changes to the membership, on a separate thread, until the process ends. */
     public void startReporting(Membership membership) {
+        repeat(hasChanged -> {
+            if (hasChanged) {
+                report(membership);
+            }
+        });
+    }
+
+    /** Keeps {@link #failure} current, on a separate thread, until the process ends. */
+    public void start(Runnable afterEachCheck) {
+        repeat(hasChanged -> afterEachCheck.run());
+    }
+
+    private void repeat(Consumer<Boolean> afterEachCheck) {
         Thread thread = new Thread(
                 () -> {
                     try {
                         while (true) {
                             time.sleep(interval);
-                            if (check()) {
-                                report(membership);
-                            }
+                            afterEachCheck.accept(check());
                         }
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
@@ -100,7 +127,9 @@ public final class HealthChecker {
         try {
             Optional<String> failure = command.failure(timeout);
             latestResult = failure.orElse("");
-            return health.update(failure.isEmpty());
+            boolean hasChanged = health.update(failure.isEmpty());
+            latestFailure = failure.map(result -> new HealthFailure(result, !health.isHealthy()));
+            return hasChanged;
         } catch (NoVerdictException e) { // The start check reports a host that can't start a process.
             latestResult = String.valueOf(e.getMessage());
             return false;

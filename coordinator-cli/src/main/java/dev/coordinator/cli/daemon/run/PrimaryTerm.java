@@ -9,7 +9,6 @@ import dev.coordinator.cli.daemon.guard.StopTimeBudget;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.StopDeadlines;
 import dev.coordinator.cli.daemon.guard.SurvivorReport;
 import dev.coordinator.cli.daemon.guard.UptimeClock;
-import dev.coordinator.cli.daemon.liveness.HangWatch;
 import dev.coordinator.cli.daemon.liveness.ProgramFailure;
 import dev.coordinator.cli.daemon.run.RunExecution.RunConfig;
 import dev.coordinator.client.Epoch;
@@ -72,7 +71,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     private boolean mustReportFailure;
 
     /** Present while the program runs. */
-    private Optional<HangWatch> hangWatch = Optional.empty();
+    private Optional<FailureWatch> failureWatch = Optional.empty();
 
     /** Present if the lease is to be released because the program has failed. */
     private Optional<ProgramFailure> failure = Optional.empty();
@@ -145,6 +144,9 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
             return;
         }
         hasBegun = true;
+        while (!runConfig.work().beginTerm()) {
+            pause(POLL_INTERVAL);
+        }
         reporter.accept("Primary, epoch " + epoch + ".");
         runConfig.readiness().beginTerm();
         runConfig.onPrimary().ifPresent(hook -> runOnPrimaryHook(hook.forLease(epoch.toString(), "GRANTED")));
@@ -156,6 +158,11 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         String ended = runConfig.job().isPresent() ? "The schedule has stopped" : "The program has ended";
         reporter.accept(ended + ", epoch " + epoch + ": " + reason + ".");
         runConfig.onStandby().ifPresent(hook -> runOnStandbyHook(hook.forLease(epoch.toString(), reason)));
+        if (runConfig.job().isEmpty()) {
+            runConfig
+                    .work()
+                    .endTerm(failure.map(ProgramFailure::toString).or(runConfig.readiness()::unexplainedFailure));
+        }
         failure.ifPresent(cause -> {
             hasReleased = true;
             membership.releaseAfterFailure(epoch, cause);
@@ -231,11 +238,11 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     }
 
     private GuardedProcess runWatched(ProcessSpec program) throws IOException {
-        try (HangWatch watch = new HangWatch(runConfig.hangDetectors(), epoch, this::wake)) {
-            hangWatch = Optional.of(watch);
+        try (FailureWatch watch = new FailureWatch(runConfig.work(), epoch, this::wake)) {
+            failureWatch = Optional.of(watch);
             return processes.runToEnd(program, NO_TIMEOUT);
         } finally {
-            hangWatch = Optional.empty();
+            failureWatch = Optional.empty();
         }
     }
 
@@ -388,6 +395,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
 
     @Override
     public void wake() {
+        runConfig.work().wake();
         supervisor.wake();
     }
 
@@ -413,14 +421,14 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         if (stopReason.isEmpty() && deadlines.isTimeToStop(uptimeClock.hundredths())) {
             stopFor(StopReason.LEASE_ENDING);
         }
-        hangWatch.ifPresent(this::stopIfHung);
+        failureWatch.ifPresent(this::stopIfFailed);
         return stopReason.isPresent();
     }
 
     /** A program that is being stopped needn't respond, so any reason to stop ends the watch. */
-    private void stopIfHung(HangWatch watch) {
-        if (stopReason.isEmpty() && watch.hang().isPresent()) {
-            failure = watch.hang();
+    private void stopIfFailed(FailureWatch watch) {
+        if (stopReason.isEmpty() && watch.failure().isPresent()) {
+            failure = watch.failure();
             stopFor(StopReason.LIVENESS_FAILED);
             alerts.accept("Stopping the program, because " + failure.orElseThrow() + ".");
         }

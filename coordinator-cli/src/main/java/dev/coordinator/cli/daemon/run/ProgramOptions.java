@@ -1,12 +1,15 @@
 package dev.coordinator.cli.daemon.run;
 
+import com.google.common.base.Enums;
 import dev.coordinator.cli.command.CommonOptions;
+import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.guard.Daemons;
 import dev.coordinator.cli.daemon.guard.DaemonsOption;
 import dev.coordinator.cli.daemon.guard.ProcessSpec;
 import dev.coordinator.cli.daemon.guard.ProgramGuard;
 import dev.coordinator.cli.daemon.guard.SignalScope;
 import dev.coordinator.cli.daemon.liveness.HealthChecker;
+import dev.coordinator.cli.daemon.liveness.HealthMode;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.List;
@@ -133,6 +136,16 @@ final class ProgramOptions {
     private int healthFailures;
 
     @Option(
+            names = "--health-mode",
+            order = 23,
+            paramLabel = "require|prefer",
+            converter = HealthModeConverter.class,
+            description =
+                    "What a failing health check means for an address, a service or a container. require (default): "
+                            + "this host can't be primary. prefer: it gives way only to a better host.")
+    private HealthMode healthMode = HealthMode.REQUIRE;
+
+    @Option(
             names = "--on-primary",
             order = 31,
             paramLabel = "LINE",
@@ -160,6 +173,10 @@ final class ProgramOptions {
 
     SignalScope signalScope() {
         return signalScope;
+    }
+
+    HealthMode healthMode() {
+        return healthMode;
     }
 
     boolean input() {
@@ -203,6 +220,9 @@ final class ProgramOptions {
         CommonOptions.requireRange("--health-failures", healthFailures, 1, Integer.MAX_VALUE);
         requireTime("--health-interval", healthInterval);
         requireTime("--health-timeout", healthTimeout);
+        if (healthMode == HealthMode.PREFER && healthCommand == null) {
+            throw new UsageException("--health-mode prefer needs --health-command.");
+        }
         return Optional.ofNullable(healthCommand)
                 .map(line -> new HealthChecker(
                         guard,
@@ -210,6 +230,7 @@ final class ProgramOptions {
                         healthInterval,
                         healthTimeout,
                         healthFailures,
+                        healthMode,
                         reporter,
                         time));
     }
@@ -259,6 +280,17 @@ final class ProgramOptions {
                 }
             }
             throw new TypeConversionException("'" + value + "' is not one of never, on-failure, always");
+        }
+    }
+
+    /** Converter for the values of {@code --health-mode}. */
+    static final class HealthModeConverter implements ITypeConverter<HealthMode> {
+
+        @Override
+        public HealthMode convert(String value) {
+            return Enums.getIfPresent(HealthMode.class, value.toUpperCase(Locale.ROOT))
+                    .toJavaUtil()
+                    .orElseThrow(() -> new TypeConversionException("'" + value + "' is not one of require, prefer"));
         }
     }
 

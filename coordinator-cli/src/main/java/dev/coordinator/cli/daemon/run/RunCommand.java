@@ -4,18 +4,20 @@ import com.google.common.base.Suppliers;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.TzVariable;
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.daemon.group.GroupRunner;
 import dev.coordinator.cli.daemon.guard.DelegatedWork;
 import dev.coordinator.cli.daemon.guard.GuardedService;
 import dev.coordinator.cli.daemon.guard.ProcessSpec;
 import dev.coordinator.cli.daemon.guard.ProgramGuard;
 import dev.coordinator.cli.daemon.guard.ServiceStopTime;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget;
+import dev.coordinator.cli.daemon.guard.SupervisedWork;
 import dev.coordinator.cli.daemon.linux.HostInfo;
 import dev.coordinator.cli.daemon.linux.RunRejectedException;
 import dev.coordinator.cli.daemon.liveness.HangDetector;
 import dev.coordinator.cli.daemon.liveness.HealthChecker;
+import dev.coordinator.cli.daemon.liveness.HealthMode;
 import dev.coordinator.cli.daemon.liveness.LivenessOptions;
-import dev.coordinator.cli.daemon.liveness.ServiceWatch;
 import dev.coordinator.cli.daemon.notify.SurroundingUnit;
 import dev.coordinator.cli.daemon.notify.UnitNotifier;
 import dev.coordinator.cli.daemon.run.RunExecution.RunConfig;
@@ -24,10 +26,8 @@ import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.ServiceOptions;
 import dev.coordinator.cli.daemon.service.SystemCommands;
 import dev.coordinator.cli.daemon.startcheck.FileAccess;
-import dev.coordinator.cli.daemon.startcheck.LinkNeed;
 import dev.coordinator.cli.daemon.startcheck.ProcessNeed;
 import dev.coordinator.cli.daemon.startcheck.ProgramNeed;
-import dev.coordinator.cli.daemon.startcheck.ServiceNeed;
 import dev.coordinator.cli.daemon.startcheck.StartChecker;
 import dev.coordinator.cli.daemon.startcheck.StartNeed;
 import dev.coordinator.cli.daemon.startcheck.StartReadiness;
@@ -169,7 +169,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
 
     @Override
     public Member failedMember(List<String> commandLine) {
-        return memberOptions.memberIgnoringErrors(pool, instance);
+        return MemberOptions.withHostLabel(memberOptions.memberIgnoringErrors(pool, instance));
     }
 
     @Override
@@ -231,11 +231,16 @@ public final class RunCommand extends CliCommand implements UnitCommand {
             throw new UsageException("--schedule, --sign-for, --restart, --stop-signal, --signal-scope, --daemons and"
                     + " --stdin are for a program. They can't be used with a service or container.");
         }
+        if (named.isEmpty() && options.healthMode() == HealthMode.PREFER) {
+            throw new UsageException("--health-mode prefer is for a floating address, a service or a container."
+                    + " It can't be used with a program.");
+        }
         return named;
     }
 
     private int run() throws InterruptedException {
-        Member member = memberOptions.member(pool, instance);
+        Member given = memberOptions.member(pool, instance);
+        Member member = FailedUnit.isShippedUnit(context) ? MemberOptions.withHostLabel(given) : given;
         HostCommands commands = new SystemCommands(context.time());
         requireWork(commands);
         Optional<JobDefinition> job = job();
@@ -283,7 +288,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         ofPrimary.put(
                 "COORDINATOR_CHECKPOINT",
                 CheckpointExchange.command(checkpoints).toString());
-        return new Setup(token, healthChecker, runConfig(ofPrimary, job, budget, guard));
+        return new Setup(token, healthChecker, runConfig(ofPrimary, job, healthChecker, budget, guard));
     }
 
     private Optional<JobDefinition> job() {
@@ -304,6 +309,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
     private RunConfig runConfig(
             Map<String, String> environment,
             Optional<JobDefinition> job,
+            Optional<HealthChecker> health,
             Supplier<StopTimeBudget> budget,
             Supplier<ProgramGuard> guard) {
         ProcessSpec program = service.map(
@@ -311,35 +317,44 @@ public final class RunCommand extends CliCommand implements UnitCommand {
                 .orElseGet(() -> new ProcessSpec(command, environment, options.stopSignal(), options.input())
                         .withDaemons(options.daemons()));
         List<HangDetector> detectors = hangDetectors(environment, guard);
+        StartReadiness readiness = new StartReadiness(
+                startChecker.get(),
+                new ProcessNeed(guard),
+                startNeeds(detectors),
+                job.isPresent() || options.onPrimary(environment).isPresent(),
+                log.get()::alert,
+                context.time());
         return new RunConfig(
                 program,
                 options.onPrimary(environment),
                 options.onStandby(environment),
                 options.hookTimeout(),
                 options.restarts(RandomGenerator.getDefault()),
-                detectors,
+                work(HangDetector.allOf(detectors), health, readiness),
                 job.map(definition -> new ScheduledProgram(
                         new ScheduledProgram.JobVersion(
                                 definition, program, RunSettings.withTimeLimit(scheduleOptions.timeLimit())),
                         this::report,
                         log.get()::alert,
                         scheduleTime.orElseGet(context::time))),
-                new StartReadiness(
-                        startChecker.get(),
-                        new ProcessNeed(guard),
-                        startNeeds(detectors),
-                        job.isPresent() || options.onPrimary(environment).isPresent(),
-                        log.get()::alert,
-                        context.time()),
+                readiness,
                 budget.get(),
                 guard,
                 Path.of(""),
                 new RunSurroundings(context.layout().columns().isPresent(), options.signalScope(), restarts));
     }
 
+    private SupervisedWork work(HangDetector liveness, Optional<HealthChecker> health, StartReadiness readiness) {
+        if (service.isEmpty()) {
+            return new ProgramWork(liveness, restarts.flatMap(UnitRestarts::earlierFailure));
+        }
+        Optional<HealthChecker> preference = health.filter(check -> !check.isRequired());
+        return new GroupRunner(
+                service.get(), preference, liveness, readiness, this::report, log.get()::alert, context.time());
+    }
+
     private List<HangDetector> hangDetectors(Map<String, String> environment, Supplier<ProgramGuard> guard) {
         List<HangDetector> detectors = new ArrayList<>();
-        service.ifPresent(each -> detectors.add(new ServiceWatch(each, this::report, context.time())));
         livenessOptions.check(guard, environment, this::report, context.time()).ifPresent(detectors::add);
         unit.ifPresent(notifier -> detectors.add(notifier.programWatchdog()));
         return detectors;
@@ -347,7 +362,6 @@ public final class RunCommand extends CliCommand implements UnitCommand {
 
     private List<StartNeed> startNeeds(List<HangDetector> detectors) {
         List<StartNeed> needs = new ArrayList<>();
-        service.ifPresent(each -> needs.addAll(List.of(new LinkNeed(each.service()), new ServiceNeed(each))));
         command.stream()
                 .findFirst()
                 .ifPresent(program -> needs.add(new ProgramNeed(program, searchPath(), FileAccess.OWN)));

@@ -6,9 +6,9 @@ import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.guard.ProcessSpec;
 import dev.coordinator.cli.daemon.guard.ProgramGuard;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget;
+import dev.coordinator.cli.daemon.guard.SupervisedWork;
 import dev.coordinator.cli.daemon.linux.RunRejectedException;
 import dev.coordinator.cli.daemon.linux.Signals;
-import dev.coordinator.cli.daemon.liveness.HangDetector;
 import dev.coordinator.cli.daemon.liveness.HealthChecker;
 import dev.coordinator.cli.daemon.notify.UnitNotifier;
 import dev.coordinator.cli.daemon.notify.UnitStatusText;
@@ -27,7 +27,6 @@ import dev.coordinator.time.Time;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -112,15 +111,7 @@ final class RunExecution {
             if (runConfig.budget().provisional()) {
                 standby.onRegistration = () -> learnBudget(supervisor, currentBudget);
             }
-            int status = runConfig
-                    .program()
-                    .service()
-                    .map(service -> superviseService(
-                            supervisor,
-                            membership,
-                            standby,
-                            new ServiceMonitor(service, membership, runConfig.readiness(), alerts, time)))
-                    .orElseGet(() -> supervise(supervisor, membership, standby));
+            int status = supervise(supervisor, membership, standby);
             unit.ifPresent(UnitNotifier::stopping);
             return status;
         }
@@ -250,19 +241,8 @@ final class RunExecution {
         thread.start();
     }
 
-    private int superviseService(
-            Supervisor supervisor, Membership membership, StandbyMonitor standby, ServiceMonitor service) {
-        Registration monitoring = service.start();
-        try (monitoring) {
-            return supervise(supervisor, membership, () -> {
-                standby.run();
-                service.stopStrayWork();
-            });
-        }
-    }
-
     private int supervise(Supervisor supervisor, Membership membership, Runnable monitor) {
-        healthChecker.ifPresent(each -> each.startReporting(membership));
+        healthChecker.filter(HealthChecker::isRequired).ifPresent(each -> each.startReporting(membership));
         Optional<TokenFileWriter> file = token.map(config -> startTokenFile(config, membership));
         Registration changes = membership.onPrimaryChange(primary -> supervisor.wake());
         try (changes) {
@@ -394,7 +374,6 @@ final class RunExecution {
      * @param onPrimary hook to run before the program is started, once per epoch
      * @param onStandby hook to run after the program has ended
      * @param hookTimeout for each of the two
-     * @param hangDetectors watch a program that runs all the time
      * @param job starts the program at its due times; empty: the program runs all the time
      * @param guard chosen at its first use, because wrong options must be rejected before any file is created
      */
@@ -404,7 +383,7 @@ final class RunExecution {
             Optional<ProcessSpec> onStandby,
             Duration hookTimeout,
             RestartPolicy restartPolicy,
-            List<HangDetector> hangDetectors,
+            SupervisedWork work,
             Optional<ScheduledProgram> job,
             StartReadiness readiness,
             StopTimeBudget budget,
@@ -419,7 +398,7 @@ final class RunExecution {
                     onStandby,
                     hookTimeout,
                     restartPolicy,
-                    hangDetectors,
+                    work,
                     job,
                     readiness,
                     budget,

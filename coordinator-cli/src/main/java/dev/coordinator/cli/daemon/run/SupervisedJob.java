@@ -87,7 +87,7 @@ public final class SupervisedJob {
                 Duration.ZERO,
                 new RestartPolicy(
                         RestartPolicy.Mode.NEVER, Duration.ZERO, Duration.ZERO, 0, RandomGenerator.getDefault()),
-                List.of(),
+                ProgramWork.unwatched(),
                 Optional.of(program),
                 new StartReadiness(
                         host.startChecker(),

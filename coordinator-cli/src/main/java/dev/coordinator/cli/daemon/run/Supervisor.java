@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.run;
 
+import com.google.common.collect.Comparators;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.daemon.guard.DaemonReport;
 import dev.coordinator.cli.daemon.guard.DisguisedWork;
@@ -154,7 +155,12 @@ final class Supervisor implements PrimaryListener {
     /** Reports the state of this host through the membership, until the registration is closed. Call it before {@link #advance}. */
     synchronized Registration reportTo(Membership membership) {
         daemonReport = Optional.of(new DaemonReport(membership, reporter, alerts));
-        return runConfig.readiness().reportTo(membership);
+        Registration checks = runConfig.readiness().reportTo(membership);
+        Registration work = runConfig.work().reportTo(membership);
+        return () -> {
+            work.close();
+            checks.close();
+        };
     }
 
     /**
@@ -260,7 +266,11 @@ final class Supervisor implements PrimaryListener {
                 .map(runConfig.budget()::cappedFor)
                 .orElse(runConfig.budget());
         boolean fitsLease = budget.fitsInto(lease.remaining());
-        if (fitsLease && budget.stop().compareTo(runConfig.budget().stop()) < 0) {
+        // A service may have a limit of many minutes, which says nothing about its needs.
+        Duration needed = runConfig.program().service().isPresent()
+                ? Comparators.min(runConfig.budget().stop(), StopTimeBudget.DEFAULT)
+                : runConfig.budget().stop();
+        if (fitsLease && budget.stop().compareTo(needed) < 0) {
             reporter.accept("The lease of the pool is short: the program has "
                     + DurationText.exact(budget.stop().toMillis()) + " to stop.");
         }

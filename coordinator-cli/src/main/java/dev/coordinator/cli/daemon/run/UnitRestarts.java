@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The restarts of a unit of {@code deploy/systemd}, which starts a new coordctl after any exit but 13. A file in its state
- * directory counts the crashes of the program, so that a crash loop slows down and is reported.
+ * directory counts the crashes of the program, so that a crash loop slows down and is reported. Another one tells the
+ * next coordctl of a failure, because an automatic restart is no repair.
  */
 final class UnitRestarts {
 
@@ -18,12 +20,16 @@ final class UnitRestarts {
 
     private static final int MAX_CRASHES_IN_A_ROW = 3;
 
+    private static final String LAST_STATUS = "failed-status";
+
     private final Path file;
     private final int earlierCrashes;
+    private final int earlierStatus;
 
     private UnitRestarts(Path file, int earlierCrashes) {
         this.file = file;
         this.earlierCrashes = earlierCrashes;
+        this.earlierStatus = take(file.resolveSibling(LAST_STATUS));
     }
 
     /** @throws RunRejectedException if this start is to be a pause. The next one tries the program again */
@@ -39,8 +45,15 @@ final class UnitRestarts {
         return new UnitRestarts(file, crashes);
     }
 
+    Optional<String> earlierFailure() {
+        return earlierStatus == 0 ? Optional.empty() : Optional.of("the program has exited with " + earlierStatus);
+    }
+
     /** Returns the exit status for coordctl. No status of the program may prevent the restart. */
     int noteExit(int status, Duration ranFor) {
+        if (status != 0) {
+            write(file.resolveSibling(LAST_STATUS), status);
+        }
         if (status != 0 && ranFor.compareTo(START_TIME) < 0) {
             write(file, earlierCrashes + 1);
         }
@@ -58,9 +71,9 @@ final class UnitRestarts {
         }
     }
 
-    private static void write(Path file, int crashes) {
+    private static void write(Path file, int number) {
         try {
-            Files.writeString(file, Integer.toString(crashes));
+            Files.writeString(file, Integer.toString(number));
         } catch (IOException e) {
             // The unit then restarts without a pause.
         }

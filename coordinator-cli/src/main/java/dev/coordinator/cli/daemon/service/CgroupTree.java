@@ -75,10 +75,19 @@ public final class CgroupTree {
     }
 
     static boolean hasProcess(Path cgroup) {
+        return read(cgroup, "cgroup.events").contains("populated 1");
+    }
+
+    static Optional<String> processIds(Path cgroup) {
+        return Optional.of(read(cgroup, "cgroup.procs")).filter(ids -> !ids.isEmpty());
+    }
+
+    /** A standby reads missing cgroups all the time, and an exception costs more than the look. */
+    private static String read(Path cgroup, String file) {
         try {
-            return Files.readAllLines(cgroup.resolve("cgroup.events")).contains("populated 1");
+            return cgroup.toFile().exists() ? Files.readString(cgroup.resolve(file)) : "";
         } catch (IOException gone) {
-            return false;
+            return "";
         }
     }
 }

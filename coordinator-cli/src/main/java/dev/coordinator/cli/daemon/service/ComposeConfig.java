@@ -1,59 +1,157 @@
 package dev.coordinator.cli.daemon.service;
 
+import com.google.common.base.Splitter;
+import com.google.common.collect.Maps;
 import dev.coordinator.common.text.DurationText;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import java.util.stream.Stream;
 
-/** Output of {@code docker compose config}: the project with its overrides and variables, without inactive profiles. */
+/** Output of {@code docker compose config}: the project with its overrides and variables, in the same terms for Compose 1 and 2. */
 final class ComposeConfig {
 
     private static final Duration DEFAULT_GRACE_PERIOD = Duration.ofSeconds(10);
 
-    private final Map<?, ?> root;
+    private final EngineData root;
+    private final ProjectFolder folder;
 
-    ComposeConfig(String yaml) throws IOException {
-        try {
-            root = mapping(new Load(LoadSettings.builder().build()).loadFromString(yaml));
-        } catch (YamlEngineException e) {
-            // Its message would quote the text, which may have passwords.
-            throw new IOException("Compose describes the project in an unknown way", e);
-        }
+    ComposeConfig(String yaml, ProjectFolder folder) throws IOException {
+        this.root = EngineData.ofYaml(yaml);
+        this.folder = folder;
     }
 
-    /** Empty with Compose 1. */
+    /** Compose 1 prints no name, no full names of volumes, and also the services of inactive profiles. */
+    boolean isOfCompose1() {
+        return !root.has("name");
+    }
+
+    ProjectFolder folder() {
+        return folder;
+    }
+
+    /** Empty if only Compose can tell. */
     Optional<String> project() {
-        return text(root, "name");
+        return isOfCompose1() ? folder.projectName() : Optional.of(root.text("name"));
     }
 
     Set<String> services() {
-        return section("services").keySet();
+        return root.entries("services").keySet();
     }
 
-    Optional<String> setting(String service, String key) {
-        return text(mapping(section("services").get(service)), key);
+    /** The services for which {@code up} creates a container. */
+    List<String> startedServices() {
+        return services().stream().filter(name -> isStarted(service(name))).toList();
     }
 
-    List<String> images() {
+    private boolean isStarted(EngineData service) {
+        List<EngineData> profiles = service.items("profiles");
+        boolean isActive = !isOfCompose1()
+                || profiles.isEmpty()
+                || profiles.stream().anyMatch(profile -> folder.profiles().contains(profile.text()));
+        return isActive
+                && !service.has("provider")
+                && !service.text("scale").equals("0")
+                && !service.text("deploy", "replicas").equals("0");
+    }
+
+    EngineData service(String name) {
+        return root.at("services", name);
+    }
+
+    List<String> servicesOutside(String slice) {
         return services().stream()
-                .flatMap(service -> setting(service, "image").stream())
-                .distinct()
+                .filter(name -> !service(name).text("cgroup_parent").equals(slice))
+                .toList();
+    }
+
+    /** Whether a service waits for the health or the end of another. */
+    boolean hasConditions() {
+        return startedServices().stream()
+                .flatMap(name -> service(name).entries("depends_on").values().stream())
+                .anyMatch(dependency -> !dependency.text("condition").equals("service_started"));
+    }
+
+    /** A service whose container can be created before all others. */
+    Optional<String> independentService() {
+        return startedServices().stream()
+                .filter(name -> Stream.of("links", "volumes_from").noneMatch(service(name)::has))
+                .filter(name -> Stream.of("network_mode", "pid", "ipc")
+                        .noneMatch(mode -> service(name).text(mode).matches("(service|container):.*")))
+                .findFirst();
+    }
+
+    /** Whether another service waits for its end. */
+    boolean isAwaited(String name) {
+        return services().stream()
+                .anyMatch(other ->
+                        service(other).text("depends_on", name, "condition").equals("service_completed_successfully"));
+    }
+
+    /** Without those that have no value, because they would come from the shell. */
+    Map<String, String> variables(String name) {
+        return Maps.transformValues(
+                Maps.filterValues(service(name).entries("environment"), EngineData::has), EngineData::text);
+    }
+
+    List<ProjectMount> mounts(String name) {
+        List<ProjectMount> mounts = new ArrayList<>();
+        for (EngineData entry : service(name).items("volumes")) {
+            if (!entry.text().isEmpty()) {
+                mounts.add(shortMount(Splitter.on(':').splitToList(entry.text())));
+            } else if (List.of("bind", "volume").contains(entry.text("type"))) {
+                mounts.add(new ProjectMount(
+                        sourceOf(entry.text("source")), entry.text("target"), !entry.isTrue("read_only")));
+            }
+        }
+        return mounts;
+    }
+
+    private ProjectMount shortMount(List<String> fields) {
+        return fields.size() == 1
+                ? new ProjectMount("", fields.get(0), true)
+                : new ProjectMount(
+                        sourceOf(fields.get(0)),
+                        fields.get(1),
+                        !Splitter.on(',')
+                                .splitToList(fields.get(fields.size() - 1))
+                                .contains("ro"));
+    }
+
+    private String sourceOf(String given) {
+        if (!root.entries("volumes").containsKey(given)) {
+            return given.isEmpty() || given.startsWith("/") ? given : folder.path() + "/" + given;
+        }
+        return root.has("volumes", given, "name")
+                ? root.text("volumes", given, "name")
+                : project().map(name -> name + "_").orElse("") + given;
+    }
+
+    /** Returns the definition of a volume, given by the name that it has in Docker. */
+    Optional<EngineData> volume(String name) {
+        return root.entries("volumes").entrySet().stream()
+                .filter(entry -> sourceOf(entry.getKey()).equals(name))
+                .map(Map.Entry::getValue)
+                .findFirst();
+    }
+
+    /** The files of secrets and configs, which Compose mounts too. */
+    List<String> mountedFiles() {
+        return Stream.of("secrets", "configs")
+                .flatMap(section -> root.entries(section).values().stream())
+                .map(entry -> entry.text("file"))
+                .filter(file -> file.startsWith("/"))
                 .toList();
     }
 
     /** How long the services may take to stop, one after the other. Empty unless one asks for more than the default. */
     Optional<Duration> slowStopTime() {
         List<Duration> periods = services().stream()
-                .map(service -> setting(service, "stop_grace_period")
-                        .flatMap(DurationText::parse)
+                .map(name -> DurationText.parse(service(name).text("stop_grace_period"))
                         .orElse(DEFAULT_GRACE_PERIOD))
                 .toList();
         return periods.stream().anyMatch(period -> period.compareTo(DEFAULT_GRACE_PERIOD) > 0)
@@ -63,23 +161,9 @@ final class ComposeConfig {
 
     /** The networks or volumes that Compose doesn't create. */
     List<String> external(String kind) {
-        return section(kind + "s").entrySet().stream()
-                .filter(entry -> text(entry.getValue(), "external").equals(Optional.of("true")))
-                .map(entry -> text(entry.getValue(), "name").orElse(entry.getKey()))
+        return root.entries(kind + "s").entrySet().stream()
+                .filter(entry -> entry.getValue().isTrue("external"))
+                .map(entry -> entry.getValue().has("name") ? entry.getValue().text("name") : entry.getKey())
                 .toList();
-    }
-
-    private Map<String, Map<?, ?>> section(String name) {
-        Map<String, Map<?, ?>> entries = new TreeMap<>();
-        mapping(root.get(name)).forEach((key, value) -> entries.put(String.valueOf(key), mapping(value)));
-        return entries;
-    }
-
-    private static Map<?, ?> mapping(@Nullable Object value) {
-        return value instanceof Map<?, ?> map ? map : Map.of();
-    }
-
-    private static Optional<String> text(Map<?, ?> mapping, String key) {
-        return Optional.ofNullable(mapping.get(key)).map(String::valueOf);
     }
 }

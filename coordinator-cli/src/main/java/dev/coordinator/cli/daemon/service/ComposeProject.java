@@ -1,35 +1,44 @@
 package dev.coordinator.cli.daemon.service;
 
+import com.google.common.collect.Sets;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Project of Docker Compose. Its containers share one slice, which has the gate, and a unit runs {@code up} and {@code stop}. */
 public final class ComposeProject implements GroupMember {
 
-    private static final List<String> FILES =
-            List.of("compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml", ".env");
     private static final ContainerEngine DOCKER = ContainerEngine.DOCKER;
 
-    /** Compose has a limit for each container. This only keeps systemd from cutting that short. */
+    /** Compose has a limit for each container, and systemd must not cut that short. It is also the default for a start. */
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(10);
 
     private final Path folder;
     private final HostCommands commands;
-    private volatile List<String> program = List.of();
-    private volatile Optional<ComposeConfig> inspected = Optional.empty();
+    private final String slice;
+    private final ComposeProgram compose;
+    private volatile Optional<ComposeOverride> inspected = Optional.empty();
+    private volatile Map<String, String> images = Map.of();
+    private volatile ProjectHealth health;
+    private volatile boolean isChecked;
+    private volatile Optional<CgroupTree> cgroupTree = Optional.empty();
+
+    /** {@code up} by hand creates such a container if it runs before the override file knows the service. */
+    private volatile List<ProjectContainer> ungated = List.of();
 
     /** @param folder absolute, and without characters that systemd would interpret */
     ComposeProject(Path folder, HostCommands commands) {
         this.folder = folder;
         this.commands = commands;
+        this.slice = ContainerEngine.sliceOf(String.valueOf(folder.getFileName()));
+        this.compose = new ComposeProgram(folder, commands);
+        this.health = new ProjectHealth(slice, commands);
     }
 
     @Override
@@ -49,55 +58,37 @@ public final class ComposeProject implements GroupMember {
 
     @Override
     public Optional<String> slice() {
-        return Optional.of(ContainerEngine.sliceOf(name()));
+        return Optional.of(slice);
     }
 
-    private String unit() {
+    public Path folder() {
+        return folder;
+    }
+
+    public String unit() {
         return "coordinator-compose-" + name().replaceAll("[^\\w.]", "_") + ".service";
     }
 
     /** Returns a command of Compose for this project. */
     public List<String> command(String... arguments) throws IOException {
-        return Stream.of(List.of("env", "--chdir=" + folder, "PWD=" + folder), program(), List.of(arguments))
-                .flatMap(List::stream)
-                .toList();
+        return compose.command(arguments);
     }
 
-    /** Debian 12 has only Compose 1, which is a program of its own. */
-    private List<String> program() throws IOException {
-        if (program.isEmpty()) {
-            try {
-                commands.run(HostCommands.QUICK, DOCKER.command("compose", "version"));
-                program = DOCKER.command("compose");
-            } catch (HostCommands.CommandFailedException noPlugin) {
-                program = List.of(
-                        "env",
-                        "DOCKER_HOST=unix:///run/docker.sock",
-                        commands.find("docker-compose")
-                                .orElseThrow(() ->
-                                        new UnsafeServiceException("This host has no Docker Compose", "Install it")));
-            }
-        }
-        return program;
-    }
-
+    /** Most other methods need an inspection first. */
     @Override
     public MemberPlan inspect(ManagedService group, CgroupTree cgroups) throws IOException {
-        // Otherwise Compose would take the project of a folder above.
-        if (FILES.stream().map(folder::resolve).noneMatch(Files::exists)) {
-            throw new UnsafeServiceException(
-                    folder + " is no folder with a compose.yaml or docker-compose.yml",
-                    "Give the folder of the project");
+        // Compose 2 connects to Docker even to read the files.
+        boolean mayAsk = inspected.isEmpty() || !DOCKER.isStopped(commands);
+        if (mayAsk) {
+            check();
         }
-        ContainerEngine.requireSystemdDriverOfDocker(commands);
-        ComposeConfig config = new ComposeConfig(commands.run(HostCommands.QUICK, command("config")));
-        requireSlice(config);
-        inspected = Optional.of(config);
-        Optional<Duration> slowStop = config.slowStopTime();
+        isChecked = mayAsk;
+        cgroupTree = Optional.of(cgroups);
+        Optional<Duration> slowStop = config().slowStopTime();
         return new MemberPlan(
                 this,
                 List.of(
-                        GatedUnit.slice(slice().orElseThrow(), subject(), cgroups),
+                        GatedUnit.slice(slice, subject(), cgroups),
                         GatedUnit.provided(unit(), subject(), definition(), cgroups)),
                 List.of(),
                 List.of(),
@@ -105,20 +96,20 @@ public final class ComposeProject implements GroupMember {
                 slowStop.isPresent());
     }
 
-    private void requireSlice(ComposeConfig config) throws UnsafeServiceException {
+    private synchronized void check() throws IOException {
+        ProjectFolder files = ProjectFolder.read(folder);
+        ContainerEngine.requireSystemdDriverOfDocker(commands);
+        ComposeOverride override = new ComposeOverride(compose, files, slice);
+        ComposeConfig config = override.config();
         if (config.services().isEmpty()) {
             throw new UnsafeServiceException(
                     "The project " + folder + " has no active service", "Set COMPOSE_PROFILES in its file .env");
         }
-        List<String> outside = config.services().stream()
-                .filter(service -> !config.setting(service, "cgroup_parent").equals(slice()))
-                .toList();
-        if (!outside.isEmpty()) {
-            throw new UnsafeServiceException(
-                    "The project " + folder + " has services outside its slice, so no gate can refuse their start",
-                    "In its Compose file, add the line 'cgroup_parent: " + slice().orElseThrow()
-                            + "' to each of these services: " + String.join(", ", outside));
-        }
+        inspected = Optional.of(override);
+    }
+
+    private ComposeConfig config() {
+        return inspected.orElseThrow().config();
     }
 
     private String definition() throws IOException {
@@ -136,25 +127,46 @@ public final class ComposeProject implements GroupMember {
                 # After "docker network prune", the stopped containers refer to a network that is gone.
                 ExecStart=/bin/sh -c "%3$s up -d || (%3$s up -d 2>&1 | grep 'network .* not found' && %3$s up -d --force-recreate)"
                 ExecStop=/bin/sh -c "%3$s stop"
+                # systemd skips ExecStop= if it has ended the start.
+                ExecStopPost=/bin/sh -c "test x$$EXIT_CODE != xkilled || %3$s stop"
                 TimeoutSec=%4$d
 
-                """.formatted(folder, slice().orElseThrow(), String.join(" ", program()), STOP_TIMEOUT.toSeconds());
+                """.formatted(folder, slice, String.join(" ", compose.words()), STOP_TIMEOUT.toSeconds());
     }
 
-    /** The missing images that Compose doesn't build. Call it after an inspection. */
-    public List<String> imagesToPull() throws IOException {
-        ComposeConfig config = inspected.orElseThrow();
-        Set<String> images = new TreeSet<>(config.images());
-        config.services().stream()
-                .filter(service -> config.setting(service, "build").isPresent())
-                .forEach(service -> config.setting(service, "image").ifPresent(images::remove));
-        List<String> missing = new ArrayList<>();
-        for (String image : images) {
-            if (!DOCKER.has("image", image, commands)) {
-                missing.add(image);
-            }
+    /** Returns the override file of coordctl if that lacks a service, or has one too many. */
+    public Optional<Path> outdatedOverride() throws IOException {
+        return inspected.orElseThrow().outdatedFile();
+    }
+
+    public synchronized void updateOverride() throws IOException {
+        inspected = Optional.of(inspected.orElseThrow().update());
+    }
+
+    public ProjectStorage storage() {
+        return new ProjectStorage(config(), commands);
+    }
+
+    public ProjectChanges changes(boolean isInstalled) throws IOException {
+        return new ProjectChanges(config(), slice, isInstalled, commands);
+    }
+
+    /** The missing images that Compose doesn't build. */
+    public Set<String> imagesToPull() throws IOException {
+        return ProjectImages.of(config(), commands).toPull();
+    }
+
+    /**
+     * The commands that create its containers, and start none. Even with {@code --no-start}, Compose 1 waits for the conditions of
+     * dependencies, for ever. Its command {@code create} doesn't, but needs an {@code up} for the networks and volumes.
+     */
+    public List<List<String>> creation() throws IOException {
+        if (!config().isOfCompose1() || !config().hasConditions()) {
+            return List.of(command("up", "--no-start"));
         }
-        return missing;
+        String first =
+                config().independentService().orElse(config().startedServices().get(0));
+        return List.of(command("up", "--no-start", "--no-deps", first), command("create"));
     }
 
     public static List<String> pullCommand(String image) {
@@ -169,44 +181,108 @@ public final class ComposeProject implements GroupMember {
                 .toList();
     }
 
-    /** {@code prune} takes all of a standby for unused. Compose creates the rest again. */
     @Override
     public Optional<String> doubt() throws IOException {
-        ComposeConfig config = inspected.orElseThrow();
+        if (DOCKER.isStopped(commands)) {
+            return Optional.of(ContainerEngine.STOPPED);
+        }
+        ComposeConfig config = config();
+        List<String> services = config.startedServices();
+        ungated = ProjectContainer.of(config, commands).stream()
+                .filter(each -> !each.isIn(slice)
+                        && services.contains(each.service())
+                        && config.folder().isAt(each.folder()))
+                .toList();
+        return lack().or(inspected.orElseThrow()::fault).or(this::ungatedContainer);
+    }
 
+    @Override
+    public Optional<String> doubtAfterInstallation() throws IOException {
+        return lack();
+    }
+
+    /** {@code prune} takes all of a standby for unused. Compose creates the rest again. */
+    private Optional<String> lack() throws IOException {
+        ProjectImages found = ProjectImages.of(config(), commands);
+        images = found.ids();
         List<String> lacking = new ArrayList<>();
-        for (String kind : List.of("image", "network", "volume")) {
-            for (String name : kind.equals("image") ? config.images() : config.external(kind)) {
+        Sets.union(found.toPull(), found.toBuild()).forEach(image -> lacking.add("the image " + image));
+        for (String kind : List.of("network", "volume")) {
+            for (String name : config().external(kind)) {
                 if (!DOCKER.has(kind, name, commands)) {
                     lacking.add("the " + kind + " " + name);
                 }
             }
         }
+        new UnitControl(unit(), commands).lateMounts().forEach(mount -> lacking.add("the mount " + mount));
         return Optional.of(subject() + " lacks " + String.join(", ", lacking)).filter(text -> !lacking.isEmpty());
+    }
+
+    private Optional<String> ungatedContainer() {
+        return ungated.stream()
+                .filter(each -> each.isUp() || each.startsWithDocker())
+                .map(each -> "the container " + each.name()
+                        + " is outside the gate, so it can run on a standby. Create it again with Compose")
+                .findFirst();
+    }
+
+    @Override
+    public boolean runsOutsideGate() {
+        return ungated.stream().anyMatch(this::hasProcess);
+    }
+
+    private boolean hasProcess(ProjectContainer container) {
+        return CgroupTree.hasProcess(
+                cgroupTree.orElseThrow().ofService("system.slice", "docker-" + container.id() + ".scope"));
+    }
+
+    @Override
+    public void stopOutsideGate() throws IOException {
+        for (ProjectContainer container : ungated) {
+            if (hasProcess(container)) {
+                commands.run(HostCommands.QUICK, DOCKER.command("stop", container.id()));
+            }
+        }
+    }
+
+    @Override
+    public Map<String, String> images() {
+        return images;
     }
 
     @Override
     public List<String> warnings() throws IOException {
-        ComposeConfig config = inspected.orElseThrow();
-        return ListedContainer.of(DOCKER, commands).stream()
-                .filter(container ->
-                        container.folder().equals(folder.toString()) || slice().equals(Optional.of(container.slice())))
-                .filter(container -> !config.services().contains(container.service())
-                        || !config.project().orElse(container.project()).equals(container.project()))
-                .map(container -> "The container " + container.name() + " doesn't move with " + subject()
-                        + ". To include it, add it to the Compose file. If you start the project with options, set"
-                        + " COMPOSE_PROFILES, COMPOSE_FILE or COMPOSE_PROJECT_NAME in its file .env.")
-                .toList();
+        return new ProjectWarnings(config(), slice, commands).collect(compose, inspected.orElseThrow());
     }
 
     @Override
     public void start(MemberPlan plan, boolean isLast) throws IOException {
-        new UnitControl(unit(), commands).start();
+        if (!isChecked) {
+            check();
+        }
+        if (inspected.orElseThrow().fault().isPresent()) {
+            updateOverride();
+        }
+        new ProjectStart(unit(), compose, config(), commands).run();
+        health = new ProjectHealth(slice, commands);
     }
 
-    /** Single containers are left to their restart policy, and may be replaced at any time. */
+    /** A container that fails is only reported, because it may be unimportant. It is left to its restart policy. */
     @Override
     public ServiceState state() throws IOException {
-        return new UnitControl(unit(), commands).state();
+        ServiceState ofUnit = new UnitControl(unit(), commands).state();
+        if (!ofUnit.isReady()) {
+            return ofUnit;
+        }
+        ProjectHealth.ProjectLook look = DOCKER.isStopped(commands)
+                ? new ProjectHealth.ProjectLook(false, List.of(ContainerEngine.STOPPED))
+                : health.look(config());
+        return new ServiceState(
+                false,
+                look.isReady(),
+                ofUnit.restarts(),
+                ofUnit.detail(),
+                Stream.concat(inspected.orElseThrow().fault().stream(), look.faults().stream())
+                        .toList());
     }
 }

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.service;
 
+import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableList;
 import java.io.IOException;
 import java.util.List;
@@ -11,6 +12,10 @@ enum ContainerEngine {
     /** Its context could name a daemon on another machine. */
     DOCKER(List.of("--context", "default")),
     PODMAN(List.of());
+
+    static final String STOPPED = "Docker is stopped";
+
+    private static final int SHORT_ID_LENGTH = 12;
 
     private final ImmutableList<String> localOptions;
 
@@ -53,9 +58,41 @@ enum ContainerEngine {
         try {
             commands.run(HostCommands.QUICK, command(kind, "inspect", "--", name));
             return true;
-        } catch (HostCommands.CommandFailedException missing) {
+        } catch (HostCommands.CommandFailedException failure) {
+            requireMissing(failure);
             return false;
         }
+    }
+
+    /** Throws the failure of an {@code inspect}, unless it says that the object doesn't exist. */
+    static void requireMissing(HostCommands.CommandFailedException failure) throws IOException {
+        if (!failure.errors().matches("(?is).*(no such (image|network|volume|container|object)|not found).*")) {
+            throw failure;
+        }
+    }
+
+    /** Describes several objects of one kind, in the given order. */
+    List<EngineData> inspect(String kind, List<String> names, HostCommands commands) throws IOException {
+        List<String> command = Stream.concat(command(kind, "inspect", "--").stream(), names.stream())
+                .toList();
+        return names.isEmpty()
+                ? List.of()
+                : EngineData.ofJson(commands.run(HostCommands.QUICK, command)).items();
+    }
+
+    static String shortId(String id) {
+        return Ascii.truncate(id.replaceFirst("^sha256:", ""), SHORT_ID_LENGTH, "");
+    }
+
+    /** Any question to a Docker that the operator has stopped would start it again, through its socket. */
+    boolean isStopped(HostCommands commands) throws IOException {
+        if (this != DOCKER) {
+            return false;
+        }
+        UnitProperties daemon =
+                UnitProperties.of(commands, "docker.service", "ActiveState,InactiveExitTimestampMonotonic");
+        boolean hasRun = !daemon.is("InactiveExitTimestampMonotonic", "", "0");
+        return hasRun && daemon.is("ActiveState", "inactive", "deactivating");
     }
 
     static void requireSystemdDriverOfDocker(HostCommands commands) throws IOException {

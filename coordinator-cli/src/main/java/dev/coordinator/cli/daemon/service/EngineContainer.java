@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -23,6 +24,9 @@ public final class EngineContainer implements GroupMember {
 
     private final HostCommands commands;
     private volatile Optional<ContainerEngine> found = Optional.empty();
+    private volatile Optional<Integer> stopSeconds = Optional.empty();
+    private volatile boolean isChecked;
+    private volatile Map<String, String> images = Map.of();
 
     /** @param chosen empty: the engine that has a container of this name */
     EngineContainer(String name, Optional<ContainerEngine> chosen, HostCommands commands) {
@@ -57,12 +61,36 @@ public final class EngineContainer implements GroupMember {
     @Override
     public MemberPlan inspect(ManagedService group, CgroupTree cgroups) throws IOException {
         ContainerEngine engine = engine();
+        boolean mayAsk = stopSeconds.isEmpty() || !engine.isStopped(commands);
+        try {
+            if (mayAsk) {
+                check(engine);
+            }
+        } catch (HostCommands.CommandFailedException failure) {
+            ContainerEngine.requireMissing(failure);
+            throw new UnsafeServiceException("This host has no container " + name + ": " + failure.errors(), failure);
+        }
+        isChecked = mayAsk;
+        int seconds = stopSeconds.orElseThrow();
+        List<String> stop = new ArrayList<>(engine.command("stop", name));
+        stop.set(0, commands.find(engine.program()).orElse(engine.program()));
+        return new MemberPlan(
+                this,
+                List.of(GatedUnit.slice(ContainerEngine.sliceOf(name), subject(), cgroups)),
+                List.of(),
+                stop,
+                Optional.of(Duration.ofSeconds(seconds)).filter(time -> !time.isNegative()),
+                seconds != USUAL_STOP_SECONDS);
+    }
+
+    private void check(ContainerEngine engine) throws IOException {
         List<String> facts = show(
                 engine,
                 "{{.Name}}",
                 "{{.HostConfig.CgroupParent}}",
                 "{{.HostConfig.AutoRemove}}",
-                "{{json .Config.StopTimeout}}");
+                "{{json .Config.StopTimeout}}",
+                "{{.Image}}");
         String actualName = facts.get(0).replaceFirst("^/", "");
         if (!actualName.equals(name)) {
             throw new UnsafeServiceException(
@@ -81,16 +109,13 @@ public final class EngineContainer implements GroupMember {
             throw new UnsafeServiceException(
                     "The container " + name + " is removed when it stops", "Create it again without --rm");
         }
-        int seconds = Objects.requireNonNullElse(Ints.tryParse(facts.get(3)), USUAL_STOP_SECONDS);
-        List<String> stop = new ArrayList<>(engine.command("stop", name));
-        stop.set(0, commands.find(engine.program()).orElse(engine.program()));
-        return new MemberPlan(
-                this,
-                List.of(GatedUnit.slice(slice, subject(), cgroups)),
-                List.of(),
-                stop,
-                Optional.of(Duration.ofSeconds(seconds)).filter(time -> !time.isNegative()),
-                seconds != USUAL_STOP_SECONDS);
+        stopSeconds = Optional.of(Objects.requireNonNullElse(Ints.tryParse(facts.get(3)), USUAL_STOP_SECONDS));
+        images = Map.of(name, ContainerEngine.shortId(facts.get(4)));
+    }
+
+    @Override
+    public Map<String, String> images() {
+        return images;
     }
 
     private ContainerEngine engine() throws IOException {
@@ -158,12 +183,18 @@ public final class EngineContainer implements GroupMember {
 
     @Override
     public void start(MemberPlan plan, boolean isLast) throws IOException {
+        if (!isChecked) {
+            check(engine());
+        }
         commands.run("systemctl", "start", "--", ContainerEngine.sliceOf(name));
         commands.run(START_TIMEOUT, engine().startCommand(name));
     }
 
     @Override
     public ServiceState state() throws IOException {
+        if (engine().isStopped(commands)) {
+            throw new IOException(ContainerEngine.STOPPED); // With live-restore, the container still runs.
+        }
         List<String> now = show(engine(), "{{.State.Status}}", "{{.RestartCount}}", "{{.State.ExitCode}}");
         // While Compose replaces a container, it is "removing" and then "created".
         return new ServiceState(
@@ -179,6 +210,9 @@ public final class EngineContainer implements GroupMember {
     public Optional<String> doubt() throws IOException {
         if (engine() != ContainerEngine.DOCKER) {
             return Optional.empty();
+        }
+        if (engine().isStopped(commands)) {
+            return Optional.of(ContainerEngine.STOPPED);
         }
         String networks = show(engine(), "{{range $name, $_ := .NetworkSettings.Networks}}{{$name}} {{end}}")
                 .get(0);

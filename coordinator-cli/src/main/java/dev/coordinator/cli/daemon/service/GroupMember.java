@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.service;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** One member of a {@link ManagedService}. Each method may wait for a daemon, but only for a limited time. */
@@ -32,6 +33,24 @@ public sealed interface GroupMember permits FloatingAddress, SystemdUnit, Engine
     default Optional<String> doubt() throws IOException {
         return Optional.empty();
     }
+
+    /** The {@link #doubt} without what {@code install} corrects. */
+    default Optional<String> doubtAfterInstallation() throws IOException {
+        return doubt();
+    }
+
+    /** The short ids of its images by service or container, as of the latest inspection and {@link #doubt}. It doesn't wait. */
+    default Map<String, String> images() {
+        return Map.of();
+    }
+
+    /** Whether a part runs that the latest {@link #doubt} has found outside its cgroups. It reads only files of the kernel. */
+    default boolean runsOutsideGate() {
+        return false;
+    }
+
+    /** Stops those parts, which no guard can reach. */
+    default void stopOutsideGate() throws IOException {}
 
     /** Warnings for {@code install}, after an inspection: about what belongs to it, but is outside the lease. */
     default List<String> warnings() throws IOException {

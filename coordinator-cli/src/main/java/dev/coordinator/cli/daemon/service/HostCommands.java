@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.service;
 
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -10,6 +11,9 @@ public interface HostCommands {
 
     /** Time limit of a command that only asks, or only queues a job. */
     Duration QUICK = Duration.ofSeconds(15);
+
+    /** The clock of the host. */
+    Time time();
 
     /** Returns the file of a program, given by its name or its absolute path; empty if this host doesn't have it. */
     Optional<String> find(String program);
@@ -31,8 +35,29 @@ public interface HostCommands {
 
         private static final long serialVersionUID = 1;
 
+        private static final int FIRST_STATUS_OF_SIGNAL = 129;
+
+        private final int status;
+        private final String errors;
+
         public CommandFailedException(String message) {
             super(message);
+            this.status = 1;
+            this.errors = message;
+        }
+
+        CommandFailedException(String program, int status, String errors) {
+            super(program + " has exited with " + status + ": " + errors);
+            this.status = status;
+            this.errors = errors;
+        }
+
+        boolean wasKilled() {
+            return status >= FIRST_STATUS_OF_SIGNAL;
+        }
+
+        String errors() {
+            return errors;
         }
     }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Group of addresses, units and containers under one lease. A single service or container is a group of one. */
 public final class ManagedService {
@@ -14,6 +15,9 @@ public final class ManagedService {
     private final List<GroupMember> members;
     private final Path root;
     private final HostCommands commands;
+
+    /** It doesn't change until the next boot. */
+    private volatile Optional<CgroupTree> knownCgroups = Optional.empty();
 
     /** @param members in the order of their start, so the addresses come first */
     ManagedService(String pool, List<GroupMember> members, Path root, HostCommands commands) {
@@ -94,7 +98,8 @@ public final class ManagedService {
      * @throws UnsafeServiceException if not
      */
     public ServicePlan inspect() throws IOException {
-        CgroupTree cgroups = CgroupTree.of(root, commands);
+        CgroupTree cgroups = knownCgroups.isPresent() ? knownCgroups.get() : CgroupTree.of(root, commands);
+        knownCgroups = Optional.of(cgroups);
         List<MemberPlan> plans = new ArrayList<>();
         for (GroupMember member : members) {
             plans.add(member.inspect(this, cgroups));

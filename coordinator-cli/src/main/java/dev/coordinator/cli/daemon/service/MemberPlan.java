@@ -31,8 +31,18 @@ public record MemberPlan(
         this(member, units, List.of(), List.of(), Optional.of(stopTimeout), false);
     }
 
-    /** Whether it has a process, or needs none, as a timer. */
+    /** Whether it has a process, or needs none. */
     public boolean isAlive() {
-        return units.stream().anyMatch(unit -> unit.cgroup().isEmpty() || unit.hasProcess());
+        return needsNoProcess() || units.stream().anyMatch(GatedUnit::hasProcess);
+    }
+
+    /** True for a timer or socket. */
+    public boolean needsNoProcess() {
+        return units.stream().anyMatch(unit -> unit.cgroup().isEmpty());
+    }
+
+    /** The kernel's list of its processes, if it is a single unit whose own cgroup has any. */
+    public Optional<String> processIds() {
+        return units.size() == 1 ? units.get(0).cgroup().flatMap(CgroupTree::processIds) : Optional.empty();
     }
 }

@@ -1,5 +1,7 @@
 package dev.coordinator.cli.daemon.service;
 
+import java.util.List;
+
 /**
  * What systemd or the engine says about a member.
  *
@@ -7,5 +9,15 @@ package dev.coordinator.cli.daemon.service;
  * @param isReady whether it has completed its start, and still runs
  * @param restarts counts the automatic restarts
  * @param detail how it has ended, for people
+ * @param partsDown a clause for each part that doesn't work, such as a container of a project. They are only reported
  */
-public record ServiceState(boolean hasEnded, boolean isReady, int restarts, String detail) {}
+public record ServiceState(boolean hasEnded, boolean isReady, int restarts, String detail, List<String> partsDown) {
+
+    public ServiceState {
+        partsDown = List.copyOf(partsDown);
+    }
+
+    public ServiceState(boolean hasEnded, boolean isReady, int restarts, String detail) {
+        this(hasEnded, isReady, restarts, detail, List.of());
+    }
+}

@@ -35,6 +35,11 @@ public final class SystemCommands implements HostCommands {
     }
 
     @Override
+    public Time time() {
+        return time;
+    }
+
+    @Override
     public Optional<String> find(String program) {
         return FOLDERS.stream()
                 .map(folder -> Path.of(folder).resolve(program))
@@ -53,10 +58,16 @@ public final class SystemCommands implements HostCommands {
         builder.environment().putAll(ENVIRONMENT);
         CommandOutcome outcome = ShortCommand.run(builder, limit, time);
         if (outcome.status() != 0) {
-            String error = CharMatcher.whitespace().trimAndCollapseFrom(outcome.errors(), ' ');
-            throw new CommandFailedException(program + " has exited with " + outcome.status() + ": "
-                    + CharMatcher.is('.').trimTrailingFrom(Ascii.truncate(error, MAX_SHOWN_ERROR, "…")));
+            // Compose prints its warnings first, and they would leave no room for the reason.
+            String errors = outcome.errors().replaceAll("(?m)^time=\\S+ level=warning .*", "");
+            throw new CommandFailedException(program, outcome.status(), shortened(errors));
         }
         return outcome.output();
+    }
+
+    /** Makes the end of a sentence from the output of a program. */
+    static String shortened(String output) {
+        String line = CharMatcher.whitespace().trimAndCollapseFrom(output, ' ');
+        return CharMatcher.is('.').trimTrailingFrom(Ascii.truncate(line, MAX_SHOWN_ERROR, "…"));
     }
 }

@@ -3,14 +3,20 @@ package dev.coordinator.cli.daemon.service;
 import com.google.common.primitives.Ints;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Start and state of one unit of systemd. */
 final class UnitControl {
 
     /** systemd has its own limit for each unit, and the end of the lease interrupts the wait. */
-    private static final Duration START_LIMIT = Duration.ofDays(1);
+    static final Duration START_LIMIT = Duration.ofDays(1);
+
+    private static final Pattern FAILED_COMMAND =
+            Pattern.compile("path=(.+?) ; .* ; ignore_errors=no ; .* ; status=([1-9][\\w/]*)");
 
     private final String unit;
     private final HostCommands commands;
@@ -21,8 +27,38 @@ final class UnitControl {
     }
 
     void start() throws IOException {
+        start(START_LIMIT);
+    }
+
+    void start(Duration limit) throws IOException {
         resetFailed();
-        commands.run(START_LIMIT, List.of("systemctl", "start", "--", unit));
+        try {
+            commands.run(limit, List.of("systemctl", "start", "--", unit));
+        } catch (HostCommands.CommandFailedException failure) {
+            // systemctl only refers to the journal.
+            UnitProperties now = properties();
+            if (!now.is("Result", "", "success")) {
+                throw new HostCommands.CommandFailedException(unit + " has failed: " + endOf(now));
+            }
+            List<String> mounts = lateMounts();
+            throw mounts.isEmpty()
+                    ? failure
+                    : new HostCommands.CommandFailedException(unit + " lacks the mount " + String.join(", ", mounts));
+        }
+    }
+
+    /** The mount points that it requires, and that have failed or are still awaited. */
+    List<String> lateMounts() throws IOException {
+        List<String> late = new ArrayList<>();
+        for (String required : UnitProperties.of(commands, unit, "Requires").words("Requires")) {
+            if (required.endsWith(".mount") && !required.equals("-.mount")) {
+                UnitProperties mount = UnitProperties.of(commands, required, "ActiveState,Job,Where");
+                if (mount.is("ActiveState", "failed") || !mount.is("Job", "", "0")) {
+                    late.add(mount.get("Where"));
+                }
+            }
+        }
+        return late;
     }
 
     void queueStart() throws IOException {
@@ -40,13 +76,29 @@ final class UnitControl {
     }
 
     ServiceState state() throws IOException {
-        UnitProperties now = UnitProperties.of(commands, unit, "ActiveState,Job,NRestarts,Result,ExecMainStatus");
+        UnitProperties now = properties();
         return new ServiceState(
                 now.is("ActiveState", "inactive", "failed") && now.is("Job", "", "0"),
                 now.is("ActiveState", "active"),
                 Objects.requireNonNullElse(Ints.tryParse(now.get("NRestarts")), 0),
-                now.is("Result", "success")
-                        ? "it is inactive"
-                        : "result " + now.get("Result") + ", status " + now.get("ExecMainStatus"));
+                now.is("Result", "success") ? "it is inactive" : endOf(now));
+    }
+
+    private UnitProperties properties() throws IOException {
+        return UnitProperties.of(
+                commands, unit, "ActiveState,Job,NRestarts,Result,ExecMainStatus,ExecStartPre,ExecStart,ExecStartPost");
+    }
+
+    /** The status of the main process says nothing if another command has failed, such as the parent of a daemon. */
+    private static String endOf(UnitProperties now) {
+        String result = "result " + now.get("Result");
+        boolean hasMainFailed = !now.is("ExecMainStatus", "", "0");
+        for (String setting : List.of("ExecStartPre", "ExecStartPost", "ExecStart")) {
+            Matcher failed = FAILED_COMMAND.matcher(now.get(setting));
+            if (failed.find() && !(hasMainFailed && setting.equals("ExecStart"))) {
+                return result + ", status " + failed.group(2) + " of " + setting + "=" + failed.group(1);
+            }
+        }
+        return hasMainFailed ? result + ", status " + now.get("ExecMainStatus") : result;
     }
 }

@@ -11,4 +11,9 @@ public final class UnsafeServiceException extends IOException {
     public UnsafeServiceException(String reason, String remedy) {
         super(reason + ". " + remedy);
     }
+
+    /** For a refusal by another program, whose message has the remedy. */
+    UnsafeServiceException(String reason, HostCommands.CommandFailedException cause) {
+        super(reason, cause);
+    }
 }

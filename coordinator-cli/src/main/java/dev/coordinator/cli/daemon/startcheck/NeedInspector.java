@@ -48,7 +48,7 @@ final class NeedInspector implements AutoCloseable {
     private Optional<String> inspect(StartNeed need) throws InterruptedException, ExecutionException {
         Future<Optional<String>> result = worker.submit(need::obstacle);
         try {
-            return time.get(result, need.timeout());
+            return time.get(result, TIMEOUT);
         } catch (TimeoutException e) {
             hanging.put(need, result);
             worker.shutdown();

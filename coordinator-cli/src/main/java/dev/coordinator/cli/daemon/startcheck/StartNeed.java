@@ -1,6 +1,5 @@
 package dev.coordinator.cli.daemon.startcheck;
 
-import java.time.Duration;
 import java.util.Optional;
 
 /** Something that a host must have in order to start a program. Equal needs of several jobs are checked once. */
@@ -15,11 +14,6 @@ public interface StartNeed {
 
     /** What is checked, for people. */
     String subject();
-
-    /** After this time, the check counts as hanging. */
-    default Duration timeout() {
-        return NeedInspector.TIMEOUT;
-    }
 
     /** Whether the check may start a process. It is then repeated less often. */
     default boolean isCostly() {

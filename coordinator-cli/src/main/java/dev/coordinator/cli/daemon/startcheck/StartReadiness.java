@@ -48,6 +48,7 @@ public final class StartReadiness implements StartChecker.CheckedProgram {
     private ElectionVeto veto = reason -> {};
     private BooleanSupplier hasOtherPrimary = () -> false;
     private Optional<String> doubt = Optional.empty();
+    private List<String> doubtsOfGroup = List.of();
     private Optional<FailedStart> failure = Optional.empty();
     private Optional<FailedStart> earlierFailure = Optional.empty();
     private boolean isUnelectable;
@@ -107,6 +108,12 @@ public final class StartReadiness implements StartChecker.CheckedProgram {
         return Stream.concat(Stream.of(processNeed), needs.stream()).toList();
     }
 
+    /** Reports these doubts beside its own. */
+    public synchronized void setDoubtsOfGroup(List<String> doubts) {
+        doubtsOfGroup = doubts;
+        publish();
+    }
+
     /** The obstacle that the check has found. */
     public synchronized Optional<String> doubt() {
         return doubt;
@@ -136,6 +143,11 @@ public final class StartReadiness implements StartChecker.CheckedProgram {
     /** The reason of the failure that stands. */
     public synchronized Optional<String> failure() {
         return failure.map(FailedStart::reason);
+    }
+
+    /** The same, unless the check has seen a cause. Then it can also see the repair. */
+    public synchronized Optional<String> unexplainedFailure() {
+        return failure.filter(standing -> !standing.isExplained()).map(FailedStart::reason);
     }
 
     /** Makes the instance unelectable if a failure stands, and returns whether one does. */
@@ -224,6 +236,6 @@ public final class StartReadiness implements StartChecker.CheckedProgram {
                 shownFailure.stream().toList());
         channel.setProblems(
                 HostProblemKind.HOST_PROBLEM_KIND_START_DOUBTED,
-                shownDoubt.stream().toList());
+                Stream.concat(doubtsOfGroup.stream(), shownDoubt.stream()).toList());
     }
 }

@@ -21,13 +21,15 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The steps of {@code install} and {@code uninstall}. {@code host-tests/run} runs the commands under systemd. */
 final class InstallPlannerTest {
 
     private static final String UNIT = "coordctl-service@web.service";
     private static final String GATE = "/etc/systemd/system/web.service.d/zz-coordctl-gate.conf";
-    private static final ShippedUnits SHIPPED = new ShippedUnits(() -> Path.of("/usr/local/bin/coordctl"));
+    static final ShippedUnits SHIPPED = new ShippedUnits(() -> Path.of("/usr/local/bin/coordctl"));
 
     private final Path root;
     private final FakeHost host;
@@ -61,6 +63,20 @@ final class InstallPlannerTest {
         assertThat(root.resolve("etc/systemd/system/coordctl-service@.service"))
                 .content()
                 .contains("exec /usr/local/bin/coordctl run");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 5, 0", "5, 3, 1", "90, 90, 1"})
+    void aServiceRunsUntilTheUnitStopsItIfThatLeavesItAllItsTime(int needed, int allowed, int stops)
+            throws IOException {
+        host.set("web.service", "TimeoutStopUSec=" + needed + "s").populate("system.slice/web.service");
+        ManagedService web = host.service("--unit=web");
+        InspectedService inspected =
+                new InspectedService(web, web.inspect(), new ProjectOptions(), Duration.ofSeconds(allowed));
+
+        assertThat(plan(installation(inspected, "token")).steps())
+                .filteredOn(step -> step.description().startsWith("Stop"))
+                .hasSize(stops);
     }
 
     @Test
@@ -274,13 +290,19 @@ final class InstallPlannerTest {
 
     private Installation group(String pool, String connection, String... members) throws IOException {
         ManagedService service = host.service(members).inPool(pool);
+        return installation(new InspectedService(service, service.inspect()), connection);
+    }
+
+    static Installation installation(InspectedService inspected, String connection) {
+        ManagedService service = inspected.service();
+        String pool = service.pool();
         return new Installation(
                 HostUnit.of(service),
                 connection,
                 new UnitSettings().set(UnitSettings.POOL, pool).setWords("RUN_OPTIONS", service.options()),
                 "root",
                 Optional.of(new PoolMember(pool, "h1")),
-                Optional.of(new InspectedService(service, service.inspect())),
+                Optional.of(inspected),
                 Optional.empty(),
                 Duration.ZERO);
     }
@@ -301,7 +323,7 @@ final class InstallPlannerTest {
         return new InstallPlanner(root, host).install(wanted, SHIPPED);
     }
 
-    private static List<String> carryOut(HostPlan plan) throws IOException {
+    static List<String> carryOut(HostPlan plan) throws IOException {
         List<String> descriptions = new ArrayList<>();
         for (HostStep step : plan.steps()) {
             step.action().run();

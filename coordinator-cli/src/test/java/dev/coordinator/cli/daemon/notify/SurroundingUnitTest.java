@@ -3,6 +3,8 @@ package dev.coordinator.cli.daemon.notify;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.testing.ManualTime;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,6 +93,11 @@ class SurroundingUnitTest {
 
     private boolean isNotifiedByAnotherProcess(String cgroups) throws IOException {
         HostCommands systemd = new HostCommands() {
+            @Override
+            public Time time() {
+                return new ManualTime();
+            }
+
             @Override
             public Optional<String> find(String program) {
                 return Optional.of(program);

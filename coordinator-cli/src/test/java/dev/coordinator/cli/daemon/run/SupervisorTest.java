@@ -276,7 +276,7 @@ class SupervisorTest {
                 Optional.empty(),
                 Duration.ZERO,
                 never,
-                List.of(),
+                ProgramWork.unwatched(),
                 Optional.empty(),
                 new StartReadiness(checker, new ProcessNeed(TestGuards::standIn), List.of(), false, term::add, source),
                 budget,

@@ -32,6 +32,14 @@ final class UnitRestartsTest {
         assertThat(UnitRestarts.begin(state).noteExit(13, Duration.ZERO)).isOne();
     }
 
+    @Test
+    void onlyTheStartRightAfterAFailureKnowsOfIt() {
+        run(Duration.ofHours(1));
+
+        assertThat(UnitRestarts.begin(state).earlierFailure()).hasValue("the program has exited with 127");
+        assertThat(UnitRestarts.begin(state).earlierFailure()).isEmpty();
+    }
+
     private void run(Duration untilFailure) {
         assertThat(UnitRestarts.begin(state).noteExit(127, untilFailure)).isEqualTo(127);
     }

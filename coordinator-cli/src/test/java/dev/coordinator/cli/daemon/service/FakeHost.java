@@ -1,10 +1,12 @@
 package dev.coordinator.cli.daemon.service;
 
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,13 @@ public final class FakeHost implements HostCommands {
     private final Map<String, String> answers = new HashMap<>();
     private final List<String> missing = new ArrayList<>();
     private final List<String> changes = new ArrayList<>();
+    private final Map<String, FakeProgram> programs = new HashMap<>();
+    private final ManualTime time = new ManualTime().skippingSleeps();
+
+    @FunctionalInterface
+    public interface FakeProgram {
+        String run(List<String> command) throws IOException;
+    }
 
     public FakeHost(Path root) throws IOException {
         this.root = root;
@@ -81,6 +90,17 @@ public final class FakeHost implements HostCommands {
         return this;
     }
 
+    /** Lets a function respond to the commands that contain this text. */
+    public FakeHost respond(String text, FakeProgram program) {
+        programs.put(text, program);
+        return this;
+    }
+
+    @Override
+    public ManualTime time() {
+        return time;
+    }
+
     /** Removes an image, network or volume. */
     void prune(String name) {
         missing.add(name);
@@ -113,11 +133,16 @@ public final class FakeHost implements HostCommands {
     @Override
     public String run(Duration limit, List<String> command) throws IOException {
         String last = command.get(command.size() - 1);
+        if (command.contains("inspect") && !Collections.disjoint(missing, command)) {
+            throw new CommandFailedException("no such object");
+        }
+        for (Map.Entry<String, FakeProgram> program : programs.entrySet()) {
+            if (String.join(" ", command).contains(program.getKey())) {
+                return program.getValue().run(command);
+            }
+        }
         if (answers.containsKey(last)) {
             return answers.get(last);
-        }
-        if (command.contains("inspect") && missing.contains(last)) {
-            throw new CommandFailedException("no such object");
         }
         if (command.contains("show")) {
             return last.startsWith("--property")

@@ -6,8 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,12 +17,10 @@ final class GroupInspectionTest {
 
     private static final String IN_SLICE = "{image: shop, cgroup_parent: coordinator-my_shop.slice}";
 
-    private final Path root;
     private final FakeHost host;
     private final String project;
 
     GroupInspectionTest(@TempDir Path root) throws IOException {
-        this.root = root;
         this.host = new FakeHost(root)
                 .addService("web.service")
                 .addService("worker.service")
@@ -144,46 +141,37 @@ final class GroupInspectionTest {
         assertThat(inspected("--floating-ip=192.0.2.10/24").doubts()).hasSize(doubts);
     }
 
-    @Test
-    void aProjectIsToldWhichServicesLackTheSlice() {
-        host.answer("config", "services: {web: " + IN_SLICE + ", db: {}, cache: {cgroup_parent: other.slice}}");
+    @ParameterizedTest
+    @CsvSource({
+        "ExecStartPre, no, 0, 'result exit-code, status 1 of ExecStartPre=/usr/sbin/nginx'",
+        "ExecStart, no, 0, 'result exit-code, status 1 of ExecStart=/usr/sbin/nginx'",
+        "ExecStartPre, yes, 7, 'result exit-code, status 7'",
+        "ExecStartPre, yes, 0, result exit-code",
+    })
+    void aFailedUnitNamesTheCommandThatHasFailed(String setting, String isIgnored, int main, String detail)
+            throws IOException {
+        host.set(
+                "web.service",
+                "Result=exit-code",
+                "ExecMainStatus=" + main,
+                setting + "={ path=/usr/sbin/nginx ; argv[]=/usr/sbin/nginx -t ; ignore_errors=" + isIgnored
+                        + " ; pid=9 ; code=exited ; status=1 }");
 
-        assertThatThrownBy(() -> inspected(project))
-                .hasMessageEndingWith(
-                        "'cgroup_parent: coordinator-my_shop.slice' to each of these services: cache, db");
+        assertThat(new UnitControl("web.service", host).state().detail()).isEqualTo(detail);
     }
 
     @Test
-    void onlyWhatComposeCannotCreateIsMissedAfterAPrune() throws IOException {
-        host.answer(
-                "config",
-                "services: {web: " + IN_SLICE + "}\nnetworks: {own: {}, front: {external: true, name: proxy}}");
-        List.of("shop", "own", "proxy").forEach(host::prune);
+    void aContainerDoesNotWakeDockerButIsCheckedBeforeItsStart() throws IOException {
+        host.addContainer("docker", ".Image=sha256:0123456789abcdef");
+        ManagedService group = inspected("--container=web");
+        host.set("docker.service", "ActiveState=inactive", "InactiveExitTimestampMonotonic=5")
+                .addContainer("docker", ".HostConfig.CgroupParent=");
 
-        assertThat(inspected(project).doubts())
-                .containsExactly("the project " + root.resolve("my-shop") + " lacks the image shop, the network proxy");
-    }
+        ServicePlan plan = group.inspect();
 
-    @Test
-    void aProjectPullsOnlyMissingImagesThatItDoesNotBuild() throws IOException {
-        host.answer("config", """
-        services:
-          web: {cgroup_parent: coordinator-my_shop.slice, image: shop, build: .}
-          cache: {cgroup_parent: coordinator-my_shop.slice, image: redis}
-          db: {cgroup_parent: coordinator-my_shop.slice, image: postgres}
-        """);
-        List.of("shop", "redis").forEach(host::prune);
-
-        assertThat(inspected(project).members(ComposeProject.class).get(0).imagesToPull())
-                .containsExactly("redis");
-    }
-
-    @Test
-    void aLongGracePeriodIsTheProjectsOwnTimeToStop() throws IOException {
-        assertThat(new ComposeConfig("services: {web: {}, db: {stop_grace_period: 2m0s}}").slowStopTime())
-                .contains(Duration.ofSeconds(130));
-        assertThat(new ComposeConfig("services: {web: {}, db: {stop_grace_period: 1s}}").slowStopTime())
-                .isEmpty();
+        assertThat(group.doubts()).containsExactly("Docker is stopped");
+        assertThat(group.members().get(0).images()).isEqualTo(Map.of("web", "0123456789ab"));
+        assertThatThrownBy(plan::start).hasMessageContaining("outside its slice");
     }
 
     @Test

@@ -123,6 +123,9 @@ final class JobReportParser {
             case HOST_PROBLEM_KIND_DAEMON_STAYS -> Optional.of(ProblemKind.DAEMON_STAYS);
             case HOST_PROBLEM_KIND_GUARD_STAND_IN -> Optional.of(ProblemKind.GUARD_STAND_IN);
             case HOST_PROBLEM_KIND_RAN_ON_STANDBY -> Optional.of(ProblemKind.RAN_ON_STANDBY);
+            case HOST_PROBLEM_KIND_TERM_FAILED -> Optional.of(ProblemKind.TERM_FAILED);
+            case HOST_PROBLEM_KIND_START_REFUSED -> Optional.of(ProblemKind.START_REFUSED);
+            case HOST_PROBLEM_KIND_PART_DOWN -> Optional.of(ProblemKind.PART_DOWN);
             case HOST_PROBLEM_KIND_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();
         };
         return kind.map(known -> new ReportedProblem(

@@ -29,6 +29,7 @@ import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.AccessRules;
 import dev.coordinator.v1.ClusterServiceGrpc;
+import dev.coordinator.v1.ConfiguredWebhooks;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.GetMetricsRequest;
 import dev.coordinator.v1.GetMetricsResponse;
@@ -224,6 +225,10 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
         own.addAll(MemoryFindings.of(response, largestHeap));
         own.sort(Comparator.comparing(Finding::getSeverity).reversed());
         return response.addAllFindings(own)
+                .setWebhooks(ConfiguredWebhooks.newBuilder()
+                        .addAllNames(nodes.webhooks().get().stream()
+                                .map(each -> each.webhook().value())
+                                .toList()))
                 .addAllFindings(OutboundFindings.of(
                         response.getNodeId(), nodes.webhooks().get(), security.access()))
                 .build();

@@ -6,12 +6,16 @@ import dev.coordinator.lease.JobEvent;
 import dev.coordinator.lease.JobOrders;
 import dev.coordinator.lease.ReportedJobs.Background;
 import dev.coordinator.lease.ReportedJobs.JobOrigin;
+import dev.coordinator.lease.ReportedJobs.ReportedProblem;
 import dev.coordinator.v1.BackgroundRuns;
+import dev.coordinator.v1.HostProblem;
+import dev.coordinator.v1.HostProblemKind;
 import dev.coordinator.v1.JobIncident;
 import dev.coordinator.v1.JobIncidentKind;
 import dev.coordinator.v1.JobRequests;
 import dev.coordinator.v1.JobSource;
 import dev.coordinator.v1.RunToStop;
+import java.util.List;
 
 /** Converts events of jobs, their origins and the requests for their runs to protobuf messages. */
 public final class JobMessages {
@@ -63,5 +67,15 @@ public final class JobMessages {
 
     private static Timestamp time(long seconds) {
         return Timestamp.newBuilder().setSeconds(seconds).build();
+    }
+
+    public static List<HostProblem> problems(List<ReportedProblem> problems) {
+        return problems.stream()
+                .map(problem -> HostProblem.newBuilder()
+                        .setKind(HostProblemKind.valueOf(
+                                "HOST_PROBLEM_KIND_" + problem.kind().name()))
+                        .setText(problem.text())
+                        .build())
+                .toList();
     }
 }

@@ -204,6 +204,7 @@ public final class PoolProtoMapper {
         view.cordon().ifPresent(cordon -> instance.setCordon(suspension(cordon)));
         view.duplicateId().ifPresent(duplicateId -> instance.setDispute(dispute(duplicateId)));
         view.eviction().ifPresent(eviction -> instance.setEviction(eviction(eviction)));
+        instance.addAllProblems(JobMessages.problems(view.problems()));
         return instance;
     }
 

@@ -12,12 +12,15 @@ import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.lease.PoolView.ScheduledSwitchoverView;
 import dev.coordinator.lease.PoolView.SuspensionView;
+import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.ReportedJobs.ProblemKind;
+import dev.coordinator.lease.ReportedJobs.ReportedProblem;
 import dev.coordinator.lease.Role;
 import dev.coordinator.server.api.jobstatus.JobStatus;
 import dev.coordinator.server.api.jobstatus.JobStatus.JobTrouble;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Severity;
+import dev.coordinator.v1.internal.ReportedWork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,6 +40,9 @@ public final class PoolFindings {
 
     /** A longer pause or cordon without an end may have been forgotten. */
     private static final long LONG_SUSPENSION_MILLIS = Duration.ofHours(1).toMillis();
+
+    /** A group that needs longer to start may have a fault that older rules or an older host don't report. */
+    private static final long USUAL_START_MILLIS = Duration.ofMinutes(2).toMillis();
 
     private static final int MAX_INSTANCES = ClusterLimits.FIXED.instancesPerPool();
 
@@ -82,6 +88,7 @@ public final class PoolFindings {
         findings.checkSettings();
         findings.checkJobs(JobStatus.allOf(pool, wallMillis), false);
         findings.checkHosts();
+        findings.checkGroup();
         JobStatus.hostDifference(pool)
                 .ifPresent(
                         text -> findings.warn(PoolCheck.JOB_DIFFERS, "hosts of one crontab: " + text, DIFFERS_REMEDY));
@@ -107,6 +114,9 @@ public final class PoolFindings {
                         PoolCheck.SWITCHOVER_SCHEDULED,
                         PoolCheck.NO_INSTANCE_CAN_START,
                         PoolCheck.START_FAILED,
+                        PoolCheck.START_REFUSED,
+                        PoolCheck.TERM_FAILED,
+                        PoolCheck.MEMBERS_DIFFER,
                         PoolCheck.START_DOUBTED)
                 .anyMatch(kind -> kind.title.equals(finding.getTitle()));
     }
@@ -406,6 +416,12 @@ public final class PoolFindings {
                         text,
                         "correct the line, and test the file: coordctl cron --check FILE"));
         checkStarts();
+        checkFailedTerms();
+        hostProblems(ProblemKind.PART_DOWN)
+                .ifPresent(text -> problem(
+                        PoolCheck.PART_DOWN,
+                        "not everything works " + text,
+                        "repair it there, or move the work: coordctl switchover " + name));
         hostProblems(ProblemKind.RAN_ON_STANDBY)
                 .ifPresent(text -> warn(
                         PoolCheck.RAN_ON_STANDBY,
@@ -426,6 +442,33 @@ public final class PoolFindings {
                                 + " correct what the host reports. Then restart coordctl there"));
     }
 
+    private void checkGroup() {
+        if (pool.groupHosts().isEmpty()) {
+            return;
+        }
+        pool.primary()
+                .filter(primary -> ReportedWork.isYetToStart(
+                        primary.labels(), primary.epoch().number()))
+                .ifPresent(primary -> add(
+                        PoolCheck.GROUP_STARTING,
+                        wallMillis - primary.sinceWallMillis() < USUAL_START_MILLIS
+                                ? Severity.SEVERITY_INFO
+                                : Severity.SEVERITY_WARNING,
+                        primary.instance() + " is primary, but has not reported that its service runs",
+                        "on its host run: journalctl --unit 'coordctl-service@*'"));
+        GroupDifferences.ofMembers(pool.groupHosts())
+                .ifPresent(
+                        text -> problem(
+                                PoolCheck.MEMBERS_DIFFER,
+                                text,
+                                "run coordctl install with the same members on all hosts; otherwise a failover changes what runs"));
+        GroupDifferences.ofImages(pool.groupHosts())
+                .ifPresent(text -> warn(
+                        PoolCheck.IMAGES_DIFFER,
+                        text,
+                        "pull or load the same images on all hosts; otherwise a failover may change the version"));
+    }
+
     private void checkStarts() {
         String repair = "repair the host, and start coordctl there again if it has exited";
         hostProblems(ProblemKind.START_FAILED).ifPresent(text -> {
@@ -438,11 +481,38 @@ public final class PoolFindings {
                 problem(PoolCheck.START_FAILED, "the program has failed to start " + text, repair);
             }
         });
+        hostProblems(ProblemKind.START_REFUSED)
+                .ifPresent(text -> problem(
+                        PoolCheck.START_REFUSED,
+                        "the next start will be refused " + text,
+                        "correct that before the lease moves; the host repeats its check"));
         hostProblems(ProblemKind.START_DOUBTED)
                 .ifPresent(text -> warn(
                         PoolCheck.START_DOUBTED,
                         "the program may fail to start " + text,
-                        "repair the host before it is needed; it stays electable, and repeats its check"));
+                        "repair the host before it is needed; it stays electable. If this finding outlasts the repair,"
+                                + " restart coordctl there"));
+    }
+
+    private void checkFailedTerms() {
+        hostProblems(ProblemKind.TERM_FAILED).ifPresent(text -> {
+            List<String> hosts = pool.jobs().reports().stream()
+                    .filter(each -> each.live() && each.report().has(ProblemKind.TERM_FAILED))
+                    .map(each -> each.instance().value())
+                    .toList();
+            warn(
+                    PoolCheck.TERM_FAILED,
+                    (pool.settings().failback() ? "failback waits, because " : "") + "the last term has failed " + text,
+                    "repair the host; then restart coordctl there, or run: coordctl switchover " + name + " --to "
+                            + (hosts.size() == 1 ? hosts.get(0) : "INSTANCE"));
+        });
+    }
+
+    /** A host also sends some facts as doubts, for clusters with older rules. */
+    private static boolean repeatsFact(ReportedProblem problem, ReportedJobs report) {
+        return problem.kind() == ProblemKind.START_DOUBTED
+                && Stream.of(ProblemKind.START_REFUSED, ProblemKind.TERM_FAILED)
+                        .anyMatch(fact -> report.problems().contains(new ReportedProblem(fact, problem.text())));
     }
 
     private Optional<String> hostProblems(ProblemKind kind) {
@@ -450,7 +520,7 @@ public final class PoolFindings {
         pool.jobs()
                 .reports()
                 .forEach(each -> each.standingProblems()
-                        .filter(problem -> problem.kind() == kind)
+                        .filter(problem -> problem.kind() == kind && !repeatsFact(problem, each.report()))
                         .forEach(problem -> instancesByText
                                 .computeIfAbsent(problem.text(), text -> new ArrayList<>())
                                 .add(each.instance().value())));
@@ -555,11 +625,14 @@ public final class PoolFindings {
         DUPLICATE_ID(3, "duplicate-id", "duplicate id"),
         PROCESS_SURVIVES(3, "process-survives", "process survives"),
         RAN_ON_STANDBY(3, "ran-on-standby", "ran on a standby"),
+        PART_DOWN(3, "part-down", "part down"),
         GRANTS_NOTHING(4, "primary", "no grants"),
         PRIMARY_AWAITED(5, "primary", "waiting for primary"),
         BOOTSTRAPPING(6, "primary", "bootstrapping"),
         RENEWAL_OVERDUE(7, "renewal", "renewal overdue"),
         START_FAILED(7, "start-failed", "start failed"),
+        START_REFUSED(7, "start-refused", "start refused"),
+        MEMBERS_DIFFER(7, "members-differ", "members differ"),
         CRONTAB_UNREADABLE(7, "crontab-unreadable", "crontab unreadable"),
         CRONTAB_REJECTED(7, "crontab-rejected", "crontab line rejected"),
         JOB_OVERDUE(7, "job-overdue", "job overdue"),
@@ -568,8 +641,10 @@ public final class PoolFindings {
         JOB_FAILED(7, "job-failed", "job failed"),
         NO_SUCCESSOR(8, "successor", "no successor"),
         START_DOUBTED(8, "start-doubted", "start in doubt"),
+        TERM_FAILED(8, "term-failed", "last term failed"),
         MANY_INSTANCES(9, "seats", "too many instances"),
         DRAINING(10, "drain", "draining"),
+        GROUP_STARTING(10, "group-starting", "starting"),
         PAUSED(11, "pause", "paused"),
         FLAPPING(12, "flapping", "flapping"),
         SWITCHOVER_SCHEDULED(13, "schedule", "switchover scheduled"),
@@ -579,6 +654,7 @@ public final class PoolFindings {
         JOB_MISSED(22, "job-missed", "job missed"),
         JOB_UNREADABLE(23, "job-record", "job unreadable"),
         JOB_DIFFERS(24, "job-differs", "job differs"),
+        IMAGES_DIFFER(24, "images-differ", "images differ"),
         DAEMON_STAYS(25, "daemon-stays", "daemon stays"),
         GUARD_STAND_IN(26, "guard-stand-in", "no native guard"),
         /** Above 100, so lists show it after the pools without findings. */

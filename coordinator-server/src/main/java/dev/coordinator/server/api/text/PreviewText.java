@@ -11,6 +11,9 @@ import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.PrimaryView;
+import dev.coordinator.server.api.jobstatus.JobMessages;
+import dev.coordinator.v1.Instance;
+import dev.coordinator.v1.internal.ReportedWork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,8 +40,10 @@ public final class PreviewText {
         PreviewText text = new PreviewText(before, copy, result);
         if (operation instanceof Operation.Switchover) {
             text.switchover();
+            text.warnOfSuccessor();
         } else if (operation instanceof Operation.Failover) {
             text.failover();
+            text.warnOfSuccessor();
         } else if (operation instanceof Operation.CallOff) {
             text.callOff();
         } else if (operation instanceof Operation.Pause) {
@@ -81,6 +86,18 @@ public final class PreviewText {
         if (before.pause().isPresent()) {
             say("The pool is paused, which does not stop a switchover.");
         }
+    }
+
+    private void warnOfSuccessor() {
+        result.successor()
+                .flatMap(id -> copy.instance(before.name(), id))
+                .flatMap(next -> new ReportedWork(Instance.newBuilder()
+                                .setInstanceId(next.id().value())
+                                .addAllProblems(JobMessages.problems(next.problems()))
+                                .build())
+                        .warning())
+                .ifPresent(warning -> say("Warning: " + warning + "."));
+        GroupDifferences.ofMembers(before.groupHosts()).ifPresent(difference -> say("Warning: " + difference + "."));
     }
 
     private String lastGap() {

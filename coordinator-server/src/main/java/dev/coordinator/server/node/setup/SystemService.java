@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 final class SystemService {
 
-    private static final String USER = "coordinator";
+    static final String USER = "coordinator";
     private static final String UNIT = "coordinator-server.service";
     private static final String STATE = "/var/lib/coordinator";
 
@@ -120,6 +120,11 @@ final class SystemService {
                     ServerExitStatus.USAGE,
                     "the service could not read " + archive + ". Unpack the archive in /opt, and run it from there.");
         }
+    }
+
+    /** Whether the unit keeps the node from reading this file. Of {@code /run}, it hides only the folders of users. */
+    static boolean isHiddenFile(Path file) {
+        return Stream.of("/home", "/root", "/run/user", "/tmp", "/var/tmp").anyMatch(file::startsWith);
     }
 
     private Path unitOfArchive() {

@@ -19,11 +19,14 @@ import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.HostProblem;
 import dev.coordinator.v1.HostProblemKind;
+import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.JobReport;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.LeaveRequest;
+import dev.coordinator.v1.ListInstancesRequest;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.Severity;
+import dev.coordinator.v1.internal.GroupLabels;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -143,6 +146,63 @@ final class HostFindingsTest {
         leave("b");
 
         assertThat(checks()).contains("start-failed").doesNotContain("start-impossible");
+    }
+
+    @Test
+    void aFactIsADoubtUnderOlderRulesAndIsShownOnceUnderNewOnes() {
+        guarded.node.log.raiseRules(RulesVersion.V7);
+        for (String expected : List.of("start-doubted", "part-down start-refused term-failed")) {
+            report("a", HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN);
+            report("b", HostProblemKind.HOST_PROBLEM_KIND_START_REFUSED, HOST_PROBLEM_KIND_START_DOUBTED);
+            report("c", HostProblemKind.HOST_PROBLEM_KIND_TERM_FAILED, HOST_PROBLEM_KIND_START_DOUBTED);
+
+            assertThat(String.join(" ", checks())).isEqualTo(expected);
+            guarded.node.log.finalizeUpgrade();
+        }
+
+        assertThat(findings())
+                .map(Finding::getSeverity)
+                .containsExactly(Severity.SEVERITY_PROBLEM, Severity.SEVERITY_PROBLEM, Severity.SEVERITY_WARNING);
+        assertThat(finding("term-failed").getRemedy()).endsWith("coordctl switchover orders --to c");
+    }
+
+    @Test
+    void liveHostsOfAGroupAreComparedAndHaveTheLabelOfTheirHost() {
+        for (String id : List.of("a", "b")) {
+            LeaseServiceGrpc.newBlockingStub(guarded.showing("hosts"))
+                    .checkIn(checkIn("orders", id, 7, ++seq)
+                            .putLabels(GroupLabels.STARTED_EPOCH, "0")
+                            .putLabels(GroupLabels.MEMBERS, id + ".service")
+                            .putLabels(GroupLabels.IMAGES, "web=" + id)
+                            .build());
+        }
+
+        assertThat(finding("members-differ").getSeverity()).isEqualTo(Severity.SEVERITY_PROBLEM);
+        assertThat(finding("images-differ").getSeverity()).isEqualTo(Severity.SEVERITY_WARNING);
+        assertThat(checks()).contains("group-starting");
+        assertThat(firstInstance().getLabelsMap()).containsEntry("host", "a");
+
+        leave("b");
+
+        assertThat(checks()).doesNotContain("members-differ", "images-differ");
+    }
+
+    @Test
+    void anInstanceShowsEachKindOfProblem() {
+        guarded.node.log.finalizeUpgrade();
+        for (int number = 1; number <= ProblemKind.values().length; number++) {
+            report("a", HostProblemKind.forNumber(number));
+
+            assertThat(firstInstance().getProblemsList())
+                    .map(HostProblem::getKindValue)
+                    .containsExactly(number);
+        }
+    }
+
+    private Instance firstInstance() {
+        return pools().listInstances(
+                        ListInstancesRequest.newBuilder().setPool("orders").build())
+                .getInstances(0);
     }
 
     private CheckInResponse report(String instance, HostProblemKind... kinds) {

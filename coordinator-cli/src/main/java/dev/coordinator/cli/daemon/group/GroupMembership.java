@@ -1,0 +1,107 @@
+package dev.coordinator.cli.daemon.group;
+
+import dev.coordinator.cli.daemon.group.GroupEffect.PublishReport;
+import dev.coordinator.cli.daemon.group.GroupFacts.LeaseOwner;
+import dev.coordinator.cli.daemon.group.GroupFacts.PoolFacts;
+import dev.coordinator.cli.daemon.service.FloatingAddress;
+import dev.coordinator.cli.daemon.service.ManagedService;
+import dev.coordinator.cli.daemon.startcheck.StartReadiness;
+import dev.coordinator.cli.operation.ServiceLabels;
+import dev.coordinator.cli.text.SanitizedText;
+import dev.coordinator.client.KnownPrimary;
+import dev.coordinator.client.Lease;
+import dev.coordinator.client.MemberRole;
+import dev.coordinator.client.MemberStatus;
+import dev.coordinator.client.Membership;
+import dev.coordinator.client.internal.ElectionVeto;
+import dev.coordinator.client.internal.job.JobChannel;
+import dev.coordinator.v1.HostProblemKind;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The membership of a group's host: the facts of its pool, and the form in which its report travels. For one thread at a time. */
+final class GroupMembership {
+
+    private final Membership membership;
+    private final JobChannel channel;
+    private final ElectionVeto veto;
+    private final StartReadiness readiness;
+    private final Consumer<String> alerts;
+    private final Set<String> droppedLabels = new HashSet<>();
+
+    GroupMembership(Membership membership, StartReadiness readiness, Consumer<String> alerts) {
+        this.membership = membership;
+        this.channel = JobChannel.of(membership);
+        this.veto = ElectionVeto.of(membership);
+        this.readiness = readiness;
+        this.alerts = alerts;
+    }
+
+    PoolFacts facts() {
+        boolean hasReport = channel.isDelivered();
+        MemberStatus status = membership.status();
+        Optional<Lease> lease = membership.lease();
+        String primary = status.primary().map(KnownPrimary::instanceId).orElse("");
+        return new PoolFacts(
+                lease.isPresent() ? LeaseOwner.THIS_HOST : ownerBy(status, primary),
+                primary,
+                lease.map(Lease::remaining).orElse(Duration.ZERO),
+                !status.nextInLine().isEmpty(),
+                hasReport);
+    }
+
+    /** While check-ins fail, the status still names the last primary. It may also name an earlier process of this host. */
+    private LeaseOwner ownerBy(MemberStatus status, String primary) {
+        if (status.role() == MemberRole.UNKNOWN
+                || status.failure().isPresent()
+                || primary.equals(membership.member().instanceId())) {
+            return LeaseOwner.UNKNOWN;
+        }
+        return primary.isEmpty() ? LeaseOwner.NO_HOST : LeaseOwner.ANOTHER_HOST;
+    }
+
+    /** The label comes last, so that no reader sees a start without its problems. */
+    void publish(PublishReport report) {
+        veto.setVeto(report.veto());
+        setProblems(HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN, report.partsDown().stream());
+        setProblems(HostProblemKind.HOST_PROBLEM_KIND_START_REFUSED, report.refusal().stream());
+        setProblems(HostProblemKind.HOST_PROBLEM_KIND_TERM_FAILED, report.failedTerm().stream());
+        setProblems(HostProblemKind.HOST_PROBLEM_KIND_RAN_ON_STANDBY, report.strayWork().stream());
+        readiness.setDoubtsOfGroup(
+                report.doubts().stream().map(SanitizedText::of).toList());
+        setLabel(ServiceLabels.STARTED_EPOCH, Long.toString(report.startedEpoch()));
+    }
+
+    private void setProblems(HostProblemKind kind, Stream<String> texts) {
+        channel.setProblems(kind, texts.map(SanitizedText::of).toList());
+    }
+
+    /** Reports what the hosts of a pool should have in common. */
+    void describe(ManagedService group) {
+        setLabel(ServiceLabels.MEMBERS, group.subject());
+        setLabel(
+                ServiceLabels.ADDRESSES,
+                group.members(FloatingAddress.class).stream()
+                        .map(FloatingAddress::subject)
+                        .collect(Collectors.joining(" ")));
+    }
+
+    /** The user's labels come first. */
+    private void setLabel(String key, String value) {
+        try {
+            if (!value.equals(membership.member().labels().getOrDefault(key, ""))) {
+                membership.update(membership.member().label(key, value));
+            }
+        } catch (IllegalArgumentException noRoom) {
+            if (droppedLabels.add(key)) {
+                alerts.accept("Warning: the label " + key + " isn't reported, so commands know less about this host: "
+                        + noRoom.getMessage() + ".");
+            }
+        }
+    }
+}

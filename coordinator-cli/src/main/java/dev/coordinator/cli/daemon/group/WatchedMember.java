@@ -1,0 +1,113 @@
+package dev.coordinator.cli.daemon.group;
+
+import dev.coordinator.cli.daemon.group.GroupFacts.MemberFacts;
+import dev.coordinator.cli.daemon.service.ServiceState;
+import dev.coordinator.common.text.DurationText;
+import dev.coordinator.v1.internal.ReportedWork;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** One member after its start: when to ask for its state, and what the responses have shown. */
+final class WatchedMember {
+
+    /** How long a member may be starting before that is reported. */
+    static final Duration USUAL_START = Duration.ofMinutes(2);
+
+    private static final Duration QUICK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration USUAL_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration IDLE_INTERVAL = Duration.ofMinutes(1);
+
+    /** A service that fails at its start is often active for a moment. */
+    private static final int LOOKS_UNTIL_STARTED = 2;
+
+    private final String subject;
+    private final Duration start;
+    private final ServiceVerdict verdict = new ServiceVerdict();
+
+    private boolean isAsking;
+    private Duration askedAt;
+    private Optional<String> askedProcesses = Optional.empty();
+    private Optional<ServiceState> latest = Optional.empty();
+    private boolean hasNewResponse;
+    private List<String> partsDown = List.of();
+    private Optional<Duration> unreadySince;
+    private int readyLooks;
+
+    WatchedMember(String subject, Duration start) {
+        this.subject = subject;
+        this.start = start;
+        this.askedAt = start;
+        this.unreadySince = Optional.of(start);
+    }
+
+    /** Returns whether to ask for its state now. */
+    boolean beginQuestion(Duration now, MemberFacts facts) {
+        if (isAsking || !Elapsed.atLeast(interval(now, facts), askedAt, now)) {
+            return false;
+        }
+        isAsking = true;
+        askedAt = now;
+        askedProcesses = facts.processes();
+        return true;
+    }
+
+    /** A question costs a process. A member that has the same processes as before has neither crashed nor ended. */
+    private Duration interval(Duration now, MemberFacts facts) {
+        boolean isStarting = !hasStarted() && !Elapsed.atLeast(USUAL_START, start, now);
+        if (isStarting
+                || !facts.isAlive()
+                || latest.filter(ServiceState::hasEnded).isPresent()) {
+            return QUICK_INTERVAL;
+        }
+        boolean isUnchanged = askedProcesses.isPresent() && askedProcesses.equals(facts.processes());
+        return hasStarted() && isSound() && isUnchanged ? IDLE_INTERVAL : USUAL_INTERVAL;
+    }
+
+    /** @param state empty if the daemon has not responded */
+    void responded(Optional<ServiceState> state) {
+        isAsking = false;
+        latest = state;
+        hasNewResponse = true;
+    }
+
+    /** Returns its failure. A question that hangs doesn't delay the verdict on a member without a process. */
+    Optional<String> judge(Duration now, MemberFacts facts) {
+        Optional<String> failure;
+        if (hasNewResponse) {
+            hasNewResponse = false;
+            noteResponse(now, facts);
+            failure = verdict.observe(now.minus(start), facts.isAlive(), latest);
+        } else {
+            failure = verdict.observe(now.minus(start), facts.isAlive());
+        }
+        return failure.map(text -> subject + " " + text);
+    }
+
+    private void noteResponse(Duration now, MemberFacts facts) {
+        if (!hasStarted()) {
+            readyLooks = facts.isAlive() && isSound() ? readyLooks + 1 : 0;
+        }
+        latest.ifPresent(state -> {
+            partsDown = state.partsDown();
+            unreadySince = Elapsed.since(!state.isReady(), unreadySince, now);
+        });
+    }
+
+    private boolean isSound() {
+        return latest.filter(state -> state.isReady() && state.partsDown().isEmpty())
+                .isPresent();
+    }
+
+    boolean hasStarted() {
+        return readyLooks >= LOOKS_UNTIL_STARTED;
+    }
+
+    List<String> partsDown(Duration now) {
+        if (partsDown.isEmpty() && Elapsed.atLeast(USUAL_START, unreadySince, now)) {
+            String state = hasStarted() ? "has not been seen ready for" : ReportedWork.STILL_STARTING + " after";
+            return List.of(subject + " " + state + " " + DurationText.write(USUAL_START));
+        }
+        return partsDown;
+    }
+}

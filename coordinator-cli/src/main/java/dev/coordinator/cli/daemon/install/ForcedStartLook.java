@@ -1,0 +1,60 @@
+package dev.coordinator.cli.daemon.install;
+
+import dev.coordinator.cli.daemon.service.MemberPlan;
+import dev.coordinator.cli.daemon.service.ServicePlan;
+import dev.coordinator.cli.daemon.service.ServiceState;
+import dev.coordinator.time.Time;
+import dev.coordinator.v1.internal.GroupSighting;
+import dev.coordinator.v1.internal.GroupSighting.SightedState;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Look at a group that was started without a lease. No cluster has its report, so this asks the members. */
+final class ForcedStartLook implements Supplier<GroupSighting> {
+
+    /** A service that crashes at its start seems to run for a moment. */
+    private static final Duration STEADY = Duration.ofSeconds(2);
+
+    private final ServicePlan plan;
+    private final Time time;
+    private long lastUnreadyNanos;
+
+    ForcedStartLook(ServicePlan plan, Time time) {
+        this.plan = plan;
+        this.time = time;
+        this.lastUnreadyNanos = time.nanoTime();
+    }
+
+    @Override
+    public GroupSighting get() {
+        boolean wasSteady = time.since(lastUnreadyNanos).compareTo(STEADY) >= 0;
+        boolean isReady = true;
+        List<String> down = new ArrayList<>();
+        for (MemberPlan each : plan.members()) {
+            ServiceState state = stateOf(each);
+            isReady &= state.isReady();
+            down.addAll(state.partsDown());
+            if (state.hasEnded() || (!state.isReady() && state.restarts() > 0)) {
+                down.add(each.member().subject() + " doesn't run (" + state.detail() + ")");
+            }
+        }
+        if (isReady && down.isEmpty()) {
+            return new GroupSighting(wasSteady ? SightedState.RUNNING : SightedState.STARTING, "");
+        }
+        lastUnreadyNanos = time.nanoTime();
+        return new GroupSighting(
+                down.isEmpty() ? SightedState.STARTING : SightedState.PART_DOWN, String.join("; ", down));
+    }
+
+    private static ServiceState stateOf(MemberPlan plan) {
+        try {
+            return plan.member().state();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package dev.coordinator.cli.daemon.install;
+
+import dev.coordinator.cli.daemon.service.ComposeProject;
+import dev.coordinator.cli.daemon.service.GatedUnit;
+import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.ProjectChanges;
+import dev.coordinator.cli.daemon.service.UnsafeServiceException;
+import dev.coordinator.cli.text.SanitizedText;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Planner of the steps of an installation that only a project of Compose needs. */
+final class ProjectSteps {
+
+    private final HostPlan plan;
+    private final HostCommands commands;
+    private final ComposeProject project;
+    private final ProjectOptions options;
+    private final ProjectChanges changes;
+
+    ProjectSteps(HostPlan plan, HostCommands commands, ComposeProject project, ProjectOptions options)
+            throws IOException {
+        this.plan = plan;
+        this.commands = commands;
+        this.project = project;
+        this.options = options;
+        this.changes =
+                project.changes(plan.read(GatedUnit.FOLDER + project.unit()).isPresent());
+    }
+
+    static String dropInOf(String unit) {
+        return GatedUnit.FOLDER + unit + ".d/coordctl-start.conf";
+    }
+
+    /** These steps come first: if one fails, the application still runs. */
+    void prepare() throws IOException {
+        for (String image : project.imagesToPull()) {
+            plan.run(
+                    "Pull the image " + image, ComposeProject.pullCommand(image).toArray(String[]::new));
+        }
+        project.outdatedOverride().ifPresent(file -> plan.add("Write " + file, project::updateOverride));
+    }
+
+    /** Writes what the start waits for, and for how long. Returns whether that is a change. */
+    boolean writeDropIn() throws IOException {
+        String mounts = project.storage().paths().stream()
+                // Of a path that a unit file can't express, the folders above still count.
+                .map(path -> path.replaceFirst("(?s)[^/]*[\\p{Cc}\"\\\\].*", ""))
+                .map(path -> "RequiresMountsFor=\"" + path.replace("%", "%%") + "\"\n")
+                .collect(Collectors.joining());
+        String timeout = options.startTimeout()
+                .map(limit -> "[Service]\nTimeoutStartSec=" + limit.toSeconds() + "\n")
+                .orElse("");
+        return plan.write(dropInOf(project.unit()), UnitSettings.HEADER + "[Unit]\n" + mounts + timeout);
+    }
+
+    /** For an installation that starts the project again. */
+    void requireConsent() throws IOException {
+        Set<String> differences = options.acceptsChanges() ? Set.of() : changes.differences();
+        if (!differences.isEmpty()) {
+            throw new UnsafeServiceException(
+                    "The installation would change " + project.subject() + ": "
+                            + SanitizedText.of(String.join("; ", differences)),
+                    "Nothing was changed. Compose will run as root, without your options and variables. Write ~ and $HOME"
+                            + " as full paths, and put variables, COMPOSE_PROJECT_NAME and COMPOSE_FILE into the file .env."
+                            + " If the change is intended, add --accept-changes");
+        }
+    }
+
+    void createContainers() throws IOException {
+        runAll("Stop the containers with the former name of " + project.subject(), changes.retirement());
+        runAll("Create the containers of " + project.subject(), project.creation());
+    }
+
+    private void runAll(String description, List<List<String>> all) {
+        if (!all.isEmpty()) {
+            plan.add(description, () -> {
+                for (List<String> command : all) {
+                    commands.run(HostPlan.COMMAND_LIMIT, command);
+                }
+            });
+        }
+    }
+}

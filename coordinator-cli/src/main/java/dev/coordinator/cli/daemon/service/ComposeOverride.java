@@ -1,0 +1,187 @@
+package dev.coordinator.cli.daemon.service;
+
+import dev.coordinator.common.io.DurableFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The override file in which coordctl gives {@code cgroup_parent} to the services that lack it. It lies in the folder of the
+ * project, so that it also applies to the operator's own commands. A file that the operator has written or edited is left alone.
+ */
+final class ComposeOverride {
+
+    private static final String HEADER = """
+            # Written by coordctl: these services start only on the primary.
+            # After you add or remove a service, run 'coordctl install' again.
+            # If you edit this file, coordctl no longer updates it.
+            services:
+            """;
+    private static final Pattern SERVICE = Pattern.compile("(?m)^  \"(.+)\":$");
+
+    private final ComposeProgram compose;
+    private final ProjectFolder folder;
+    private final String slice;
+
+    /** Empty if coordctl can't provide the file. */
+    private final Optional<Path> file;
+
+    private final Set<String> listed;
+
+    /** The options with which Compose can read the project. They leave out a file that lists a removed service. */
+    private final List<String> options;
+
+    private final ComposeConfig config;
+
+    /** @throws UnsafeServiceException if Compose rejects the project, or a service can't be put into the slice */
+    ComposeOverride(ComposeProgram compose, ProjectFolder folder, String slice) throws IOException {
+        this.compose = compose;
+        this.folder = folder;
+        this.slice = slice;
+        List<Path> existing = ProjectFolder.DEFAULT_FILES.stream()
+                .map(name -> overrideOf(folder, name))
+                .filter(path -> Files.exists(path, LinkOption.NOFOLLOW_LINKS))
+                .toList();
+        Set<String> own = existing.size() == 1 ? servicesIfOwn(existing.get(0), slice) : Set.of();
+        this.listed = own;
+        this.file = folder.mainFile()
+                .filter(main -> (existing.isEmpty() || !own.isEmpty()) && Files.isWritable(folder.path()))
+                .map(main -> existing.isEmpty() ? overrideOf(folder, main) : existing.get(0));
+        List<String> working = List.of();
+        ComposeConfig read;
+        try {
+            read = compose.config(folder, working);
+        } catch (UnsafeServiceException rejected) {
+            if (file.isEmpty() || own.isEmpty()) {
+                throw rejected;
+            }
+            working = List.of("--file", folder.mainFile().orElseThrow());
+            read = compose.config(folder, working);
+        }
+        this.options = working;
+        this.config = read;
+        requireNone(config.servicesOutside(slice).stream()
+                .filter(service -> !canSupply(config, service))
+                .toList());
+    }
+
+    private static Path overrideOf(ProjectFolder folder, String mainFile) {
+        return folder.path().resolve(mainFile.replace(".", ".override."));
+    }
+
+    private static Set<String> servicesIfOwn(Path file, String slice) throws IOException {
+        String text = Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+                ? Files.readString(file, StandardCharsets.ISO_8859_1)
+                : "";
+        Set<String> services =
+                SERVICE.matcher(text).results().map(line -> line.group(1)).collect(Collectors.toSet());
+        return text.equals(textFor(services, slice)) ? services : Set.of();
+    }
+
+    private static String textFor(Set<String> services, String slice) {
+        return services.stream()
+                .sorted()
+                .map(service -> "  \"" + service + "\":\n    cgroup_parent: " + slice + "\n")
+                .collect(Collectors.joining("", HEADER, ""));
+    }
+
+    private boolean canSupply(ComposeConfig project, String service) {
+        return file.isPresent() && !project.service(service).has("cgroup_parent");
+    }
+
+    private void requireNone(List<String> outside) throws UnsafeServiceException {
+        if (!outside.isEmpty()) {
+            throw refusal(outside);
+        }
+    }
+
+    private UnsafeServiceException refusal(Collection<String> outside) {
+        return new UnsafeServiceException(
+                "The project " + folder.path() + " has services outside its slice, so no gate can refuse their start",
+                "In its override file, or else in its Compose file, add the line 'cgroup_parent: " + slice
+                        + "' to each of these services: " + String.join(", ", outside));
+    }
+
+    ComposeConfig config() {
+        return config;
+    }
+
+    /** Says why the file must be updated before the project starts. */
+    Optional<String> fault() {
+        if (!options.isEmpty()) {
+            return Optional.of(file.orElseThrow() + " no longer fits its project. Run 'coordctl install' again");
+        }
+        return Optional.of(config.servicesOutside(slice))
+                .filter(outside -> !outside.isEmpty())
+                .map(outside -> "the project " + folder.path() + " has services outside its gate: "
+                        + String.join(", ", outside) + ". Run 'coordctl install' again");
+    }
+
+    /** Returns the file if {@link #update} would change it. */
+    Optional<Path> outdatedFile() throws IOException {
+        return file.isPresent() && (fault().isPresent() || !wanted().equals(listed)) ? file : Optional.empty();
+    }
+
+    /** The services of inactive profiles that stay outside the slice. */
+    List<String> leftOutside() throws IOException {
+        ComposeConfig all = withAllProfiles();
+        return all.servicesOutside(slice).stream()
+                .filter(service -> !canSupply(all, service))
+                .toList();
+    }
+
+    private Set<String> wanted() throws IOException {
+        ComposeConfig all = withAllProfiles();
+        return all.services().stream()
+                .filter(service -> listed.contains(service) || canSupply(all, service))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private ComposeConfig withAllProfiles() throws IOException {
+        try {
+            return config.isOfCompose1()
+                    ? config
+                    : compose.config(
+                            folder,
+                            Stream.concat(options.stream(), Stream.of("--profile=*"))
+                                    .toList());
+        } catch (UnsafeServiceException unusableProfile) {
+            return config;
+        }
+    }
+
+    /**
+     * Writes the file, and returns the new state.
+     *
+     * @throws UnsafeServiceException if Compose ignores or rejects the file. The change is then undone
+     */
+    ComposeOverride update() throws IOException {
+        Set<String> wanted = wanted();
+        write(wanted);
+        ComposeOverride updated = new ComposeOverride(compose, folder, slice);
+        if (updated.fault().isPresent()) {
+            write(listed);
+            throw refusal(wanted);
+        }
+        return updated;
+    }
+
+    private void write(Set<String> services) throws IOException {
+        if (services.isEmpty()) {
+            Files.deleteIfExists(file.orElseThrow());
+        } else {
+            DurableFiles.writeAtomically(
+                    file.orElseThrow(), textFor(services, slice).getBytes(StandardCharsets.UTF_8), "rw-r--r--");
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package dev.coordinator.cli.daemon.service;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Compose, called in the folder of one project. */
+final class ComposeProgram {
+
+    /** Compose 2 writes the name in escaped quotes. */
+    private static final Pattern UNSET_VARIABLE = Pattern.compile("The [\\\\\"]*(\\w+)[\\\\\"]* variable is not set");
+
+    private final Path folder;
+    private final HostCommands commands;
+    private volatile List<String> words = List.of();
+
+    ComposeProgram(Path folder, HostCommands commands) {
+        this.folder = folder;
+        this.commands = commands;
+    }
+
+    List<String> command(String... arguments) throws IOException {
+        return Stream.of(List.of("env", "--chdir=" + folder, "PWD=" + folder), words(), List.of(arguments))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Debian 12 has only Compose 1, which is a program of its own. */
+    List<String> words() throws IOException {
+        if (words.isEmpty()) {
+            try {
+                commands.run(HostCommands.QUICK, ContainerEngine.DOCKER.command("compose", "version"));
+                words = ContainerEngine.DOCKER.command("compose");
+            } catch (HostCommands.CommandFailedException noPlugin) {
+                words = List.of(
+                        "env",
+                        "DOCKER_HOST=unix:///run/docker.sock",
+                        commands.find("docker-compose")
+                                .orElseThrow(() ->
+                                        new UnsafeServiceException("This host has no Docker Compose", "Install it")));
+            }
+        }
+        return words;
+    }
+
+    /**
+     * Reads the project.
+     *
+     * @throws UnsafeServiceException if Compose rejects it
+     */
+    ComposeConfig config(ProjectFolder files, List<String> options) throws IOException {
+        List<String> command = new ArrayList<>(command());
+        command.addAll(options);
+        command.add("config");
+        try {
+            return new ComposeConfig(commands.run(HostCommands.QUICK, command), files);
+        } catch (HostCommands.CommandFailedException failure) {
+            if (failure.wasKilled()) {
+                throw failure;
+            }
+            throw new UnsafeServiceException(
+                    "Compose can't read the project " + folder + ": " + failure.errors(), failure);
+        }
+    }
+
+    /** The variables that the project uses, and that have neither a value nor a default. Compose only warns of them. */
+    List<String> unsetVariables() throws IOException {
+        List<String> command = new ArrayList<>(List.of("sh", "-c", "exec \"$@\" 2>&1", "sh"));
+        command.addAll(command("config", "-q"));
+        try {
+            return UNSET_VARIABLE
+                    .matcher(commands.run(HostCommands.QUICK, command))
+                    .results()
+                    .map(match -> match.group(1))
+                    .distinct()
+                    .sorted()
+                    .toList();
+        } catch (HostCommands.CommandFailedException outdatedOverride) {
+            return List.of();
+        }
+    }
+}

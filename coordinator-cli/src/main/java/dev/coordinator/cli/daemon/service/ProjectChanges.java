@@ -1,0 +1,148 @@
+package dev.coordinator.cli.daemon.service;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.Sets;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Comparison of the containers of a project with those that its unit would create. The unit runs Compose as root, without the
+ * options and variables of the operator's shell.
+ */
+public final class ProjectChanges {
+
+    /** Compose adds these itself. */
+    private static final Pattern ADDED_VARIABLE = Pattern.compile("(?i)(https?|ftp|no|all)_proxy|affinity:.*");
+
+    private final ComposeConfig config;
+    private final HostCommands commands;
+    private final List<ProjectContainer> own;
+
+    /** The containers of the folder, if they all have another project name. */
+    private final List<ProjectContainer> renamed;
+
+    /** @param isInstalled if so, stopped containers don't count: those of a standby are often older than the files */
+    ProjectChanges(ComposeConfig config, String slice, boolean isInstalled, HostCommands commands) throws IOException {
+        this.config = config;
+        this.commands = commands;
+        List<ProjectContainer> all = ProjectContainer.ofAllProjects(commands).stream()
+                .filter(each ->
+                        config.folder().isAt(each.folder()) || config.project().equals(Optional.of(each.project())))
+                .filter(each -> !isInstalled || (each.isUp() && each.isIn(slice)))
+                .toList();
+        this.own = all.stream()
+                .filter(each -> config.project().orElse(each.project()).equals(each.project()))
+                .toList();
+        List<ProjectContainer> inUse = all.stream().anyMatch(ProjectContainer::isUp)
+                ? all.stream().filter(ProjectContainer::isUp).toList()
+                : all;
+        this.renamed = Collections.disjoint(inUse, own) ? inUse : List.of();
+    }
+
+    /** Returns a clause for each difference. It has no value of a variable. */
+    public Set<String> differences() throws IOException {
+        Set<String> differences = new LinkedHashSet<>();
+        for (ProjectContainer container : renamed) {
+            differences.add("its name is " + container.project() + ", and would be "
+                    + config.project().orElseThrow());
+        }
+        for (ProjectContainer container : renamed.isEmpty() ? own : renamed) {
+            if (config.startedServices().contains(container.service())) {
+                differences.addAll(ofMounts(container));
+                ofVariables(container).ifPresent(differences::add);
+            }
+        }
+        return differences;
+    }
+
+    /** The commands that stop the containers with the former name for good. Otherwise two copies would use the same folders. */
+    public List<List<String>> retirement() {
+        return Stream.of(
+                        ContainerEngine.DOCKER.command("update", "--restart=no"),
+                        ContainerEngine.DOCKER.command("stop"))
+                .filter(command -> !renamed.isEmpty())
+                .map(command -> Stream.concat(command.stream(), renamed.stream().map(ProjectContainer::name))
+                        .toList())
+                .toList();
+    }
+
+    private List<String> ofMounts(ProjectContainer container) {
+        Map<String, ProjectMount> present = byTarget(container.mounts());
+        Map<String, ProjectMount> wanted = byTarget(config.mounts(container.service()));
+        present.values()
+                .removeIf(mount -> !wanted.containsKey(mount.target()) && isImplied(mount, container.service()));
+        return Sets.union(present.keySet(), wanted.keySet()).stream()
+                .filter(target -> !Objects.equals(present.get(target), wanted.get(target)))
+                .map(target -> "at " + target + ", " + container.service() + " has " + describe(present.get(target))
+                        + ", and would get " + describe(wanted.get(target)))
+                .toList();
+    }
+
+    /** Whether a service gets it without an entry in {@code volumes:}. */
+    private boolean isImplied(ProjectMount mount, String service) {
+        return mount.source().isEmpty()
+                || config.service(service).has("volumes_from")
+                || config.mountedFiles().stream()
+                        .anyMatch(file -> ProjectMount.withoutLinks(file).equals(mount.source()));
+    }
+
+    private static Map<String, ProjectMount> byTarget(List<ProjectMount> mounts) {
+        Map<String, ProjectMount> byTarget = new TreeMap<>();
+        mounts.forEach(mount -> byTarget.put(mount.target(), mount.withoutLinks()));
+        return byTarget;
+    }
+
+    private static String describe(@Nullable ProjectMount mount) {
+        return mount == null ? "no mount" : mount.describe();
+    }
+
+    private Optional<String> ofVariables(ProjectContainer container) throws IOException {
+        Map<String, String> present = variablesOf(container.data());
+        Map<String, String> wanted = variablesOfImage(container);
+        Set<String> declared =
+                config.service(container.service()).entries("environment").keySet();
+        // A variable without a value removes that of the image.
+        wanted.keySet().removeIf(name -> declared.contains(name) && !present.containsKey(name));
+        wanted.putAll(config.variables(container.service()));
+        Set<String> names = new TreeSet<>(Sets.union(present.keySet(), wanted.keySet()));
+        names.removeIf(name -> Objects.equals(present.get(name), wanted.get(name))
+                || (ADDED_VARIABLE.matcher(name).matches() && !declared.contains(name)));
+        return names.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "these variables of " + container.service() + " would change: " + String.join(", ", names));
+    }
+
+    /** If the image is gone, any variable of the container may have come from it. */
+    private Map<String, String> variablesOfImage(ProjectContainer container) throws IOException {
+        try {
+            return variablesOf(ContainerEngine.DOCKER
+                    .inspect("image", List.of(container.data().text("Image")), commands)
+                    .get(0));
+        } catch (HostCommands.CommandFailedException failure) {
+            ContainerEngine.requireMissing(failure);
+            return variablesOf(container.data());
+        }
+    }
+
+    private static Map<String, String> variablesOf(EngineData containerOrImage) {
+        Map<String, String> variables = new HashMap<>();
+        containerOrImage.items("Config", "Env").stream()
+                .map(assignment -> Splitter.on('=').limit(2).splitToList(assignment.text()))
+                .filter(parts -> parts.size() == 2)
+                .forEach(parts -> variables.put(parts.get(0), parts.get(1)));
+        return variables;
+    }
+}

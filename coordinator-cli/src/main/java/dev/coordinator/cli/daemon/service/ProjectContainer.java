@@ -1,0 +1,153 @@
+package dev.coordinator.cli.daemon.service;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+
+/** Container of a service of Compose, as {@code docker inspect} shows it. Those of {@code compose run} don't count. */
+record ProjectContainer(EngineData data) {
+
+    private static final String LABEL = "com.docker.compose.";
+    private static final int MAX_ATTEMPTS = 3;
+
+    static List<ProjectContainer> of(ComposeConfig config, HostCommands commands) throws IOException {
+        return withLabel(
+                config.project()
+                        .map(name -> "project=" + name)
+                        .orElse("project.working_dir=" + config.folder().realPath()),
+                commands);
+    }
+
+    static List<ProjectContainer> ofAllProjects(HostCommands commands) throws IOException {
+        return withLabel("project", commands);
+    }
+
+    private static List<ProjectContainer> withLabel(String label, HostCommands commands) throws IOException {
+        List<String> list = ContainerEngine.DOCKER.command(
+                "ps",
+                "--all",
+                "--quiet",
+                "--filter=label=" + LABEL + "oneoff=False",
+                "--filter=label=" + LABEL + label);
+        for (int attempt = 1; ; attempt++) {
+            List<String> ids = commands.run(HostCommands.QUICK, list).lines().toList();
+            try {
+                return withIds(ids, commands);
+            } catch (HostCommands.CommandFailedException removedSince) {
+                if (attempt == MAX_ATTEMPTS) {
+                    throw removedSince;
+                }
+            }
+        }
+    }
+
+    /** @throws HostCommands.CommandFailedException if one is missing */
+    static List<ProjectContainer> withIds(List<String> ids, HostCommands commands) throws IOException {
+        return ContainerEngine.DOCKER.inspect("container", ids, commands).stream()
+                .map(ProjectContainer::new)
+                .sorted(Comparator.comparing(ProjectContainer::name))
+                .toList();
+    }
+
+    String id() {
+        return data.text("Id");
+    }
+
+    String name() {
+        return data.text("Name").replaceFirst("^/", "");
+    }
+
+    String project() {
+        return label("project");
+    }
+
+    String folder() {
+        return label("project.working_dir");
+    }
+
+    String service() {
+        return label("service");
+    }
+
+    private String label(String name) {
+        return data.text("Config", "Labels", LABEL + name);
+    }
+
+    boolean isIn(String slice) {
+        return data.text("HostConfig", "CgroupParent").equals(slice);
+    }
+
+    String status() {
+        return data.text("State", "Status");
+    }
+
+    boolean isRunning() {
+        return status().equals("running");
+    }
+
+    /** Whether it runs, is paused, or waits for its automatic restart. */
+    boolean isUp() {
+        return List.of("running", "paused", "restarting").contains(status());
+    }
+
+    /** Whether Docker starts it at a boot, even if it was stopped. */
+    boolean startsWithDocker() {
+        return restartPolicy().equals("always");
+    }
+
+    private String restartPolicy() {
+        return data.text("HostConfig", "RestartPolicy", "Name");
+    }
+
+    /** Whether it may be meant to end, as a migration is. */
+    boolean mayBeOneShot() {
+        return !List.of("always", "unless-stopped").contains(restartPolicy())
+                && data.entries("HostConfig", "PortBindings").isEmpty();
+    }
+
+    /** 0 while it runs. */
+    int exitStatus() {
+        return data.number("State", "ExitCode");
+    }
+
+    int restarts() {
+        return data.number("RestartCount");
+    }
+
+    /** "starting", "healthy" or "unhealthy"; empty without a health check, or if it doesn't run. */
+    String health() {
+        return isRunning() ? data.text("State", "Health", "Status") : "";
+    }
+
+    boolean lacksHealth() {
+        return List.of("starting", "unhealthy").contains(health());
+    }
+
+    /** The status of its last health check, or 0. Its output may have passwords. */
+    int probeStatus() {
+        List<EngineData> probes = data.items("State", "Health", "Log");
+        return probes.isEmpty() ? 0 : probes.get(probes.size() - 1).number("ExitCode");
+    }
+
+    /** A clock that was set back must not make it young again. */
+    Duration uptime(Instant now) {
+        return isRunning()
+                ? Duration.between(Instant.parse(data.text("State", "StartedAt")), now)
+                        .abs()
+                : Duration.ZERO;
+    }
+
+    List<ProjectMount> mounts() {
+        return data.items("Mounts").stream()
+                .filter(mount -> List.of("bind", "volume").contains(mount.text("Type")))
+                .map(mount -> new ProjectMount(
+                        mount.text("Type").equals("bind")
+                                ? mount.text("Source")
+                                : mount.text("Name").replaceFirst("^\\p{XDigit}{64}$", ""),
+                        mount.text("Destination"),
+                        mount.isTrue("RW")))
+                .toList();
+    }
+}

@@ -1,0 +1,69 @@
+package dev.coordinator.cli.daemon.service;
+
+import com.google.common.base.Splitter;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * What the folder of a project says about it, beyond the output of Compose.
+ *
+ * @param files the Compose files with a default name, without overrides
+ * @param settings the variables of its file {@code .env} that begin with {@code COMPOSE_}
+ */
+record ProjectFolder(Path path, Path realPath, List<String> files, Map<String, String> settings) {
+
+    static final List<String> DEFAULT_FILES =
+            List.of("compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml");
+
+    private static final Pattern SETTING = Pattern.compile(
+            "(?m)^\\uFEFF?\\h*(?:export\\h+)?(COMPOSE_\\w+)\\h*[=:]\\h*(['\"]?)(.*?)\\2(?:\\h+#.*)?\\h*$");
+
+    /** @throws UnsafeServiceException if it has no project. Compose would take that of a folder above */
+    static ProjectFolder read(Path path) throws IOException {
+        List<String> files = DEFAULT_FILES.stream()
+                .filter(name -> Files.exists(path.resolve(name)))
+                .toList();
+        Path variables = path.resolve(".env");
+        Map<String, String> settings = new HashMap<>();
+        if (Files.isRegularFile(variables)) {
+            SETTING.matcher(new String(Files.readAllBytes(variables), StandardCharsets.UTF_8))
+                    .results()
+                    .forEach(line -> settings.put(line.group(1), line.group(3)));
+        } else if (files.isEmpty()) {
+            throw new UnsafeServiceException(
+                    path + " is no folder with a compose.yaml or docker-compose.yml", "Give the folder of the project");
+        }
+        settings.values().removeIf(String::isEmpty);
+        return new ProjectFolder(path, path.toRealPath(), files, settings);
+    }
+
+    /** The name that Compose 1 uses; empty if it refers to other variables. */
+    Optional<String> projectName() {
+        return Optional.of(settings.getOrDefault("COMPOSE_PROJECT_NAME", String.valueOf(realPath.getFileName())))
+                .filter(name -> !name.contains("${"))
+                .map(name -> name.toLowerCase(Locale.ROOT).replaceAll("[^\\w-]", ""));
+    }
+
+    List<String> profiles() {
+        return Splitter.on(',').splitToList(settings.getOrDefault("COMPOSE_PROFILES", ""));
+    }
+
+    /** The file that Compose reads before an override; empty if {@code .env} chooses the files, or there are several. */
+    Optional<String> mainFile() {
+        return files.size() == 1 && !settings.containsKey("COMPOSE_FILE")
+                ? Optional.of(files.get(0))
+                : Optional.empty();
+    }
+
+    boolean isAt(String other) {
+        return other.startsWith("/") && ProjectMount.withoutLinks(other).equals(realPath.toString());
+    }
+}

@@ -1,0 +1,166 @@
+package dev.coordinator.cli.daemon.service;
+
+import dev.coordinator.time.Time;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** State of the containers of a project since one start, from a series of looks. */
+final class ProjectHealth {
+
+    /** While Compose replaces a container, that is stopped or missing. */
+    private static final Duration LONGEST_REPLACEMENT = Duration.ofSeconds(20);
+
+    /** By default, the first health check comes after 30 s. One with a longer interval isn't awaited. */
+    private static final Duration LONGEST_WITHOUT_PROBE = Duration.ofSeconds(45);
+
+    private static final Duration LIST_INTERVAL = Duration.ofSeconds(20);
+
+    private final String slice;
+    private final HostCommands commands;
+    private final Time time;
+    private final Map<String, CrashHistory> histories = new HashMap<>();
+    private final Map<String, Long> absentSinceNanos = new HashMap<>();
+
+    /** The one-shot services that have succeeded. {@code prune} removes their containers. */
+    private final Set<String> completed = new HashSet<>();
+
+    /** Empty unless the last look has found all well. */
+    private List<String> knownIds = List.of();
+
+    private long listedAtNanos;
+    private boolean hasBeenReady;
+
+    ProjectHealth(String slice, HostCommands commands) {
+        this.slice = slice;
+        this.commands = commands;
+        this.time = commands.time();
+    }
+
+    /** @param faults a clause for each container that doesn't work */
+    record ProjectLook(boolean isReady, List<String> faults) {}
+
+    synchronized ProjectLook look(ComposeConfig config) throws IOException {
+        List<ProjectContainer> containers = containers(config);
+        List<String> ids = containers.stream().map(ProjectContainer::id).toList();
+        List<String> services = config.startedServices();
+        histories.keySet().retainAll(ids);
+        List<String> faults = new ArrayList<>();
+        boolean isReady = true;
+        for (ProjectContainer container : containers) {
+            if (container.isUp() && services.contains(container.service())) {
+                CrashHistory history = histories.computeIfAbsent(container.id(), id -> new CrashHistory());
+                history.observe(container, commands);
+                history.fault().or(() -> faultOf(container)).ifPresent(fault -> faults.add(about(container, fault)));
+                isReady &= history.isSteady() && !awaitsProbe(container);
+            }
+        }
+        Map<String, String> absences = absences(config, containers);
+        faults.addAll(lasting(absences, config, containers));
+        isReady &= faults.isEmpty() && absences.isEmpty();
+        hasBeenReady |= isReady;
+        knownIds = isReady ? ids : List.of();
+        return new ProjectLook(isReady, faults);
+    }
+
+    /** While all is well, most looks need only one process. */
+    private List<ProjectContainer> containers(ComposeConfig config) throws IOException {
+        if (!knownIds.isEmpty() && time.since(listedAtNanos).compareTo(LIST_INTERVAL) < 0) {
+            try {
+                return ProjectContainer.withIds(knownIds, commands);
+            } catch (HostCommands.CommandFailedException replaced) {
+                // The list has its successor.
+            }
+        }
+        listedAtNanos = time.nanoTime();
+        return ProjectContainer.of(config, commands);
+    }
+
+    private Optional<String> faultOf(ProjectContainer container) {
+        if (!container.isIn(slice)) {
+            return Optional.of("runs outside the gate. Run 'coordctl install' again, and then 'up -d'");
+        }
+        if (container.health().equals("unhealthy")) {
+            return Optional.of("is unhealthy: its health check "
+                    + (container.probeStatus() > 0 ? "exits with " + container.probeStatus() : "doesn't complete"));
+        }
+        return container.status().equals("paused") ? Optional.of("is paused") : Optional.empty();
+    }
+
+    private boolean awaitsProbe(ProjectContainer container) {
+        return container.health().equals("starting")
+                && (container.probeStatus() != 0
+                        || container.uptime(time.instant()).compareTo(LONGEST_WITHOUT_PROBE) < 0);
+    }
+
+    /** Returns a clause for each service whose container is stopped or missing. */
+    private Map<String, String> absences(ComposeConfig config, List<ProjectContainer> containers) {
+        Map<String, String> absences = new TreeMap<>();
+        for (String service : config.startedServices()) {
+            List<ProjectContainer> own = containers.stream()
+                    .filter(each -> each.service().equals(service))
+                    .toList();
+            if (own.isEmpty() && !completed.contains(service)) {
+                absences.put(service, "the service " + service + " has no container");
+            }
+            for (ProjectContainer container : own) {
+                completed.remove(service);
+                if (container.status().equals("exited")
+                        && container.exitStatus() == 0
+                        && (container.mayBeOneShot() || config.isAwaited(service))) {
+                    completed.add(service);
+                } else if (!container.isUp()) {
+                    absences.putIfAbsent(service, about(container, endOf(container)));
+                }
+            }
+        }
+        return absences;
+    }
+
+    /** Leaves out the absences that an update of the project may explain. */
+    private List<String> lasting(
+            Map<String, String> absences, ComposeConfig config, List<ProjectContainer> containers) {
+        absentSinceNanos.keySet().retainAll(absences.keySet());
+        if (containers.stream().anyMatch(each -> delaysOthers(each, config))) {
+            containers.stream()
+                    .filter(each -> each.status().equals("created"))
+                    .forEach(each -> absentSinceNanos.remove(each.service()));
+        }
+        Duration patience =
+                hasBeenReady ? LONGEST_REPLACEMENT.plus(config.slowStopTime().orElse(Duration.ZERO)) : Duration.ZERO;
+        List<String> lasting = new ArrayList<>();
+        absences.forEach((service, clause) -> {
+            if (time.since(absentSinceNanos.computeIfAbsent(service, any -> time.nanoTime()))
+                            .compareTo(patience)
+                    >= 0) {
+                lasting.add(clause);
+            }
+        });
+        return lasting;
+    }
+
+    private static boolean delaysOthers(ProjectContainer container, ComposeConfig config) {
+        return container.health().equals("starting")
+                || (container.isRunning() && config.isAwaited(container.service()));
+    }
+
+    private static String endOf(ProjectContainer container) {
+        EngineData state = container.data().at("State");
+        String reason = state.isTrue("OOMKilled") ? "out of memory" : state.text("Error");
+        return (container.status().equals("created")
+                        ? "has not started"
+                        : "has exited with status " + container.exitStatus())
+                + (reason.isEmpty() ? "" : ": " + reason);
+    }
+
+    private static String about(ProjectContainer container, String fault) {
+        return "the container " + container.name() + " " + fault;
+    }
+}

@@ -1,0 +1,85 @@
+package dev.coordinator.cli.daemon.service;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** What an operator must know before a project is installed. */
+final class ProjectWarnings {
+
+    private final ComposeConfig config;
+    private final Path folder;
+    private final String slice;
+    private final HostCommands commands;
+    private final Set<String> warnings = new LinkedHashSet<>();
+
+    ProjectWarnings(ComposeConfig config, String slice, HostCommands commands) {
+        this.config = config;
+        this.folder = config.folder().path();
+        this.slice = slice;
+        this.commands = commands;
+    }
+
+    List<String> collect(ComposeProgram compose, ComposeOverride override) throws IOException {
+        List<ProjectContainer> containers = ProjectContainer.of(config, commands);
+        addList(
+                "This data stays on this host when the project moves",
+                new ProjectStorage(config, commands).localData(containers),
+                "The next primary has its own copy, which may be empty or old. Keep what must move on shared storage, such as NFS.");
+        addList(
+                "These variables are empty, because the project doesn't get those of your shell",
+                compose.unsetVariables(),
+                "Set them in " + folder.resolve(".env") + ".");
+        addList(
+                "These services of inactive profiles can run on a standby",
+                override.leftOutside(),
+                "To prevent that, give each the line 'cgroup_parent: " + slice + "'.");
+        addList(
+                "These services mount the socket of Docker",
+                config.startedServices().stream().filter(this::controlsDocker).toList(),
+                "A container that they create has no gate, and continues after a move.");
+        containers.forEach(this::addReplacement);
+        addStrangers();
+        return List.copyOf(warnings);
+    }
+
+    private void addList(String finding, Collection<String> names, String advice) {
+        if (!names.isEmpty()) {
+            warnings.add(finding + ": " + String.join(", ", names) + ". " + advice);
+        }
+    }
+
+    private boolean controlsDocker(String service) {
+        return config.mounts(service).stream()
+                .anyMatch(mount -> mount.source().matches("(/var)?/run(/docker\\.sock)?"));
+    }
+
+    private void addReplacement(ProjectContainer container) {
+        if (!container.folder().isEmpty() && !config.folder().isAt(container.folder())) {
+            warnings.add("Compose takes the containers of " + container.folder() + " for those of " + folder
+                    + ", because both projects have the name " + container.project()
+                    + ". To keep them apart, set COMPOSE_PROJECT_NAME in its file .env.");
+        }
+        String present = container.data().text("Config", "Image");
+        String wanted = config.service(container.service()).text("image");
+        if (container.isUp() && !wanted.isEmpty() && !wanted.equals(present)) {
+            warnings.add("The container " + container.name() + " has the image " + present + ", and gets " + wanted
+                    + " at its next start.");
+        }
+    }
+
+    private void addStrangers() throws IOException {
+        ListedContainer.of(ContainerEngine.DOCKER, commands).stream()
+                .filter(container -> config.folder().isAt(container.folder())
+                        || container.slice().equals(slice))
+                .filter(container -> !config.startedServices().contains(container.service())
+                        || !config.project().orElse(container.project()).equals(container.project()))
+                .forEach(container ->
+                        warnings.add("The container " + container.name() + " doesn't move with the project " + folder
+                                + ". To include it, add it to the Compose file. If you start the project with options, set"
+                                + " COMPOSE_PROFILES, COMPOSE_FILE or COMPOSE_PROJECT_NAME in its file .env."));
+    }
+}

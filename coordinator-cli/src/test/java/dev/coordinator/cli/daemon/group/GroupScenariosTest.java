@@ -1,0 +1,207 @@
+package dev.coordinator.cli.daemon.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.cli.daemon.group.SimulatedGroupHost.GroupFault;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Written cases for the {@link GroupStateMachine}. Each begins with h1 as primary of a pool with failback. */
+final class GroupScenariosTest {
+
+    private static final Duration LONG = Duration.ofMinutes(10);
+
+    private final SimulatedPool pool = new SimulatedPool(1, Duration.ofSeconds(10), true);
+    private final SimulatedGroupHost h1 = pool.hosts.get(0);
+    private final SimulatedGroupHost h2 = pool.hosts.get(1);
+    private final SimulatedGroupHost h3 = pool.hosts.get(2);
+
+    @BeforeEach
+    void start() {
+        pool.pass(Duration.ofMinutes(1));
+        requireService(h1, 0);
+    }
+
+    @Test
+    void aPrimaryThatHasLostTwoLinksGivesWayToAStandbyThatReturns() {
+        inject(GroupFault.NO_CLUSTER, 30, h2, h3);
+        inject(GroupFault.ETH1_DOWN, 30, h1);
+        inject(GroupFault.ETH0_DOWN, 30, h1);
+        assertThat(h1.client.delivered().partsDown()).containsExactly("eth0 is down", "eth1 is down");
+
+        h2.faults.clear();
+
+        requireService(h2, 5);
+    }
+
+    @Test
+    void aCommandThatHangsDoesNotDelayTheHandoverAfterALostLink() {
+        inject(GroupFault.QUESTIONS_HANG, 65, h1);
+        inject(GroupFault.ETH0_DOWN, 0, h1);
+
+        requireService(h2, 4);
+    }
+
+    @Test
+    void aCommandThatHangsDoesNotHideAServiceWithoutAProcess() {
+        inject(GroupFault.QUESTIONS_HANG, 0, h1);
+        inject(GroupFault.SERVICE_DIES, 0, h1);
+
+        requireService(h2, 32);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ETH0_DOWN", "CHECK_FAILS"})
+    void aFlapMovesNothing(GroupFault fault) {
+        inject(fault, 1, h1);
+        h1.faults.clear();
+
+        requireTermsAfterALongTime(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ETH0_DOWN", "CHECK_FAILS"})
+    void aHandicapOfAllHostsMovesNothingUntilOneRecovers(GroupFault fault) {
+        inject(fault, 1, h1);
+        inject(fault, 0, h2, h3);
+        requireTermsAfterALongTime(1);
+        assertThat(h1.hasTerm()).isTrue();
+
+        h3.faults.clear();
+
+        requireService(h3, 5);
+    }
+
+    @Test
+    void aHostWithAFailingCheckTakesOverIfThereIsNoOther() {
+        inject(GroupFault.CHECK_FAILS, 10, h2, h3);
+        inject(GroupFault.NO_CLUSTER, 20, h1);
+
+        assertThat(h2.hasTerm() || h3.hasTerm()).isTrue();
+        requireTermsAfterALongTime(2);
+    }
+
+    @Test
+    void aHostWithAHandicapGivesWayLessAndLessOftenToOneWhoseStartFails() {
+        inject(GroupFault.NO_CLUSTER, 20, h3);
+        inject(GroupFault.START_FAILS, 0, h2);
+        inject(GroupFault.ETH0_DOWN, 1800, h1);
+        pool.terms = 0;
+
+        requireTermsAfterALongTime(2);
+    }
+
+    @Test
+    void aFailbackWaitsUntilCoordctlHasRestarted() {
+        failAndRepairThePreferredHost();
+
+        h1.restartCoordctl();
+
+        requireService(h1, 30);
+    }
+
+    @Test
+    void anOperatorCanMoveTheLeaseToAHostThatHasFailed() {
+        failAndRepairThePreferredHost();
+
+        pool.switchOver(h1);
+
+        requireService(h1, 2);
+        requireTermsAfterALongTime(3);
+        assertThat(h1.client.delivered().failedTerm()).isEmpty();
+    }
+
+    @Test
+    void aHostThatHasFailedRemainsACandidateForAFailover() {
+        failAndRepairThePreferredHost();
+
+        inject(GroupFault.NO_CLUSTER, 0, h2, h3);
+
+        requireService(h1, 12);
+    }
+
+    private void failAndRepairThePreferredHost() {
+        inject(GroupFault.SERVICE_DIES, 0, h1);
+        requireService(h2, 4);
+        h1.faults.clear();
+        requireTermsAfterALongTime(2);
+        assertThat(h1.client.delivered().failedTerm()).hasValue("web has ended: status 1");
+    }
+
+    @Test
+    void aLostLinkIsNoFailedTerm() {
+        inject(GroupFault.ETH0_DOWN, 10, h1);
+        h1.faults.clear();
+
+        requireService(h1, 30);
+    }
+
+    @Test
+    void aLateErrorOfAnEarlierStartIsIgnored() {
+        inject(GroupFault.START_HANGS, 0, h2);
+        inject(GroupFault.NO_CLUSTER, 15, h1, h3);
+        inject(GroupFault.NO_CLUSTER, 15, h2);
+        h2.faults.clear();
+
+        requireTermsAfterALongTime(3);
+        requireService(h2, 0);
+    }
+
+    @Test
+    void forcedWorkStaysUntilItsHostKnowsOfAPrimary() {
+        inject(GroupFault.NO_CLUSTER, 10, h2);
+        h2.forceStart();
+        pool.pass(LONG);
+        assertThat(h2.runsWithoutLease()).isTrue();
+
+        h2.faults.clear();
+        pool.pass(Duration.ofSeconds(1));
+
+        assertThat(h2.runsWithoutLease()).isFalse();
+        assertThat(h2.client.delivered().strayWork().orElseThrow()).endsWith("while h1 was primary");
+    }
+
+    @Test
+    void aCrashingContainerIsReportedAndMovesNothing() {
+        inject(GroupFault.CONTAINER_CRASHES, 0, h2);
+        inject(GroupFault.NO_CLUSTER, 0, h1);
+
+        requireTermsAfterALongTime(2);
+        assertThat(h2.client.delivered().partsDown()).containsExactly("a container crashes");
+        assertThat(h2.client.delivered().startedEpoch()).isZero();
+    }
+
+    @Test
+    void anIdleServiceIsAskedOnceAMinuteAndItsCrashesAreStillSeen() {
+        h1.questions = 0;
+        pool.pass(LONG);
+        assertThat(h1.questions).isEqualTo(10);
+
+        for (int crash = 0; crash < 3; crash++) {
+            h1.crashService();
+            pool.pass(Duration.ofSeconds(1));
+        }
+
+        requireService(h2, 7);
+    }
+
+    private void inject(GroupFault fault, int seconds, SimulatedGroupHost... hosts) {
+        Stream.of(hosts).forEach(host -> host.faults.add(fault));
+        pool.pass(Duration.ofSeconds(seconds));
+    }
+
+    private void requireService(SimulatedGroupHost host, int seconds) {
+        pool.require(
+                pool.passUntil(Duration.ofSeconds(seconds), host::serves),
+                host.id + " serves within " + seconds + " s");
+    }
+
+    private void requireTermsAfterALongTime(int terms) {
+        pool.pass(LONG);
+        pool.require(pool.terms == terms, "there were " + terms + " terms");
+    }
+}

@@ -1,0 +1,55 @@
+package dev.coordinator.cli.daemon.install;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.cli.daemon.guard.StopTimeBudget.LeaseSettings;
+import dev.coordinator.cli.daemon.service.FakeHost;
+import dev.coordinator.cli.daemon.service.MemberPlan;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class GroupWarningsTest {
+
+    private final FakeHost host;
+
+    GroupWarningsTest(@TempDir Path root) throws IOException {
+        this.host = new FakeHost(root).addService("web.service").addAddress("eth0", "10.0.0.11/24", "forever");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UnitFileState=disabled, sudo systemctl enable --now tunnel.service",
+        "UnitFileState=static, sudo systemctl add-wants multi-user.target tunnel.service",
+        "WantedBy=multi-user.target, no longer primary."
+    })
+    void aDependencyComesWithTheCommandThatStartsItOnStandbys(String property, String end) throws IOException {
+        host.set("web.service", "Wants=tunnel.service").addService("tunnel.service", property);
+
+        assertThat(GroupWarnings.describe(
+                        TiedUnits.of(host.service("--unit=web").inspect(), host).get(0)))
+                .endsWith(end);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--floating-ip=10.0.0.100, 0", "--floating-ip=10.0.0.100 --unit=web, 1"})
+    void aHealthCommandIsRightForAddressesAlone(String members, int warnings) {
+        assertThat(GroupWarnings.aboutOptions(host.service(members.split(" ")), "--health-command"::equals))
+                .hasSize(warnings);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--unit=web, 5s, false", "--unit=web, 1h, true", "--floating-ip=10.0.0.100, 1h, false"})
+    void onlyALongTimeToStopIsWorthAWarning(String member, String limit, boolean warns) throws IOException {
+        host.set("web.service", "TimeoutStopUSec=" + limit);
+        MemberPlan plan = host.service(member).inspect().members().get(0);
+
+        assertThat(GroupWarnings.aboutStopTime(plan, LeaseSettings.ofNewPool(Optional.of(Duration.ofSeconds(5))))
+                        .isPresent())
+                .isEqualTo(warns);
+    }
+}

@@ -1,0 +1,113 @@
+package dev.coordinator.cli.daemon.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the state of a project says about its containers. */
+final class ProjectHealthTest {
+
+    private final FakeHost host;
+    private final FakeDocker docker;
+    private ComposeProject project;
+
+    ProjectHealthTest(@TempDir Path root) throws IOException {
+        this.host = new FakeHost(root);
+        this.docker = new FakeDocker(host, root);
+        docker.define("{name: shop, services: {web: {}, db: {}}}");
+        docker.container("web", "");
+        docker.container("db", "");
+        this.project = docker.started();
+    }
+
+    @Test
+    void aProjectIsReadyWhenItsContainersHaveRunForAMoment() throws IOException {
+        assertThat(after(2).isReady()).isFalse();
+        assertThat(after(1).isReady()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        RestartCount: 3, State: {Status: restarting, ExitCode: 2} | keeps crashing with status 2
+        State: {Status: exited, ExitCode: 137, OOMKilled: true} | has exited with status 137: out of memory
+        State: {Status: exited}, HostConfig: {RestartPolicy: {Name: always}} | has exited with status 0
+        State: {Status: exited}, HostConfig: {PortBindings: {80: []}} | has exited with status 0
+        State: {Status: created, Error: busy} | has not started: busy
+        State: {Status: paused} | is paused
+        State: {Health: {Status: unhealthy, Log: [{ExitCode: 7}]}} | is unhealthy: its health check exits with 7
+        HostConfig: {CgroupParent: ""} | runs outside the gate
+        """)
+    void aContainerThatDoesNotWorkIsNamedButEndsNothing(String fields, String fault) throws IOException {
+        docker.container("web", fields);
+
+        ServiceState state = after(5);
+
+        assertThat(state.partsDown()).singleElement().asString().startsWith("the container shop-web-1 " + fault);
+        assertThat(state.isReady()).isFalse();
+        assertThat(state.hasEnded()).isFalse();
+        assertThat(state.restarts()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1, 1", "1, 0, 1", "40, 1, 1", "40, 0, 0", "3600, 1, 0"})
+    void crashesCountAlthoughEachLookFindsTheContainerRunning(int seconds, String status, int faults)
+            throws IOException {
+        host.answer("--filter=event=die", status);
+        for (int restarts = 1; restarts <= 3; restarts++) {
+            assertThat(after(seconds).partsDown()).isEmpty();
+            docker.container("web", "RestartCount: " + restarts);
+        }
+
+        assertThat(after(1).partsDown()).hasSize(faults);
+        assertThat(after(90).isReady()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"name: shop,", ""})
+    void servicesThatNeedNoContainerAreFine(String name) throws IOException {
+        docker.define("{" + name
+                + "services: {web: {}, db: {}, a: {scale: 0}, b: {deploy: {replicas: 0}}, c: {profiles: [x]}}}");
+        docker.container("db", "State: {Status: exited}");
+        project = docker.started();
+        assertThat(after(5).isReady()).isTrue();
+
+        docker.remove("db");
+
+        assertThat(after(5).isReady()).as("after a prune").isTrue();
+    }
+
+    @Test
+    void anUpdateIsNoFaultButALastingAbsenceIs() throws IOException {
+        assertThat(after(5).isReady()).isTrue();
+        docker.container("db", "State: {Health: {Status: starting}}");
+        docker.container("web", "State: {Status: created}");
+        assertThat(after(5).partsDown()).isEmpty();
+        assertThat(after(60).partsDown()).isEmpty();
+
+        docker.remove("web");
+
+        assertThat(after(19).partsDown()).isEmpty();
+        assertThat(after(1).partsDown()).containsExactly("the service web has no container");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"[], true", "[{ExitCode: 1}], false"})
+    void aHealthCheckIsAwaitedUnlessItsFirstRunIsLate(String probes, boolean isReady) throws IOException {
+        docker.container("web", "State: {Health: {Status: starting, Log: " + probes + "}}");
+
+        assertThat(after(30).isReady()).isFalse();
+        assertThat(after(30).isReady()).isEqualTo(isReady);
+    }
+
+    private ServiceState after(int seconds) throws IOException {
+        host.time().advance(Duration.ofSeconds(seconds));
+        return project.state();
+    }
+}

@@ -1,0 +1,72 @@
+package dev.coordinator.cli.daemon.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.coordinator.testing.ManualTime;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A project whose {@code up} fails until its database has recovered. */
+final class ProjectStartTest {
+
+    private final FakeHost host;
+    private final FakeDocker docker;
+    private boolean hasRecovered;
+    private int attempts;
+
+    ProjectStartTest(@TempDir Path root) throws IOException {
+        this.host = new FakeHost(root);
+        this.docker = new FakeDocker(host, root);
+        docker.define("{name: shop, services: {db: {}, web: {depends_on: {db: {}}}}}");
+        host.answer("--output=cat", " Container shop-db-1  Error\ndependency failed to start\n Container a  Stopped\n")
+                .respond("systemctl start", command -> {
+                    attempts++;
+                    if (!hasRecovered) {
+                        throw new HostCommands.CommandFailedException("systemctl has exited with 1");
+                    }
+                    return "";
+                });
+    }
+
+    @Test
+    void aDatabaseIsLeftToRecover() throws IOException {
+        docker.container("db", "State: {Health: {Status: unhealthy}}");
+        Future<?> recovery = host.time().schedule(Duration.ofMinutes(2), () -> {
+            hasRecovered = true;
+            docker.container("db", "");
+        });
+
+        docker.started();
+
+        assertThat(recovery.isDone()).isTrue();
+        assertThat(attempts).isEqualTo(2);
+        assertThat(host.changes()).noneMatch(command -> command.endsWith("stop"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        db  | State: {Health: {Status: unhealthy}}                 | 57
+        web | State: {Health: {Status: unhealthy}}                 | 12
+        db  | RestartCount: 3, State: {Health: {Status: starting}} | 12
+        db  | State: {}                                            | 12
+        db  | State: {Status: exited}                              | 0
+        """)
+    void onlyARecoveryGetsTheWholeTime(String service, String fields, int seconds) {
+        host.set(FakeDocker.UNIT, "TimeoutStartUSec=1min");
+        docker.container(service, fields);
+
+        assertThatThrownBy(docker::started).hasMessageEndingWith("Compose reports: dependency failed to start");
+
+        assertThat(host.time().instant()).isEqualTo(ManualTime.START.plusSeconds(seconds));
+        assertThat(host.changes())
+                .filteredOn(command -> command.endsWith("compose stop"))
+                .hasSize(seconds > 0 ? 1 : 0);
+    }
+}

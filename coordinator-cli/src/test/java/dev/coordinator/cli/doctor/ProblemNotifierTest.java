@@ -1,0 +1,89 @@
+package dev.coordinator.cli.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.collect.Iterators;
+import dev.coordinator.cli.doctor.DoctorReport.CheckFinding;
+import dev.coordinator.cli.doctor.ProblemNotifier.Diagnosis;
+import dev.coordinator.testing.ManualTime;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ProblemNotifierTest {
+
+    private static final Diagnosis WELL = of(Finding.warning("n1", "is slow", ""));
+    private static final Diagnosis DEAD = of(Finding.problem("n3", "is silent for 1m", ""));
+
+    @TempDir
+    Path folder;
+
+    private final ManualTime time = new ManualTime().skippingSleeps();
+    private final List<String> sent = new ArrayList<>();
+    private ProblemNotifier.ReportDelivery delivery =
+            report -> sent.add(report.onlyProblems().summary());
+
+    @Test
+    void aProblemAndItsEndAreEachDeliveredOnce() throws Exception {
+        for (Diagnosis each : List.of(WELL, DEAD, of(Finding.problem("n3", "is silent for 3m", "")), WELL, WELL)) {
+            run(each);
+        }
+
+        assertThat(sent).containsExactly("1 problem.", "No problems found.");
+    }
+
+    @Test
+    void aLostQuorumIsAChange() throws Exception {
+        run(DEAD);
+        run(new Diagnosis(DEAD.report(), false));
+
+        assertThat(sent).hasSize(2);
+    }
+
+    @Test
+    void aProblemOfOneLookIsNotDelivered() throws Exception {
+        run(DEAD, WELL, WELL);
+
+        assertThat(sent).isEmpty();
+    }
+
+    @Test
+    void problemsThatKeepChangingAreDelivered() throws Exception {
+        run(DEAD, of(Finding.problem("n2", "is silent", "")));
+
+        assertThat(sent).hasSize(1);
+    }
+
+    @Test
+    void aCommandThatHasFailedGetsTheProblemsAgain() throws Exception {
+        delivery = new ShellDelivery("exit 3", time);
+        assertThatThrownBy(() -> run(DEAD)).hasMessageEndingWith("exited with 3");
+
+        Path mail = folder.resolve("mail");
+        delivery = new ShellDelivery("{ echo $COORDINATOR_PROBLEMS/$COORDINATOR_SUMMARY; cat; } >'" + mail + "'", time);
+        run(DEAD);
+
+        assertThat(mail).content().startsWith("1/1 problem.").contains("n3: is silent");
+    }
+
+    @Test
+    void aStateThatCannotBeWrittenPreventsNoDelivery() {
+        ProblemNotifier notifier = new ProblemNotifier(folder.resolve("missing/state"), delivery, time);
+
+        assertThatThrownBy(() -> notifier.run(() -> DEAD)).isInstanceOf(IOException.class);
+
+        assertThat(sent).hasSize(1);
+    }
+
+    private void run(Diagnosis... looks) throws Exception {
+        new ProblemNotifier(folder.resolve("state"), delivery, time).run(Iterators.cycle(looks)::next);
+    }
+
+    private static Diagnosis of(Finding finding) {
+        return new Diagnosis(new DoctorReport(List.of(new CheckFinding("reachability", finding))), true);
+    }
+}

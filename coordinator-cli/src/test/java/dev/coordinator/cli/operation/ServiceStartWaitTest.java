@@ -1,0 +1,106 @@
+package dev.coordinator.cli.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.testing.ManualTime;
+import dev.coordinator.v1.HostProblemKind;
+import dev.coordinator.v1.Instance;
+import dev.coordinator.v1.Pool;
+import dev.coordinator.v1.Primary;
+import dev.coordinator.v1.internal.GroupLabels;
+import dev.coordinator.v1.internal.GroupSighting;
+import dev.coordinator.v1.internal.ReportedWork;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The verdict on h2, which was granted epoch 7. */
+final class ServiceStartWaitTest {
+
+    private static final Pool POOL =
+            Pool.newBuilder().setPrimary(Primary.newBuilder().setEpoch(7)).build();
+
+    private final ManualTime time = new ManualTime().skippingSleeps();
+
+    @Test
+    void aSlowStartIsAwaited() {
+        GroupSighting slow = reported("3", "db " + ReportedWork.STILL_STARTING);
+
+        assertThat(verdict(second -> second < 300 ? slow : reported("7")).text())
+                .isEqualTo("The service runs on h2");
+    }
+
+    @Test
+    void aStartWithoutAnEndIsUnknown() {
+        StartVerdict verdict = verdict(second -> reported("3"));
+
+        assertThat(verdict.status()).isEqualTo(ExitStatus.FAILED);
+        assertThat(verdict.text()).contains("unknown");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "7"})
+    void aPartThatStaysDownIsNamed(String startedEpoch) {
+        StartVerdict verdict = verdict(second -> reported(startedEpoch, "web crashes"));
+
+        assertThat(verdict.status()).isEqualTo(ExitStatus.FAILED);
+        assertThat(verdict.text()).endsWith("web crashes");
+    }
+
+    @Test
+    void aPartMayRecover() {
+        assertThat(verdict(second -> second < 30 ? reported("0", "web crashes") : reported("7"))
+                        .isSuccess())
+                .isTrue();
+    }
+
+    @Test
+    void aFailedLookIsRepeated() {
+        assertThat(verdict(second -> second < 60 ? unreachable() : reported("7"))
+                        .text())
+                .isEqualTo("The service runs on h2");
+    }
+
+    @Test
+    void withoutAResponseTheResultIsUnknown() {
+        StartVerdict verdict = verdict(second -> unreachable());
+
+        assertThat(verdict.status()).isEqualTo(ExitStatus.UNAVAILABLE);
+        assertThat(verdict.text()).contains("unknown");
+    }
+
+    @Test
+    void anOldHostThatReportsNothingIsNoFailure() {
+        StartVerdict verdict = verdict(second -> reported(""));
+
+        assertThat(verdict.isSuccess()).isTrue();
+        assertThat(verdict.text()).contains("unknown");
+    }
+
+    private StartVerdict verdict(LongFunction<GroupSighting> bySecond) {
+        long start = time.nanoTime();
+        return new ServiceStartWait("h2", time, () -> false, notice -> {}).await(() -> {
+            time.advance(Duration.ofSeconds(5));
+            return bySecond.apply(time.since(start).toSeconds());
+        });
+    }
+
+    private static GroupSighting unreachable() {
+        throw new ClusterUnavailableException(List.of());
+    }
+
+    private static GroupSighting reported(String startedEpoch, String... partsDown) {
+        Instance.Builder instance = Instance.newBuilder().putLabels(GroupLabels.STARTED_EPOCH, startedEpoch);
+        for (String part : partsDown) {
+            instance.addProblemsBuilder()
+                    .setKind(HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN)
+                    .setText(part);
+        }
+        return new ReportedWork(instance.build()).sightingIn(POOL, 7);
+    }
+}

@@ -1,0 +1,22 @@
+package dev.coordinator.v1.internal;
+
+/** Labels that the host of an installed group reports; see {@code docs/reference/pools.md}. */
+public final class GroupLabels {
+
+    /** The latest epoch in which all members have started on this host; 0: none yet. */
+    public static final String STARTED_EPOCH = "coordinator/started-epoch";
+
+    /** Its floating addresses, separated by spaces. */
+    public static final String ADDRESSES = "coordinator/floating-ips";
+
+    /** What it has installed: one member, or "the group (MEMBER, MEMBER)". */
+    public static final String MEMBERS = "coordinator/members";
+
+    /** The images of its containers, each as {@code NAME=ID}, separated by spaces. */
+    public static final String IMAGES = "coordinator/images";
+
+    /** The label by which a drain and the console find a host. */
+    public static final String HOST = "host";
+
+    private GroupLabels() {}
+}

@@ -1,0 +1,84 @@
+package dev.coordinator.v1.internal;
+
+import com.google.common.primitives.Longs;
+import dev.coordinator.v1.HostProblem;
+import dev.coordinator.v1.HostProblemKind;
+import dev.coordinator.v1.Instance;
+import dev.coordinator.v1.Pool;
+import dev.coordinator.v1.internal.GroupSighting.SightedState;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reader of what an instance reports about its work. Commands and findings share it, so that their verdicts agree. */
+public final class ReportedWork {
+
+    /** Words by which a host tells a slow start from a part that has failed. It reports both as parts that are down. */
+    public static final String STILL_STARTING = "is still starting";
+
+    private final Instance instance;
+
+    public ReportedWork(Instance instance) {
+        this.instance = instance;
+    }
+
+    /** Whether an instance with these labels reports the start of a group. */
+    public static boolean isGroup(Map<String, String> labels) {
+        return startedEpoch(labels).isPresent();
+    }
+
+    /** Whether it has a group, and has not reported that all of it has started in this epoch. */
+    public static boolean isYetToStart(Map<String, String> labels, long epoch) {
+        return startedEpoch(labels).filter(started -> started < epoch).isPresent();
+    }
+
+    private static Optional<Long> startedEpoch(Map<String, String> labels) {
+        return Optional.ofNullable(Longs.tryParse(labels.getOrDefault(GroupLabels.STARTED_EPOCH, "")));
+    }
+
+    /** The state of its group in an epoch that was granted to it. Read the pool before the instance, which has the reason. */
+    public GroupSighting sightingIn(Pool pool, long epoch) {
+        if (pool.getPrimary().getEpoch() != epoch) {
+            return new GroupSighting(SightedState.LEASE_LOST, doubt().orElse(instance.getUnelectableReason()));
+        }
+        if (!isGroup(instance.getLabelsMap())) {
+            return new GroupSighting(SightedState.NOT_REPORTED, "");
+        }
+        List<String> parts = texts(HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN);
+        if (parts.isEmpty() && !isYetToStart(instance.getLabelsMap(), epoch)) {
+            return new GroupSighting(SightedState.RUNNING, "");
+        }
+        boolean isOnlySlow = parts.stream().allMatch(part -> part.contains(STILL_STARTING));
+        return new GroupSighting(isOnlySlow ? SightedState.STARTING : SightedState.PART_DOWN, String.join("; ", parts));
+    }
+
+    /** Why it is certain to refuse the start. */
+    public Optional<String> refusal() {
+        return first(HostProblemKind.HOST_PROBLEM_KIND_START_REFUSED);
+    }
+
+    /** The strongest reason why its start may fail, which may be a refusal. */
+    public Optional<String> doubt() {
+        return refusal()
+                .or(() -> first(HostProblemKind.HOST_PROBLEM_KIND_START_FAILED))
+                .or(() -> first(HostProblemKind.HOST_PROBLEM_KIND_TERM_FAILED))
+                .or(() -> first(HostProblemKind.HOST_PROBLEM_KIND_START_DOUBTED));
+    }
+
+    /** The {@link #doubt} as a clause that names the instance. */
+    public Optional<String> warning() {
+        String verdict = refusal().isPresent() ? " would refuse the start: " : " may fail to start: ";
+        return doubt().map(reason -> instance.getInstanceId() + verdict + reason);
+    }
+
+    private Optional<String> first(HostProblemKind kind) {
+        return texts(kind).stream().findFirst();
+    }
+
+    private List<String> texts(HostProblemKind kind) {
+        return instance.getProblemsList().stream()
+                .filter(problem -> problem.getKind() == kind)
+                .map(HostProblem::getText)
+                .toList();
+    }
+}
