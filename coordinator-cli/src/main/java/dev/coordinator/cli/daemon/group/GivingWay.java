@@ -1,8 +1,8 @@
 package dev.coordinator.cli.daemon.group;
 
 import com.google.common.collect.Comparators;
-import dev.coordinator.cli.daemon.group.GroupFacts.HostHandicap;
 import dev.coordinator.cli.daemon.group.GroupFacts.HandicapKind;
+import dev.coordinator.cli.daemon.group.GroupFacts.HostHandicap;
 import dev.coordinator.cli.daemon.group.GroupFacts.LeaseOwner;
 import dev.coordinator.cli.daemon.group.GroupFacts.PoolFacts;
 import java.time.Duration;

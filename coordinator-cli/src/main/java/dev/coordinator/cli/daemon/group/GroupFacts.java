@@ -12,7 +12,11 @@ import java.util.Optional;
  * @param wallClock only for messages
  */
 record GroupFacts(
-        PoolFacts pool, boolean isGateOpen, List<MemberFacts> members, List<HostHandicap> handicaps, Instant wallClock) {
+        PoolFacts pool,
+        boolean isGateOpen,
+        List<MemberFacts> members,
+        List<HostHandicap> handicaps,
+        Instant wallClock) {
 
     /** The holder of the lease, by the latest check-in. */
     enum LeaseOwner {

@@ -6,7 +6,6 @@ import dev.coordinator.cli.daemon.group.GroupFacts.PoolFacts;
 import dev.coordinator.cli.daemon.service.FloatingAddress;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.startcheck.StartReadiness;
-import dev.coordinator.cli.operation.ServiceLabels;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.KnownPrimary;
 import dev.coordinator.client.Lease;
@@ -16,8 +15,10 @@ import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.ElectionVeto;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.v1.HostProblemKind;
+import dev.coordinator.v1.internal.GroupLabels;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -26,6 +27,8 @@ import java.util.stream.Stream;
 
 /** The membership of a group's host: the facts of its pool, and the form in which its report travels. For one thread at a time. */
 final class GroupMembership {
+
+    private static final int MAX_LABEL_LENGTH = 256;
 
     private final Membership membership;
     private final JobChannel channel;
@@ -74,7 +77,7 @@ final class GroupMembership {
         setProblems(HostProblemKind.HOST_PROBLEM_KIND_RAN_ON_STANDBY, report.strayWork().stream());
         readiness.setDoubtsOfGroup(
                 report.doubts().stream().map(SanitizedText::of).toList());
-        setLabel(ServiceLabels.STARTED_EPOCH, Long.toString(report.startedEpoch()));
+        setLabel(GroupLabels.STARTED_EPOCH, Long.toString(report.startedEpoch()));
     }
 
     private void setProblems(HostProblemKind kind, Stream<String> texts) {
@@ -83,12 +86,24 @@ final class GroupMembership {
 
     /** Reports what the hosts of a pool should have in common. */
     void describe(ManagedService group) {
-        setLabel(ServiceLabels.MEMBERS, group.subject());
+        setLabel(GroupLabels.MEMBERS, group.subject());
         setLabel(
-                ServiceLabels.ADDRESSES,
+                GroupLabels.ADDRESSES,
                 group.members(FloatingAddress.class).stream()
                         .map(FloatingAddress::subject)
                         .collect(Collectors.joining(" ")));
+        setLabel(
+                GroupLabels.IMAGES,
+                imagesLabel(group.members().stream().flatMap(member -> member.images().entrySet().stream())));
+    }
+
+    /** Takes as many as a label can hold. A label that is refused would keep its outdated value. */
+    static String imagesLabel(Stream<Map.Entry<String, String>> images) {
+        return images.map(image -> image.getKey() + "=" + image.getValue())
+                .sorted()
+                .reduce((label, next) ->
+                        label.length() + 1 + next.length() > MAX_LABEL_LENGTH ? label : label + " " + next)
+                .orElse("");
     }
 
     /** The user's labels come first. */

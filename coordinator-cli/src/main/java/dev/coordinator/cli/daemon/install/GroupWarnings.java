@@ -15,9 +15,9 @@ import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.MemberPlan;
 import dev.coordinator.cli.daemon.service.ServicePlan;
-import dev.coordinator.cli.operation.ServiceLabels;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.common.text.DurationText;
+import dev.coordinator.v1.internal.GroupLabels;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ final class GroupWarnings {
     List<String> collect(Path file, Optional<String> ownId, LeaseSettings lease, List<ManagedService> replaced)
             throws IOException, InterruptedException {
         Map<String, String> primaryLabels = labelsOfPrimary();
-        String onPrimary = primaryLabels.getOrDefault(ServiceLabels.MEMBERS, group.subject());
+        String onPrimary = primaryLabels.getOrDefault(GroupLabels.MEMBERS, group.subject());
         if (!onPrimary.equals(group.subject())
                 && replaced.stream().noneMatch(earlier -> earlier.gate().isOpen())) {
             warnings.add("The primary has installed " + SanitizedText.of(onPrimary)
@@ -80,7 +80,7 @@ final class GroupWarnings {
             AddressProbe probe = new AddressProbe(cluster, commands, address);
             probe.keepalivedWarning().ifPresent(warnings::add);
             if (!Splitter.on(' ')
-                    .splitToList(primaryLabels.getOrDefault(ServiceLabels.ADDRESSES, ""))
+                    .splitToList(primaryLabels.getOrDefault(GroupLabels.ADDRESSES, ""))
                     .contains(address.subject())) {
                 probe.neighbourWarning().ifPresent(warnings::add);
             }

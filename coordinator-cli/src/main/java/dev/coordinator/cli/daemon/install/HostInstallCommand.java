@@ -83,6 +83,9 @@ public final class HostInstallCommand extends CliCommand {
     @Mixin
     private final WorkOptions work = new WorkOptions();
 
+    @Mixin
+    private final ProjectOptions project = new ProjectOptions();
+
     @Option(
             names = "--pool",
             order = 5,
@@ -128,6 +131,7 @@ public final class HostInstallCommand extends CliCommand {
                         application(connection),
                         service,
                         work,
+                        project,
                         Optional.ofNullable(pool),
                         Optional.ofNullable(user),
                         others));

@@ -57,6 +57,7 @@ final class InstallationReader {
             String application,
             Optional<ManagedService> service,
             WorkOptions work,
+            ProjectOptions project,
             Optional<String> pool,
             Optional<String> user,
             List<String> others) {}
@@ -85,8 +86,7 @@ final class InstallationReader {
                 && (request.service().isPresent() || request.work().isAgent())) {
             throw new UsageException("--user is only for a program or a crontab.");
         }
-        request.work()
-                .project()
+        request.project()
                 .validate(request.service()
                         .filter(group -> !group.members(ComposeProject.class).isEmpty())
                         .isPresent());
@@ -165,7 +165,7 @@ final class InstallationReader {
         List<ManagedService> replaced = installed.replacedBy(group);
         LeaseSettings lease = leaseFor(group, arguments);
         InspectedService inspected =
-                new InspectedService(group, plan, request.work().project(), stopTime(plan, arguments, lease));
+                new InspectedService(group, plan, request.project(), stopTime(plan, arguments, lease));
         warnings = new GroupWarnings(cluster, commands, inspected, arguments)
                 .collect(request.file(), ownId(arguments), lease, replaced);
         return installation(HostUnit.of(group), arguments, member, Optional.of(inspected));

@@ -3,7 +3,6 @@ package dev.coordinator.cli.daemon.install;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Options of {@code install} and {@code uninstall} for other work than a service, and for the dry run. */
@@ -18,13 +17,6 @@ final class WorkOptions {
 
     @Option(names = "--dry-run", order = 9, description = "Only show what would change.")
     private boolean dryRun;
-
-    @Mixin
-    private final ProjectOptions project = new ProjectOptions();
-
-    ProjectOptions project() {
-        return project;
-    }
 
     Optional<Path> crontab() {
         return Optional.ofNullable(crontab);

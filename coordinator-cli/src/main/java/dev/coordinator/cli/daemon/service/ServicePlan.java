@@ -81,14 +81,4 @@ public record ServicePlan(ServiceGate gate, List<MemberPlan> members) {
             each.member().start(each, each.equals(Iterables.getLast(members)));
         }
     }
-
-    /** Whether each member runs, or is starting. */
-    public boolean runs() throws IOException {
-        for (MemberPlan each : members) {
-            if (!each.isAlive() || each.member().state().hasEnded()) {
-                return false;
-            }
-        }
-        return true;
-    }
 }

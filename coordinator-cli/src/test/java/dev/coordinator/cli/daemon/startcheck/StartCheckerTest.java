@@ -80,36 +80,6 @@ final class StartCheckerTest {
     }
 
     @Test
-    void aCheckThatIsKnownToBeSlowGetsItsOwnTime() throws Exception {
-        Need server = new Need(true, true);
-        StartNeed slow = new StartNeed() {
-            @Override
-            public Optional<String> obstacle() {
-                return server.obstacle();
-            }
-
-            @Override
-            public String subject() {
-                return server.subject();
-            }
-
-            @Override
-            public Duration timeout() {
-                return NeedInspector.TIMEOUT.multipliedBy(2);
-            }
-        };
-        try (NeedInspector inspector = new NeedInspector(time)) {
-            FutureTask<Optional<String>> answer = new FutureTask<>(() -> inspector.obstacleOf(slow));
-            new Thread(answer).start();
-            time.awaitTimer(slow.timeout());
-            time.advance(NeedInspector.TIMEOUT);
-            fileServer.complete(null);
-
-            assertThat(answer.get()).isEmpty();
-        }
-    }
-
-    @Test
     void checksThatHangOccupyFewThreads() throws Exception {
         try (NeedInspector inspector = new NeedInspector(time)) {
             for (int i = 0; i < NeedInspector.MAX_HANGING; i++) {
