@@ -1,0 +1,23 @@
+- name: Drain the node if the others are healthy
+  coordinator.cluster.drain_node:
+  when: _coordinator_plan.upgrades and not ansible_check_mode
+  register: _coordinator_drain
+
+- name: Replace the package, which restarts the node
+  block:
+    - name: Install the package
+      ansible.builtin.import_tasks: package.yml
+  rescue:
+    - name: End the drain
+      coordinator.cluster.drain_node:
+        undo: true
+      when: _coordinator_drain is changed
+
+    - name: Stop the upgrade
+      ansible.builtin.fail:
+        msg: The package was not installed on {{ inventory_hostname }}. Correct the error above, and run the playbook again.
+
+- name: Wait until all nodes are healthy
+  coordinator.cluster.await_cluster:
+    all_nodes: true
+  when: _coordinator_plan.upgrades and not ansible_check_mode

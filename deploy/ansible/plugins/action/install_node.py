@@ -1,0 +1,25 @@
+"""Runs `coordinator-server install` with the file of this machine. In check mode, that only asks the node."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ..plugin_utils.action import SiteAction
+
+DATA_REFUSED = 3
+
+
+class ActionModule(SiteAction):
+    def perform(self) -> dict[str, Any]:
+        node = self.site.nodes[self.host]
+        is_installed = self.registered("survey")["node_id"] is not None
+        if self.is_check and not is_installed:
+            return {"changed": True, "started": True}
+        file = self.site.node_file(node)
+        command = ["coordinator-server", "install", file.name]
+        command += ["--join"] if node.is_rebuilt else []
+        command += [f"--listen={node.listen}"] if node.listen and not is_installed else []
+        result = self.install(f"The node {node.id} refuses {file}, from coordinator_folder", [file], command=command)
+        if result.get("rc") == DATA_REFUSED and "--join" in result["msg"]:
+            result["msg"] += f" For --join, give the playbook: -e coordinator_rebuilt={self.host}"
+        return result

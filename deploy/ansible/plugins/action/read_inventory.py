@@ -1,0 +1,33 @@
+"""Checks the inventory, and returns what the playbook needs of it. That contains no secret."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from ..plugin_utils import options, packages
+from ..plugin_utils.action import SiteAction
+from ..plugin_utils.errors import SiteError
+from ..plugin_utils.site import BACKUP_CALLER, DOCTOR_CALLER
+
+
+class ActionModule(SiteAction):
+    precedes_changes = True
+
+    def perform(self) -> dict[str, Any]:
+        site = self.site
+        left_out = [host for host in site.machines if host not in self.variables["ansible_play_hosts_all"]]
+        if left_out:
+            raise SiteError(f"--limit leaves out {', '.join(left_out)}, but the order of the steps depends on all machines.")
+        for package in packages.find(site.packages).values():
+            if package.file.exists():
+                package.verify()
+        options.check(self.coordctl, site)
+        callers = {"backup": BACKUP_CALLER, **({"doctor": DOCTOR_CALLER} if site.notify else {})}
+        return {
+            "name": site.folder.name,
+            "machines": site.machines,
+            "nodes": list(site.nodes),
+            "timer_hosts": site.timer_hosts,
+            "timers": {timer: str(site.connection_file(caller)) for timer, caller in callers.items()},
+            "notify_kind": site.notify_kind,
+        }

@@ -1,0 +1,98 @@
+"""Runs one of Coordinator's two commands `install` with files that stay only in memory."""
+
+from __future__ import annotations
+
+import base64
+import json
+import os
+import re
+import tempfile
+from pathlib import Path
+from typing import Any
+
+from ansible.module_utils.basic import AnsibleModule
+
+DOCUMENTATION = """
+module: run_install
+short_description: Run the command install of coordctl or coordinator-server
+description:
+  - A part of the playbook coordinator.cluster.site. Its options may change with any release.
+  - Check mode is a dry run of the command.
+author: Coordinator maintainers
+options:
+  command:
+    description: The command line.
+    type: list
+    elements: str
+    required: true
+  secret_options:
+    description: Further options, which no output shows.
+    type: list
+    elements: str
+    default: []
+  files:
+    description: The files in the command's directory, by name and in Base64.
+    type: dict
+    required: true
+  restarts_old_code:
+    description: Whether to restart the installed unit if it still runs an earlier package.
+    type: bool
+    default: false
+"""
+
+
+def install(module: Any, folder: str) -> dict[str, Any]:
+    command = [*module.params["command"], *module.params["secret_options"], "--output=json"]
+    command += ["--dry-run"] if module.check_mode else []
+    # Another coordctl may come first in the PATH.
+    command[0] = f"/usr/bin/{command[0]}"
+    status, output, errors = module.run_command(command, cwd=folder, expand_user_and_vars=False)
+    if status != 0:
+        module.fail_json(msg=" ".join(errors.split()) or output, rc=status)
+    report: dict[str, Any] = json.loads(output)
+    # coordinator-server, and coordctl of release 1.4.0, warn only there.
+    report.setdefault("warnings", re.findall(r"(?m)^Warning: (.*)", errors))
+    return report
+
+
+def runs_old_code(module: Any, unit: str) -> bool:
+    """A process keeps its jar open when a package replaces that."""
+    _, process, _ = module.run_command(["systemctl", "show", "--value", "--property=MainPID", unit], check_rc=True)
+    for descriptor in Path("/proc", process.strip(), "fd").glob("*"):
+        try:
+            if re.search(r"/coordctl\.jar.* \(deleted\)$", os.readlink(descriptor)):
+                return True
+        except FileNotFoundError:
+            continue
+    return False
+
+
+def main() -> None:
+    module = AnsibleModule(
+        argument_spec={
+            "command": {"type": "list", "elements": "str", "required": True},
+            "secret_options": {"type": "list", "elements": "str", "default": [], "no_log": True},
+            "files": {"type": "dict", "required": True, "no_log": True},
+            "restarts_old_code": {"type": "bool", "default": False},
+        },
+        supports_check_mode=True,
+    )
+    with tempfile.TemporaryDirectory(prefix="coordinator-install.", dir="/run") as folder:
+        for name, content in module.params["files"].items():
+            Path(folder, name).touch(mode=0o600)
+            Path(folder, name).write_bytes(base64.b64decode(content))
+        report = install(module, folder)
+        if module.params["restarts_old_code"] and runs_old_code(module, report["unit"]):
+            steps = [*report["steps"], {"description": f"Restart {report['unit']} with the new package"}]
+            if not module.check_mode:
+                module.run_command(["systemctl", "restart", report["unit"]], check_rc=True)
+                report = install(module, folder)  # It waits until this host has joined, and the group runs.
+            report.update(changed=True, steps=steps)
+    warnings = report.pop("warnings")
+    for warning in warnings if report["changed"] else []:
+        module.warn(warning)
+    module.exit_json(**report)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,60 @@
+"""The base of all actions. They run on the control machine, and read the inventory and the folder there."""
+
+from __future__ import annotations
+
+import base64
+from pathlib import Path
+from typing import Any
+
+from ansible import constants
+from ansible.plugins.action import ActionBase
+
+from .coordctl import Coordctl
+from .errors import SiteError
+from .inventory import InventoryReader
+from .plan import Surveys
+from .values import plain
+
+
+class SiteAction(ActionBase):  # type: ignore[misc]
+    """Secrets pass from here straight to a module, so no variable or result of Ansible contains one."""
+
+    # Whether a refusal may say that nothing was changed.
+    precedes_changes = False
+
+    def perform(self) -> dict[str, Any]:
+        raise NotImplementedError
+
+    def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        super().run(tmp, task_vars)
+        self.variables = task_vars or {}
+        self.host = str(self.variables["inventory_hostname"])
+        self.arguments = plain(self._task.args)
+        self.is_check = bool(self._task.check_mode)
+        try:
+            self.site = InventoryReader(self.variables["groups"], self.variables["hostvars"]).read()
+            self.coordctl = Coordctl(self.site, Path(constants.DEFAULT_LOCAL_TMP))
+            return {"changed": False, **self.perform()}
+        except (SiteError, OSError) as error:
+            return {"failed": True, "msg": f"{error}{' Nothing was changed.' if self.precedes_changes else ''}"}
+        finally:
+            self._remove_tmp_path(self._connection._shell.tmpdir)
+
+    def registered(self, name: str, host: str | None = None) -> Any:
+        """Returns the result that the playbook has registered as _coordinator_NAME, or None."""
+        return plain(self.variables["hostvars"][host or self.host].get(f"_coordinator_{name}"))
+
+    def surveys(self) -> Surveys:
+        return {host: self.registered("survey", host) for host in self.site.machines}
+
+    def call_module(self, name: str, **arguments: Any) -> dict[str, Any]:
+        result: dict[str, Any] = self._execute_module(f"coordinator.cluster.{name}", arguments, task_vars=self.variables)
+        return result
+
+    def install(self, place: str, files: list[Path], **arguments: Any) -> dict[str, Any]:
+        """Calls the module run_install. A failure begins with the place in the inventory."""
+        contents = {file.name: base64.b64encode(file.read_bytes()).decode() for file in files}
+        result = self.call_module("run_install", files=contents, **arguments)
+        if result.get("failed"):
+            result["msg"] = f"{place}: {result.get('msg')}"
+        return result
