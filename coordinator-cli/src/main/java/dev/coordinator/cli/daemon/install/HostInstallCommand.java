@@ -150,7 +150,7 @@ public final class HostInstallCommand extends CliCommand {
         execution.carryOut(steps);
         JoinWait wait = new JoinWait(cluster, commands, wanted);
         JoinOutcome outcome = work.isDryRun() ? new JoinOutcome("", true, "") : wait.await();
-        wait.warning().ifPresent(clause -> warn(clause + "."));
+        wait.warnings().forEach(clause -> warn(clause + "."));
         JsonObjectBuilder details = new JsonObjectBuilder()
                 .with("role", outcome.role())
                 .with("outcome", Secrets.hide(outcome.text()))

@@ -21,7 +21,9 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Wait until an installed unit does its work. That systemd has started it says nothing about that. */
 final class JoinWait {
@@ -51,7 +53,8 @@ final class JoinWait {
     private final CommandContext context;
     private final HostCommands commands;
     private final Installation installed;
-    private Optional<String> warning = Optional.empty();
+    private Optional<String> ownWarning = Optional.empty();
+    private Optional<String> primaryWarning = Optional.empty();
 
     JoinWait(CommandContext context, HostCommands commands, Installation installed) {
         this.context = context;
@@ -81,16 +84,23 @@ final class JoinWait {
 
     private JoinOutcome ofGroup(JoinOutcome joined, String primary, StartVerdict verdict) {
         String unit = installed.unit().unit();
-        String place = joined.role().equals("primary") ? "here" : "on " + primary;
+        boolean isPrimary = joined.role().equals("primary");
+        String place = isPrimary ? "here" : "on " + primary;
         if (verdict.state() == SightedState.RUNNING) {
             String subject = installed.service().orElseThrow().service().subject();
             return new JoinOutcome(
                     joined.role(), true, describeRole(primary) + ": " + subject + " runs " + place + ".");
         }
         String text = verdict.text() + ". See " + place + ": journalctl --unit " + unit;
-        return verdict.state() == SightedState.LEASE_LOST
-                ? new JoinOutcome("", false, unit + " is installed, but " + text)
-                : new JoinOutcome(joined.role(), verdict.isSuccess(), joined.text() + " " + text);
+        if (verdict.state() == SightedState.LEASE_LOST) {
+            return new JoinOutcome("", false, unit + " is installed, but " + text);
+        }
+        if (isPrimary) {
+            return new JoinOutcome(joined.role(), verdict.isSuccess(), joined.text() + " " + text);
+        }
+        // A repair begins with the standbys, so the fault of another host must not fail it.
+        primaryWarning = Optional.of(text);
+        return joined;
     }
 
     private JoinOutcome awaitRole(ClusterClient cluster) throws IOException, InterruptedException {
@@ -116,9 +126,9 @@ final class JoinWait {
         return latest.isWorking() ? pending("has no steady role") : latest;
     }
 
-    /** What the instance has last reported against its own start. */
-    Optional<String> warning() {
-        return warning;
+    /** For a standby: what it has last reported against its own start, and why its group wasn't seen to run on the primary. */
+    List<String> warnings() {
+        return Stream.concat(ownWarning.stream(), primaryWarning.stream()).toList();
     }
 
     private String mainProcess() throws IOException {
@@ -171,7 +181,7 @@ final class JoinWait {
         if (isPrimary && instance.get().getRole() == Role.ROLE_STANDBY) {
             return pending("waits until the lease of its earlier process has ended");
         }
-        warning = isPrimary ? Optional.empty() : new ReportedWork(instance.get()).warning();
+        ownWarning = isPrimary ? Optional.empty() : new ReportedWork(instance.get()).warning();
         // No program reports whether it works.
         String hint = installed.service().isPresent()
                 ? ""
