@@ -74,7 +74,9 @@ public final class GroupRunner implements SupervisedWork {
             Time time) {
         this.group = guarded.service();
         this.host = new GroupHost(guarded, preference, reporter);
-        this.machine = new GroupStateMachine(group.subject(), group.subjects());
+        boolean hasContainers =
+                group.members().stream().anyMatch(member -> member.slice().isPresent());
+        this.machine = new GroupStateMachine(group.subject(), group.subjects(), hasContainers);
         this.preference = preference;
         this.liveness = liveness;
         this.readiness = readiness;

@@ -27,7 +27,11 @@ import java.util.OptionalLong;
  */
 final class GroupStateMachine {
 
+    /** While an obstacle stands, and for containers: only an inspection finds one that runs outside its gate. */
     private static final Duration INSPECTION_INTERVAL = Duration.ofSeconds(20);
+
+    /** Inspections are most of what an idle host does. Each start has its own. */
+    private static final Duration IDLE_INSPECTION_INTERVAL = Duration.ofMinutes(1);
 
     /** An inspection runs several commands for each member. On a busy host, a project alone takes seconds. */
     private static final Duration LONGEST_INSPECTION = Duration.ofSeconds(30);
@@ -60,6 +64,7 @@ final class GroupStateMachine {
 
     private final String subject;
     private final List<String> memberSubjects;
+    private final boolean hasContainers;
     private final GivingWay givingWay = new GivingWay();
     private final List<GroupEffect> effects = new ArrayList<>();
 
@@ -90,9 +95,10 @@ final class GroupStateMachine {
 
     private Optional<PublishReport> published = Optional.empty();
 
-    GroupStateMachine(String subject, List<String> memberSubjects) {
+    GroupStateMachine(String subject, List<String> memberSubjects, boolean hasContainers) {
         this.subject = subject;
         this.memberSubjects = List.copyOf(memberSubjects);
+        this.hasContainers = hasContainers;
     }
 
     /** Returns the effects, in order. */
@@ -272,7 +278,7 @@ final class GroupStateMachine {
         }
         obstacle = found;
         inspectingSince = Optional.empty();
-        nextInspection = now.plus(INSPECTION_INTERVAL);
+        nextInspection = now.plus(hasContainers || found.isPresent() ? INSPECTION_INTERVAL : IDLE_INSPECTION_INTERVAL);
     }
 
     void startReturned(Duration now, StartGroup start, Optional<String> error) {

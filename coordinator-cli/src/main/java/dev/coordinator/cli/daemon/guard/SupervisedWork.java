@@ -25,6 +25,6 @@ public interface SupervisedWork {
     /** Notes that the guard may have reported something. Any thread may call it. */
     default void wake() {}
 
-    /** @param failure present if the term has ended because the work has failed on this host */
+    /** Notes the end of the term. It has a failure if it has ended because the work has failed on this host. */
     void endTerm(Optional<String> failure);
 }

@@ -189,6 +189,20 @@ final class GroupScenariosTest {
         requireService(h2, 7);
     }
 
+    @Test
+    void anIdleHostIsInspectedOnceAMinuteAndARepairIsSeenSooner() {
+        h2.inspections = 0;
+        pool.pass(LONG);
+        assertThat(h2.inspections).isEqualTo(10);
+
+        inject(GroupFault.START_IS_REFUSED, 62, h2);
+        assertThat(h2.client.delivered().refusal()).hasValue("no gate");
+        h2.faults.clear();
+        pool.pass(Duration.ofSeconds(22));
+
+        assertThat(h2.client.delivered().refusal()).isEmpty();
+    }
+
     private void inject(GroupFault fault, int seconds, SimulatedGroupHost... hosts) {
         Stream.of(hosts).forEach(host -> host.faults.add(fault));
         pool.pass(Duration.ofSeconds(seconds));

@@ -50,6 +50,7 @@ final class SimulatedGroupHost {
 
     SimulatedCheckIns client;
     int questions;
+    int inspections;
 
     private final SimulatedPool pool;
     private final PriorityQueue<PendingResult> pending = new PriorityQueue<>(Comparator.comparing(PendingResult::at));
@@ -69,7 +70,7 @@ final class SimulatedGroupHost {
     }
 
     private static GroupStateMachine newMachine() {
-        return new GroupStateMachine("web", List.of("web"));
+        return new GroupStateMachine("web", List.of("web"), false);
     }
 
     /** Whether it has the lease, and a visitor gets the page. */
@@ -188,6 +189,7 @@ final class SimulatedGroupHost {
     private void perform(GroupEffect effect) {
         boolean hangs = has(GroupFault.QUESTIONS_HANG);
         if (effect instanceof InspectGroup) {
+            inspections++;
             Optional<StartObstacle> found = has(GroupFault.START_IS_REFUSED)
                     ? Optional.of(new StartObstacle("no gate", true))
                     : Optional.empty();
