@@ -138,19 +138,43 @@
       register: _coordinator_turns
 
 - name: Begin each new group on the host that serves today
-  ansible.builtin.import_playbook: turn.yml
-  vars:
-    _coordinator_turn: serving
+  hosts: _coordinator_machines
+  gather_facts: false
+  serial: 1
+  any_errors_fatal: true
+  become: true
+  vars: *connection
+  tasks:
+    - name: Run coordctl install
+      coordinator.cluster.install_work:
+        pool: "{{ item }}"
+      loop: "{{ _coordinator_turns.machines[inventory_hostname].serving }}"
 
 - name: Install the standbys and the crontabs
-  ansible.builtin.import_playbook: turn.yml
-  vars:
-    _coordinator_turn: standby
+  hosts: _coordinator_machines
+  gather_facts: false
+  serial: 1
+  any_errors_fatal: true
+  become: true
+  vars: *connection
+  tasks:
+    - name: Run coordctl install
+      coordinator.cluster.install_work:
+        pool: "{{ item }}"
+      loop: "{{ _coordinator_turns.machines[inventory_hostname].standby }}"
 
 - name: Install the primaries
-  ansible.builtin.import_playbook: turn.yml
-  vars:
-    _coordinator_turn: primary
+  hosts: _coordinator_machines
+  gather_facts: false
+  serial: 1
+  any_errors_fatal: true
+  become: true
+  vars: *connection
+  tasks:
+    - name: Run coordctl install
+      coordinator.cluster.install_work:
+        pool: "{{ item }}"
+      loop: "{{ _coordinator_turns.machines[inventory_hostname].primary }}"
 
 - name: Start the timers, and diagnose the site
   hosts: _coordinator_machines

@@ -8,7 +8,7 @@
     - name: Install the package
       ansible.builtin.import_tasks: package.yml
   rescue:
-    - name: End the drain
+    - name: End the drain  # noqa: no-handler
       coordinator.cluster.drain_node:
         undo: true
       when: _coordinator_drain is changed

@@ -15,6 +15,10 @@ from ..plugin_utils.site import HTTP_PORT
 SETTLE_SECONDS = 30
 
 
+def _count(number: int, noun: str) -> str:
+    return f"{number or 'no'} {noun}{'' if number == 1 else 's'}"
+
+
 class ActionModule(SiteAction):
     def perform(self) -> dict[str, Any]:
         plan = self.registered("plan")
@@ -22,8 +26,8 @@ class ActionModule(SiteAction):
             return {"problems": 0, "lines": ["No cluster runs yet, so there is no verdict of doctor."]}
         outcome = self._doctor()
         report = outcome.json or outcome.require("coordctl doctor has failed").json
-        problems, warnings = int(report["problems"]), int(report["warnings"])
-        lines = [f"coordctl doctor: {problems or 'no'} problem{'s' * (problems != 1)}, {warnings or 'no'} warning{'s' * (warnings != 1)}."]
+        problems = int(report["problems"])
+        lines = [f"coordctl doctor: {_count(problems, 'problem')}, {_count(int(report['warnings']), 'warning')}."]
         lines += [
             f"{finding['level']}: {finding['where']}: {finding['what']} {finding['next']}".strip()
             for finding in report["findings"]
@@ -54,5 +58,5 @@ class ActionModule(SiteAction):
         if not site.notify:
             lines.append("No message is sent if a node dies. Set coordinator_notify for that.")
         if cluster.look(self.coordctl).can_be_finalized:
-            lines.append(f"When you are sure that you won't roll back: coordctl --connection {admin} cluster finalize-upgrade")
+            lines.append(f"If you won't roll back, run: coordctl --connection {admin} cluster finalize-upgrade")
         return lines

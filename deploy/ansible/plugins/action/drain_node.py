@@ -18,7 +18,7 @@ class ActionModule(SiteAction):
             return {"changed": node is not None and self.coordctl.as_admin("cluster", "drain", node, "--undo").status == 0}
         state, troubles = cluster.await_health(self.coordctl, HEALTH_SECONDS, ignored=node)
         if troubles:
-            raise SiteError(f"The upgrade stops before {self.host}, because the cluster isn't healthy: {', '.join(troubles)}.")
+            raise SiteError(f"The upgrade stops before {self.host}. The cluster isn't healthy: {', '.join(troubles)}.")
         # A single node has none to take over from it.
         if not state.has_response_of(node) or len(state.members) == 1:
             return {}

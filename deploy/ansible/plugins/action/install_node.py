@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..plugin_utils.action import SiteAction
+from ..plugin_utils.packages import NODE_PACKAGE
 
 DATA_REFUSED = 3
 
@@ -12,9 +13,11 @@ DATA_REFUSED = 3
 class ActionModule(SiteAction):
     def perform(self) -> dict[str, Any]:
         node = self.site.nodes[self.host]
-        is_installed = self.registered("survey")["node_id"] is not None
-        if self.is_check and not is_installed:
-            return {"changed": True, "started": True}
+        survey = self.registered("survey")
+        is_installed = survey["node_id"] is not None
+        has_program = survey["package"].get("name") == NODE_PACKAGE and survey["package"]["is_complete"]
+        if self.is_check and not (is_installed and has_program):
+            return {"changed": True, "started": True, "written": []}
         file = self.site.node_file(node)
         command = ["coordinator-server", "install", file.name]
         command += ["--join"] if node.is_rebuilt else []

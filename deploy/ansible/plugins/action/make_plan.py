@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import ipaddress
 from pathlib import Path
 from typing import Any
 
@@ -23,7 +22,6 @@ class ActionModule(SiteAction):
         is_new = all(surveys[host]["node_id"] is None for host in site.nodes)
         state = cluster.ClusterState({}) if is_new else cluster.look(self.coordctl)
         plan.require_named_rebuilds(site, surveys, state)
-        self._require_free_addresses()
         machines = {host: self._steps(host, surveys[host], state) for host in site.machines}
         upgraded = [host for host, steps in machines.items() if steps["package_step"] == "upgrade"]
         if upgraded and not is_new:
@@ -55,14 +53,6 @@ class ActionModule(SiteAction):
             "package_step": plan.package_step(host, survey["package"], name, package.version, package.content_id()),
             "may_join": node is not None and (node.id not in state.members or node.is_rebuilt or state.is_waiting(node.id)),
         }
-
-    def _require_free_addresses(self) -> None:
-        """A floating address must not be one that a node needs."""
-        for work in self.site.works.values():
-            floating = [str(ipaddress.ip_interface(name.split("@")[0]).ip) for key, name in work.members if key == "floating_ip"]
-            for node in self.site.nodes.values():
-                if node.address in floating:
-                    raise SiteError(f"{work.place}.floating_ip: {node.address} is the address of {node.host}.")
 
     def _require_health(self, first: str) -> None:
         _, troubles = cluster.await_health(self.coordctl, HEALTH_SECONDS, self.registered("survey", first)["node_id"])

@@ -31,6 +31,8 @@ options:
 SETTINGS = Path("/etc/coordinator")
 TRIAL_CONFIGURATION = Path("/usr/share/coordinator/single-node.yaml")
 ENGINES = ("docker", "podman")
+# The members are the first words of this variable. The others may contain any text.
+INSTALLED_MEMBERS = r"""(?m)^RUN_OPTIONS="?((?:'--compose=[^']*' ?|--(?:floating-ip|unit|compose|container)=[^\s"]+ ?)*)"""
 
 
 def output_of(module: Any, *command: str) -> str:
@@ -123,8 +125,7 @@ def is_running(module: Any, kind: str, name: str) -> bool:
 def group(module: Any, members: list[list[str]], settings: Path | None) -> dict[str, Any]:
     wanted = [identity(module, kind, name) for kind, name in members]
     text = settings.read_text() if settings else ""
-    # The members are the first words of the variable. The others may contain any text.
-    options = re.search(r"""(?m)^RUN_OPTIONS="?((?:'--compose=[^']*' ?|--(?:floating-ip|unit|compose|container)=[^\s"]+ ?)*)""", text)
+    options = re.search(INSTALLED_MEMBERS, text)
     words = re.findall(r"'--([\w-]+)=([^']*)'|--([\w-]+)=(\S+)", options[1] if options else "")
     installed = [identity(module, (word[0] or word[2]).replace("-", "_"), word[1] or word[3]) for word in words]
     own_addresses = re.findall(r"inet6? ([^/\s]+)", output_of(module, "ip", "-oneline", "address"))

@@ -67,6 +67,7 @@ class InventoryReader:
         self._require_known_variables(site.machines)
         for name in SITE_VARIABLES:
             self._shared(name, site.machines)
+        _require_free_addresses(site)
         return site
 
     def _similar_group(self) -> str:
@@ -256,6 +257,14 @@ def _options(place: str, keys: dict[str, Any]) -> list[str]:
             items = value if isinstance(value, list) else [value]
             options += [f"{option}={values.text(f'{place}.{key}', each)}" for each in items]
     return options
+
+
+def _require_free_addresses(site: Site) -> None:
+    for work in site.works.values():
+        floating = [re.split("[/@]", name)[0] for key, name in work.members if key == "floating_ip"]
+        for node in site.nodes.values():
+            if node.address in floating:
+                raise SiteError(f"{work.place}.floating_ip: {node.address} is the address of {node.host}.")
 
 
 def _require_separate(work: Work, other: Work) -> None:
