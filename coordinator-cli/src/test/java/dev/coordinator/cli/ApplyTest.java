@@ -55,7 +55,8 @@ class ApplyTest {
             if (request.getPool().equals("theirs")) {
                 throw FakeNode.refusal(Code.PERMISSION_DENIED, "alice may not administer theirs");
             }
-            if (after.getLeaseTtlMs() == 1000) {
+            if (after.getLeaseTtlMs() == 1000
+                    || (after.getLeaseTtlMs() == 60_000 && after.getCheckInIntervalMs() > 20_000)) {
                 throw FakeNode.refusal(
                         Code.INVALID_ARGUMENT,
                         "invalid",
@@ -142,6 +143,23 @@ class ApplyTest {
         golden.check(2, cli.run("apply", "-f", "missing.yaml"));
 
         assertThat(written()).isEmpty();
+    }
+
+    @Test
+    void aShortTtlGetsAFittingIntervalUnlessAnOperatorHasChosenOne() {
+        pools.pool("orders").getOwnSettingsBuilder().setCheckInIntervalMs(30_000);
+        PoolSettings fitted = PoolSettings.newBuilder()
+                .setLeaseTtlMs(60_000)
+                .setCheckInIntervalMs(15_000)
+                .build();
+
+        assertThat(apply("pools: {orders: {lease_ttl: 60s}}", "").status()).isEqualTo(2);
+        assertThat(apply("pools: {mail: {lease_ttl: 60s}, new: {lease_ttl: 60s}}", "")
+                        .status())
+                .as(cli.err())
+                .isZero();
+
+        assertThat(written()).isEqualTo(Map.of("mail", fitted, "new", fitted));
     }
 
     @Test

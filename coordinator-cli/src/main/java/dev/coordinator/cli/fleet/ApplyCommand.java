@@ -9,6 +9,7 @@ import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.RequesterOptions;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.fleet.PoolsFile.PoolEntry;
+import dev.coordinator.cli.pool.FittingInterval;
 import dev.coordinator.cli.pool.PoolText;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.JsonObjectBuilder;
@@ -20,6 +21,7 @@ import dev.coordinator.client.internal.ErrorDetails.ViolatedRule;
 import dev.coordinator.common.io.BoundedTextFile;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
+import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.UpdatePoolSettingsRequest;
 import dev.coordinator.v1.UpdatePoolSettingsResponse;
 import io.grpc.Status;
@@ -144,9 +146,7 @@ public final class ApplyCommand extends CliCommand {
             if (own.entrySet().containsAll(wanted.entrySet())) {
                 return Optional.empty();
             }
-            UpdatePoolSettingsResponse validated = client.read(
-                    PoolServiceGrpc.getUpdatePoolSettingsMethod(),
-                    request(entry).setValidateOnly(true).build());
+            UpdatePoolSettingsResponse validated = validate(client, entry, entry.settings());
             Map<String, String> now =
                     pool.map(each -> PoolsFile.values(each.getSettings())).orElse(Map.of());
             List<SettingChange> changes = new ArrayList<>();
@@ -161,9 +161,24 @@ public final class ApplyCommand extends CliCommand {
             });
             return Optional.of(new PoolUpdate(entry, changes, validated.getWarningsList()));
         } catch (StatusRuntimeException rejection) {
+            Optional<PoolSettings> fitting = FittingInterval.addTo(
+                    entry.settings(),
+                    rejection,
+                    () -> client.find(entry.name()),
+                    () -> validate(client, entry, PoolSettings.getDefaultInstance())
+                            .getSettings());
+            if (fitting.isPresent()) {
+                return check(client, new PoolEntry(entry.name(), entry.location(), fitting.get(), entry.locations()));
+            }
             rejections.put(entry.name(), explain(entry, rejection));
             return Optional.empty();
         }
+    }
+
+    private UpdatePoolSettingsResponse validate(PatientClient client, PoolEntry entry, PoolSettings settings) {
+        return client.read(
+                PoolServiceGrpc.getUpdatePoolSettingsMethod(),
+                request(entry).setSettings(settings).setValidateOnly(true).build());
     }
 
     /** Throws the rejection again if it doesn't concern this pool. */

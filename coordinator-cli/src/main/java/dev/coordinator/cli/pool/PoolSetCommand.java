@@ -51,10 +51,6 @@ import picocli.CommandLine.TypeConversionException;
         })
 public final class PoolSetCommand extends CliCommand {
 
-    private static final int INTERVALS_PER_TTL = 4;
-    private static final int MIN_INTERVALS_PER_TTL = 3;
-    private static final long MIN_INTERVAL_MILLIS = 100;
-
     @Parameters(paramLabel = "POOL", description = "The pool.")
     private String pool = "";
 
@@ -85,7 +81,13 @@ public final class PoolSetCommand extends CliCommand {
             } catch (StatusRuntimeException rejection) {
                 return set(
                         cluster,
-                        withFittingInterval(cluster, settings, rejection).orElseThrow(() -> rejection));
+                        FittingInterval.addTo(
+                                        settings,
+                                        rejection,
+                                        () -> before(cluster),
+                                        () -> update(cluster, PoolSettings.getDefaultInstance(), true)
+                                                .getSettings())
+                                .orElseThrow(() -> rejection));
             }
         }
     }
@@ -99,41 +101,6 @@ public final class PoolSetCommand extends CliCommand {
         }
         show(update(cluster, settings, false));
         return 0;
-    }
-
-    /**
-     * A TTL that is too short for the pool's interval gets the interval that {@code run --lease-ttl} would, unless an
-     * operator has chosen one. Empty if the rejection has another reason.
-     */
-    private Optional<PoolSettings> withFittingInterval(
-            ClusterClient cluster, PoolSettings settings, StatusRuntimeException rejection) {
-        long interval = settings.getLeaseTtlMs() / INTERVALS_PER_TTL;
-        if (rejection.getStatus().getCode() != Status.Code.INVALID_ARGUMENT
-                || settings.hasCheckInIntervalMs()
-                || interval < MIN_INTERVAL_MILLIS) {
-            return Optional.empty();
-        }
-        try {
-            return isTooShortForDefaultInterval(cluster, settings.getLeaseTtlMs())
-                    ? Optional.of(
-                            settings.toBuilder().setCheckInIntervalMs(interval).build())
-                    : Optional.empty();
-        } catch (StatusRuntimeException unreadable) {
-            return Optional.empty(); // The first rejection tells the caller more.
-        }
-    }
-
-    private boolean isTooShortForDefaultInterval(ClusterClient cluster, long ttlMillis) {
-        Optional<Pool> before = before(cluster);
-        if (before.filter(known ->
-                        !known.hasOwnSettings() || known.getOwnSettings().hasCheckInIntervalMs())
-                .isPresent()) {
-            return false;
-        }
-        PoolSettings current = before.map(Pool::getSettings)
-                .orElseGet(() ->
-                        update(cluster, PoolSettings.getDefaultInstance(), true).getSettings());
-        return ttlMillis < MIN_INTERVALS_PER_TTL * current.getCheckInIntervalMs();
     }
 
     private UpdatePoolSettingsResponse update(ClusterClient cluster, PoolSettings settings, boolean validateOnly) {
