@@ -128,6 +128,11 @@ final class GateFiles {
         if (!rules.isEmpty()) {
             plan.add("Check that " + group.subject() + " has stopped", () -> requireStopped(group, rules.keySet()));
         }
+        return remove(rules);
+    }
+
+    /** Removes these files, by their units. Returns whether there are any. */
+    boolean remove(Map<String, String> rules) throws IOException {
         for (Map.Entry<String, String> rule : rules.entrySet()) {
             for (String folder : plan.list(MASKS, "*.{wants,requires}")) {
                 plan.remove(folder + "/" + rule.getKey());
@@ -141,13 +146,24 @@ final class GateFiles {
     /** The files by their units. It needs no inspection, because a member may be gone. */
     private Map<String, String> rulesOf(ManagedService group) throws IOException {
         Map<String, String> rules = new TreeMap<>();
-        for (String entry : plan.list(GatedUnit.FOLDER, "{*.d,coordinator-*}")) {
-            String file = entry.endsWith(".d") ? entry + "/" + GatedUnit.DROP_IN : entry;
-            if (isRuleOf(group, file)) {
-                rules.put(entry.substring(GatedUnit.FOLDER.length()).replaceFirst("\\.d$", ""), file);
+        for (Map.Entry<String, String> rule : possibleRules(plan).entrySet()) {
+            if (isRuleOf(group, rule.getValue())) {
+                rules.put(rule.getKey(), rule.getValue());
             }
         }
         return rules;
+    }
+
+    /** The places that can have a rule, by their units. */
+    static Map<String, String> possibleRules(HostPlan plan) throws IOException {
+        Map<String, String> files = new TreeMap<>();
+        for (String entry : plan.list(GatedUnit.FOLDER, "{*.d,coordinator-*}")) {
+            String file = entry.endsWith(".d") ? entry + "/" + GatedUnit.DROP_IN : entry;
+            if (Files.isRegularFile(plan.path(file))) {
+                files.put(entry.substring(GatedUnit.FOLDER.length()).replaceFirst("\\.d$", ""), file);
+            }
+        }
+        return files;
     }
 
     /** The stop of coordctl's unit succeeds even if its backstop has given up. */

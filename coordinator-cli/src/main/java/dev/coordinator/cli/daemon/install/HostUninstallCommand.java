@@ -35,6 +35,9 @@ import picocli.CommandLine.Option;
         })
 public final class HostUninstallCommand extends CliCommand {
 
+    private static final String LEFTOVERS_REMOVED =
+            "Removed what an earlier installation has left. No lease controls that work any more.";
+
     @Mixin
     private final ServiceOptions serviceOptions = new ServiceOptions();
 
@@ -66,9 +69,18 @@ public final class HostUninstallCommand extends CliCommand {
         List<HostStep> steps = new InstallPlanner(context.root(), commands)
                 .uninstall(unit, service)
                 .steps();
+        boolean wasInstalled =
+                new HostPlan(context.root(), commands).read(unit.settingsFile()).isPresent();
         execution.carryOut(steps);
-        String outcome = unit.unit() + " is not installed.";
-        execution.printResult(unit, steps, new JsonObjectBuilder(), steps.isEmpty() ? outcome : remarks(unit, service));
+        String outcome =
+                unit.unit() + " is not installed." + new LeftoverGates(new HostPlan(context.root(), commands)).advice();
+        execution.printResult(
+                unit,
+                steps,
+                new JsonObjectBuilder(),
+                steps.isEmpty()
+                        ? outcome
+                        : wasInstalled || service.isPresent() ? remarks(unit, service) : LEFTOVERS_REMOVED);
         return 0;
     }
 

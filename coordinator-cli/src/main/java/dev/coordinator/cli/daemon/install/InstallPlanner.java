@@ -157,6 +157,9 @@ final class InstallPlanner {
         requireOwnSettings(unit);
         stop(unit);
         boolean unitsChange = service.isPresent() && gates.remove(service.get(), List.of());
+        if (!unitsChange && (unit.kind() == UnitKind.SERVICE || unit.kind() == UnitKind.PROGRAM)) {
+            unitsChange = gates.remove(new LeftoverGates(plan).rulesOf(unit.name(), service, plan));
+        }
         unitsChange |= removeFiles(unit);
         if (unitsChange) {
             reloadSystemd();

@@ -112,6 +112,27 @@ final class InstallPlannerTest {
         assertThat(root.resolve("etc/systemd/system/web.service.d")).doesNotExist();
     }
 
+    @ParameterizedTest
+    @CsvSource({"--pool", "--unit"})
+    void theGatesOfAGroupAreRemovedAlsoAfterAPurgeOfItsSettings(String option) throws IOException {
+        host.addService("worker.service");
+        ManagedService group = host.service("--unit=web", "--unit=worker").inPool("orders/shop");
+        carryOut(plan(installation(
+                new InspectedService(group, group.inspect(), new ProjectOptions(), Duration.ZERO), "token")));
+        Optional<ManagedService> named = Optional.of(host.service("--unit=web")).filter(any -> option.equals("--unit"));
+        HostUnit unit = named.map(HostUnit::of).orElse(HostUnit.ofProgram("orders/shop"));
+        assertThat(new InstallPlanner(root, host).uninstall(unit, named).steps())
+                .as("while the group is installed")
+                .noneMatch(step -> step.description().contains(GATE));
+
+        Files.delete(root.resolve("etc/coordinator/service/orders.shop.env"));
+
+        assertThat(new LeftoverGates(new HostPlan(root, host)).advice()).contains("web.service, worker.service");
+        assertThat(carryOut(new InstallPlanner(root, host).uninstall(unit, named)))
+                .contains("Remove " + GATE, "Remove " + GATE.replace("web", "worker"))
+                .endsWith("Reload systemd");
+    }
+
     @Test
     void theGateOfAContainerWithASimilarNameStays() throws IOException {
         ManagedService installed = host.service("--container", "my-app");
