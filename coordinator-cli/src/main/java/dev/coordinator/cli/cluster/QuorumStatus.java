@@ -33,6 +33,9 @@ public record QuorumStatus(
         int nodes,
         List<String> clusters) {
 
+    /** Of the cluster and the node in the configuration of the Linux packages. */
+    private static final String TRIAL_ID = "local";
+
     public static QuorumStatus of(List<NodeView> nodes) {
         long term = nodes.stream()
                 .filter(node -> !node.leader().isEmpty())
@@ -110,7 +113,11 @@ public record QuorumStatus(
         }
         String cluster = "Cluster " + clusters.get(0) + ": ";
         if (hasQuorum()) {
-            return cluster + leader + " is the leader in term " + term + "; " + answered + ".";
+            boolean isTrial = nodes == 1 && clusters.get(0).equals(TRIAL_ID) && leader.equals(TRIAL_ID);
+            return cluster + leader + " is the leader in term " + term + "; " + answered + "."
+                    + (isTrial
+                            ? " This is the single node that the package starts. For another cluster, use --connection."
+                            : "");
         }
         return cluster + (leader.isEmpty() ? "there is no leader" : "no quorum confirmed for leader " + leader) + "; "
                 + answered + ".";

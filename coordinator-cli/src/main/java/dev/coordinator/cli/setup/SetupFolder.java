@@ -154,8 +154,9 @@ final class SetupFolder {
         }
         for (InventoryNode node : planned.nodes()) {
             if (pki.keys(node.name()).isEmpty()) {
-                throw new IOException("--rebuild needs " + pki.certificate(node.name()) + " and its key. Copy the files"
-                        + " in /etc/coordinator/tls from each node");
+                throw new IOException(
+                        "--rebuild needs " + pki.certificate(node.name()) + " and its key. Copy the files"
+                                + " in /etc/coordinator/tls from each node. If that machine is lost too, leave its node out: see \"A lost folder\" in docs/operate/cluster.md");
             }
         }
         List<InventoryCaller> callers = new ArrayList<>();

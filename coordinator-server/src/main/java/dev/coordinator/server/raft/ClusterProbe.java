@@ -283,8 +283,9 @@ public final class ClusterProbe {
 
     private String lostDiskAdvice() {
         return "If its disk was lost, it must join as a new voter: see \"Replace a node\" in docs/operate/cluster.md"
-                + " (coordinator-server join, then coordctl cluster replace " + settings.self() + " " + settings.self()
-                + ")";
+                + " (coordinator-server install FILE --join, or without a node file coordinator-server join; then coordctl"
+                + " cluster replace " + settings.self() + " " + settings.self() + " --api HOST:PORT --raft "
+                + settings.members().get(settings.self()) + ")";
     }
 
     private static SortedMap<NodeId, HostPort> listeners(RaftNodeConfig settings) {

@@ -59,7 +59,12 @@ final class ClusterProbeTest {
                     .serve(NOT_ASKED);
 
             assertThat(objection(group).orElseThrow())
-                    .contains("is running", "node c already had a data directory", "\"Replace a node\"", "replace c c");
+                    .contains(
+                            "is running",
+                            "node c already had a data directory",
+                            "\"Replace a node\"",
+                            "install FILE --join",
+                            "replace c c --api HOST:PORT --raft 127.0.0.1:");
         }
     }
 

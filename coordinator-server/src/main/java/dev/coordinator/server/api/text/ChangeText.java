@@ -38,6 +38,9 @@ public final class ChangeText {
                 return statedLease(requester.name(), stated);
             }
         }
+        if (change.kind() == ChangeKind.SEAT_TAKEN) {
+            return event(change); // Its comment has the numbers of both incarnations, which mean nothing to the reader.
+        }
         String details = Stream.of(cause(change), gap(change))
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining("; "));
@@ -140,7 +143,7 @@ public final class ChangeText {
                 change.job().map(JobEventText::of).orElse("a run of a job has gone wrong");
             case JOB_STOP_REQUESTED ->
                 change.job().map(JobEventText::stopRequest).orElse("a stop of a run was requested");
-            case SEAT_TAKEN -> "another incarnation took over the instance id " + to;
+            case SEAT_TAKEN -> to + " has restarted, or another process has taken its id";
             case DUPLICATE_ID -> "two processes check in as " + to;
             case PAUSED -> "automatic failover is paused";
             case RESUMED -> "automatic failover is resumed";

@@ -50,6 +50,15 @@ final class ChangeTextTest {
     }
 
     @Test
+    void aRestartIsToldWithoutTheNumbersOfItsIncarnations() {
+        Trigger trigger = new Trigger(
+                ChangeCause.NONE, new Requester("", "18446744073709551615 replaces 9223372036854775807"), 0);
+
+        assertThat(ChangeText.of(change(ChangeKind.SEAT_TAKEN, trigger, 0, 0, 0)))
+                .isEqualTo("b has restarted, or another process has taken its id");
+    }
+
+    @Test
     void aTtlOfTheApplicationIsADuration() {
         Trigger trigger = new Trigger(ChangeCause.NONE, new Requester("instance b", "states a lease of 40000 ms"), 0);
 
