@@ -47,7 +47,7 @@ final class ManualExamplesIT {
 
     /** Pages whose first example needs a package manager, a container engine, Helm or Maven. These have their own tests. */
     private static final Set<String> TESTED_ELSEWHERE =
-            Set.of("install.md", "containers.md", "kubernetes.md", "reliability.md");
+            Set.of("install.md", "containers.md", "kubernetes.md", "reliability.md", "three-machines.md");
 
     private static final Pattern ABSOLUTE =
             Pattern.compile("(?<![\\w.:/~-])/(?=opt|usr/local|etc/coordinator|backups)");
