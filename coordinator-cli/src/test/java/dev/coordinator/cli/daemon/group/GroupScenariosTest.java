@@ -159,7 +159,7 @@ final class GroupScenariosTest {
         assertThat(h2.runsWithoutLease()).isTrue();
 
         h2.faults.clear();
-        pool.pass(Duration.ofSeconds(1));
+        pool.pass(Duration.ofSeconds(2)); // One step, and the backstop.
 
         assertThat(h2.runsWithoutLease()).isFalse();
         assertThat(h2.client.delivered().strayWork().orElseThrow()).endsWith("while h1 was primary");
