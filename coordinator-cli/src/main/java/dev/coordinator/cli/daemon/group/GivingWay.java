@@ -28,6 +28,10 @@ final class GivingWay {
     private Optional<Duration> vacantSince = Optional.empty();
     private List<HostHandicap> lasting = List.of();
     private Optional<String> veto = Optional.empty();
+
+    /** Until the lease has left. The stop can hide a handicap, and the group would then start here again. */
+    private boolean isHandingOver;
+
     private boolean wasPrimary;
     private Duration stay = Duration.ZERO;
     private Duration staysUntil = Duration.ZERO;
@@ -42,6 +46,9 @@ final class GivingWay {
         lasting = handicaps.stream().filter(each -> hasLasted(each, now)).toList();
         updateStay(now, pool);
 
+        if (isHandingOver && (pool.owner() == LeaseOwner.THIS_HOST || pool.owner() == LeaseOwner.UNKNOWN)) {
+            return Optional.empty();
+        }
         boolean gaveWay = veto.isPresent();
         boolean mayGiveWay;
         if (pool.owner() == LeaseOwner.THIS_HOST) {
@@ -52,6 +59,7 @@ final class GivingWay {
         }
         Optional<String> reason = handicaps.stream().map(HostHandicap::text).findFirst();
         veto = mayGiveWay ? reason : Optional.empty();
+        isHandingOver = veto.isPresent() && pool.owner() == LeaseOwner.THIS_HOST;
         return veto.isPresent() == gaveWay ? Optional.empty() : Optional.of(describe(reason));
     }
 

@@ -39,6 +39,13 @@ final class GroupScenariosTest {
     }
 
     @Test
+    void aHandoverIsCompletedAlthoughTheStopHidesItsCause() {
+        inject(GroupFault.OWN_ADDRESS_LOST, 0, h1);
+
+        requireService(h2, 5);
+    }
+
+    @Test
     void aCommandThatHangsDoesNotDelayTheHandoverAfterALostLink() {
         inject(GroupFault.QUESTIONS_HANG, 65, h1);
         inject(GroupFault.ETH0_DOWN, 0, h1);

@@ -33,6 +33,8 @@ final class SimulatedGroupHost {
     enum GroupFault {
         ETH0_DOWN,
         ETH1_DOWN,
+        /** Only the script of an address that runs can know it. */
+        OWN_ADDRESS_LOST,
         CHECK_FAILS,
         START_FAILS,
         START_IS_REFUSED,
@@ -158,6 +160,7 @@ final class SimulatedGroupHost {
     }
 
     private void stopGroup() {
+        faults.remove(GroupFault.OWN_ADDRESS_LOST);
         isGateOpen = false;
         hasProcess = false;
     }
@@ -177,6 +180,9 @@ final class SimulatedGroupHost {
         }
         if (has(GroupFault.ETH1_DOWN)) {
             handicaps.add(new HostHandicap(HandicapKind.LINK, "eth1 is down"));
+        }
+        if (has(GroupFault.OWN_ADDRESS_LOST) && hasProcess) {
+            handicaps.add(new HostHandicap(HandicapKind.LINK, "eth0 has lost its network configuration"));
         }
         if (has(GroupFault.CHECK_FAILS)) {
             boolean isUnhealthy = Elapsed.atLeast(Duration.ofSeconds(4), checkFailsSince, pool.now);
