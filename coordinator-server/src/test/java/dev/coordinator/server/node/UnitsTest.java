@@ -43,7 +43,11 @@ final class UnitsTest {
     void neitherADowntimeNorAHangEndsTheRunsOfATimer(String timer) throws IOException {
         String service = timer.replace(".timer", ".service");
 
-        assertThat(values(timer, "Persistent")).containsExactly("yes");
+        if (values(timer, "OnCalendar").isEmpty()) {
+            assertThat(values(timer, "OnActiveSec")).hasSize(1); // It starts again with each boot.
+        } else {
+            assertThat(values(timer, "Persistent")).containsExactly("yes");
+        }
         assertThat(values(service, "Type")).containsExactly("oneshot");
         assertThat(values(service, "TimeoutStartSec")).hasSize(1);
     }
