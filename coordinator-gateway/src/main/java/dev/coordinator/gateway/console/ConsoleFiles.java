@@ -25,6 +25,7 @@ public final class ConsoleFiles {
             "console.css",
             "dialog.js",
             "dom.js",
+            "drain-waits.js",
             "durations.js",
             "event-list.js",
             "events-view.js",

@@ -16,47 +16,21 @@ import { ApiError, encodeName, get, post } from './api.js';
 import { delay } from './backoff.js';
 import { open } from './dialog.js';
 import { fill, h } from './dom.js';
+import { PATIENCE_MS, RETRY_MS, awaitStart, patiently } from './drain-waits.js';
 import { command, commandLine, counted, icon, number } from './parts.js';
-import { groupTrouble } from './pool-text.js';
 import { MAX_COMMENT, RequestForm, isTemporary, messageOf, operationFailed } from './request-form.js';
 import { toPool } from './route.js';
 
 const AT_ONCE = 3;
 const POLL_MS = 400;
-const RETRY_MS = 1_000;
 const MAX_INSTANCES = 1_000;
 /** The cordons, and again for instances that join in the meantime. */
 const MAX_ROUNDS = 3;
-const PATIENCE_MS = 30_000;
 /** For running jobs, in all pools together. The same as the default of `coordctl drain`. */
 const JOB_PATIENCE_MS = 600_000;
-/** For the start of a group, and for a part of it that is down. The same as in coordctl. */
-const START_PATIENCE_MS = 660_000;
-const PART_PATIENCE_MS = 45_000;
 
 /** @param {DrainStep} step */
 const kindOf = (step) => step.kind.replace('DRAIN_STEP_KIND_', '');
-
-/**
- * Repeats a request for a while, so that it outlasts a change of the leader. All requests of a drain allow that, except
- * a switchover.
- *
- * @template T
- * @param {() => Promise<T>} request
- */
-async function patiently(request) {
-  const began = performance.now();
-  while (true) {
-    try {
-      return await request();
-    } catch (failure) {
-      if (!isTemporary(failure) || performance.now() - began > PATIENCE_MS) {
-        throw failure;
-      }
-      await delay(RETRY_MS);
-    }
-  }
-}
 
 /** @type {(request: object) => Promise<DrainPreview>} */
 const preview = (request) => patiently(() => get('hosts:previewDrain', request, { patience: PATIENCE_MS }));
@@ -305,7 +279,7 @@ async function finish(run, first, redraw) {
     } else if (kind === 'SWITCH_OVER' || kind === 'WAIT') {
       return refusal || 'the primary did not hand over';
     } else if (hasSwitched && !hasStarted) {
-      const failure = await awaitStart(run, path);
+      const failure = await awaitStart(path, () => run.isStopped);
       if (failure) {
         return failure;
       }
@@ -319,30 +293,6 @@ async function finish(run, first, redraw) {
     }
   }
   return 'stopped before it was finished';
-}
-
-/**
- * Waits until the group of the new primary runs, if it has one. Returns why it doesn't; empty if it does.
- *
- * @param {Run} run
- * @param {string} path of the pool
- */
-async function awaitStart(run, path) {
-  let end = performance.now() + START_PATIENCE_MS;
-  let { pool } = await patiently(() => get(path, {}));
-  const { primary } = pool;
-  while (primary && pool.primary?.epoch === primary.epoch) {
-    const trouble = groupTrouble(pool);
-    if (!trouble || run.isStopped || performance.now() > end) {
-      return trouble?.text ?? '';
-    }
-    if (trouble.check === 'part-down' && !trouble.text.includes('is still starting')) {
-      end = Math.min(end, performance.now() + PART_PATIENCE_MS);
-    }
-    await delay(RETRY_MS);
-    ({ pool } = await patiently(() => get(path, {})));
-  }
-  return primary ? `${primary.instanceId} has lost the lease before its service ran` : 'no instance has taken over';
 }
 
 /**

@@ -55,6 +55,19 @@ final class ConsoleActionsIT {
             };
             """;
 
+    /** Counts how often the page has read a single pool whose group is starting. */
+    private static final String COUNTS_READS_OF_STARTS = """
+            const real = window.fetch;
+            window.readsOfStarts = 0;
+            window.fetch = async (url, request) => {
+              const response = await real(url, request);
+              if (/pools.demo-[0-9]+$/.test(url.pathname) && (await response.clone().text()).includes('group-starting')) {
+                window.readsOfStarts++;
+              }
+              return response;
+            };
+            """;
+
     @TempDir
     static Path folder;
 
@@ -168,6 +181,50 @@ final class ConsoleActionsIT {
         assertThat(node.rest().read("/v1/pools/" + pool + "/instances/a").toString())
                 .doesNotContain("cordon");
         assertThat(browser.log()).isEmpty();
+    }
+
+    @Test
+    void switchoverWaitsUntilTheGroupRuns() throws Exception {
+        checkIn("b", hostOfGroup("h4", "0"));
+        open("/#/pools/" + pool);
+        browser.click("[data-action=switchOver]");
+        browser.type("dialog input[name=reason]", "new kernel");
+        confirm();
+        browser.awaitText(".state", "draining");
+
+        checkIn("a", "{\"release\": true}");
+        checkIn("b", hostOfGroup("h4", "0"));
+        browser.awaitText(".notice", "Waiting for the service: b is primary, but has not reported");
+
+        checkIn("b", hostOfGroup("h4", String.valueOf(epoch())));
+        browser.awaitThat("!document.querySelector('.notice').textContent.includes('Waiting')");
+        assertThat(browser.text(".notice")).contains("b is primary, epoch " + epoch());
+    }
+
+    @Test
+    void drainDoesNotCordonIfTheGroupNeverRunsOnTheNewPrimary() throws Exception {
+        checkIn("a", "{\"labels\": {\"host\": \"h5\"}}");
+        checkIn("b", hostOfGroup("h6", "0"));
+        open("/#/hosts");
+        browser.run(COUNTS_READS_OF_STARTS);
+        browser.click("[data-action='drain host=h5']");
+        browser.type("dialog input[name=reason]", "new kernel");
+        confirm();
+        await().atMost(Browser.PATIENCE)
+                .until(() -> node.rest().read("/v1/pools/" + pool).toString().contains("POOL_STATE_DRAINING"));
+        checkIn("a", "{\"labels\": {\"host\": \"h5\"}, \"release\": true}");
+        checkIn("b", hostOfGroup("h6", "0"));
+        browser.awaitThat("window.readsOfStarts >= 3");
+
+        checkIn("b", "{\"electable\": false, \"release\": true}");
+
+        browser.awaitText(".notice", "b has lost the lease before its service ran");
+        assertThat(node.rest().read("/v1/pools/" + pool + "/instances/a").toString())
+                .doesNotContain("cordon");
+    }
+
+    private static String hostOfGroup(String host, String startedEpoch) {
+        return "{\"labels\": {\"host\": \"%s\", \"coordinator/started-epoch\": \"%s\"}}".formatted(host, startedEpoch);
     }
 
     @Test

@@ -1,0 +1,57 @@
+/** What a drain waits for: a cluster that responds again, and the group of a new primary. */
+
+import { get } from './api.js';
+import { delay } from './backoff.js';
+import { groupTrouble } from './pool-text.js';
+import { isTemporary } from './request-form.js';
+
+export const PATIENCE_MS = 30_000;
+export const RETRY_MS = 1_000;
+/** For the start of a group, and for a part of it that is down. The same as in coordctl. */
+const START_PATIENCE_MS = 660_000;
+const PART_PATIENCE_MS = 45_000;
+
+/**
+ * Repeats a request for a while, so that it outlasts a change of the leader. All requests of a drain allow that, except
+ * a switchover.
+ *
+ * @template T
+ * @param {() => Promise<T>} request
+ */
+export async function patiently(request) {
+  const began = performance.now();
+  while (true) {
+    try {
+      return await request();
+    } catch (failure) {
+      if (!isTemporary(failure) || performance.now() - began > PATIENCE_MS) {
+        throw failure;
+      }
+      await delay(RETRY_MS);
+    }
+  }
+}
+
+/**
+ * Waits until the group of the new primary runs, if it has one. Returns why it doesn't; empty if it does.
+ *
+ * @param {string} path of the pool
+ * @param {() => boolean} isStopped
+ */
+export async function awaitStart(path, isStopped) {
+  let end = performance.now() + START_PATIENCE_MS;
+  let { pool } = await patiently(() => get(path, {}));
+  const { primary } = pool;
+  while (primary && pool.primary?.epoch === primary.epoch) {
+    const trouble = groupTrouble(pool);
+    if (!trouble || isStopped() || performance.now() > end) {
+      return trouble?.text ?? '';
+    }
+    if (trouble.check === 'part-down' && !trouble.text.includes('is still starting')) {
+      end = Math.min(end, performance.now() + PART_PATIENCE_MS);
+    }
+    await delay(RETRY_MS);
+    ({ pool } = await patiently(() => get(path, {})));
+  }
+  return primary ? `${primary.instanceId} has lost the lease before its service ran` : 'no instance has taken over';
+}
