@@ -39,6 +39,13 @@ final class GroupScenariosTest {
     }
 
     @Test
+    void aHandoverIsCompletedAlthoughTheStopHidesItsCause() {
+        inject(GroupFault.OWN_ADDRESS_LOST, 0, h1);
+
+        requireService(h2, 5);
+    }
+
+    @Test
     void aCommandThatHangsDoesNotDelayTheHandoverAfterALostLink() {
         inject(GroupFault.QUESTIONS_HANG, 65, h1);
         inject(GroupFault.ETH0_DOWN, 0, h1);
@@ -159,7 +166,7 @@ final class GroupScenariosTest {
         assertThat(h2.runsWithoutLease()).isTrue();
 
         h2.faults.clear();
-        pool.pass(Duration.ofSeconds(1));
+        pool.pass(Duration.ofSeconds(2)); // One step, and the backstop.
 
         assertThat(h2.runsWithoutLease()).isFalse();
         assertThat(h2.client.delivered().strayWork().orElseThrow()).endsWith("while h1 was primary");
