@@ -40,13 +40,20 @@ options:
     default: false
 """
 
+# The status of coordctl if no node responds. That of release 1.4.0 waits only 5 s, whatever --timeout says.
+UNAVAILABLE = 4
+ATTEMPTS = 4
+
 
 def install(module: Any, folder: str) -> dict[str, Any]:
     command = [*module.params["command"], *module.params["secret_options"], "--output=json"]
     command += ["--dry-run"] if module.check_mode else []
     # Another coordctl may come first in the PATH.
     command[0] = f"/usr/bin/{command[0]}"
-    status, output, errors = module.run_command(command, cwd=folder, expand_user_and_vars=False)
+    for _ in range(ATTEMPTS):
+        status, output, errors = module.run_command(command, cwd=folder, expand_user_and_vars=False)
+        if status != UNAVAILABLE or not command[0].endswith("coordctl"):
+            break
     if status != 0:
         module.fail_json(msg=" ".join(errors.split()) or output, rc=status)
     report: dict[str, Any] = json.loads(output)
