@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /** Health checker that runs a command periodically, and reports whether this instance may be primary. */
 public final class HealthChecker {
 
-    /** @param isUnhealthy whether enough checks in a row have failed */
+    /** The latest check has failed. The host is unhealthy if enough checks in a row have. */
     public record HealthFailure(String result, boolean isUnhealthy) {}
 
     private final HealthMode mode;
