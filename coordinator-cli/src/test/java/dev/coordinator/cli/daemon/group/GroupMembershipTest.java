@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Splitter;
 import dev.coordinator.client.Member;
 import dev.coordinator.v1.internal.GroupLabels;
 import java.util.Map;
@@ -25,7 +26,7 @@ class GroupMembershipTest {
 
         Member member = Member.of("shop", "h1").label(GroupLabels.IMAGES, label);
 
-        assertThat(member.labels().get(GroupLabels.IMAGES).split(" "))
+        assertThat(Splitter.on(' ').split(member.labels().getOrDefault(GroupLabels.IMAGES, "")))
                 .hasSize(11)
                 .allMatch(image -> image.matches("service\\d\\d=0123456789ab"));
     }

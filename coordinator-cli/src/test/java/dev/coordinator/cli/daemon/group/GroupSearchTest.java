@@ -22,6 +22,8 @@ final class GroupSearchTest {
 
     private static final Duration QUIET = Duration.ofMinutes(4);
 
+    private static final List<GroupFault> FAULTS = List.of(GroupFault.values());
+
     private static final List<GroupFault> HANDICAPS =
             List.of(GroupFault.ETH0_DOWN, GroupFault.ETH1_DOWN, GroupFault.CHECK_FAILS);
 
@@ -45,7 +47,7 @@ final class GroupSearchTest {
     }
 
     private static void disturb(SimulatedPool pool, SimulatedGroupHost host) {
-        GroupFault fault = GroupFault.values()[pool.random.nextInt(GroupFault.values().length)];
+        GroupFault fault = FAULTS.get(pool.random.nextInt(FAULTS.size()));
         switch (pool.random.nextInt(13)) {
             case 0 -> host.forceStart();
             case 1 -> host.restartCoordctl();
