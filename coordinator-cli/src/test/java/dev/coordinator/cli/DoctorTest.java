@@ -142,6 +142,17 @@ class DoctorTest {
     }
 
     @Test
+    void aRefusedTokenIsNotTakenForADeadCluster() {
+        node.refuses(
+                ClusterServiceGrpc.getStatusMethod(),
+                io.grpc.Status.UNAUTHENTICATED
+                        .withDescription("the token is unknown")
+                        .asRuntimeException());
+
+        golden.check(4, cli.run("doctor"));
+    }
+
+    @Test
     void theObservationIsLimitedToFiveMinutes() {
         golden.check(2, cli.run("doctor", "--observe", "6m"));
     }

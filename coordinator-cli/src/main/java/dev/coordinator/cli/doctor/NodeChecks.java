@@ -31,6 +31,14 @@ final class NodeChecks {
                 data.later().stream().filter(node -> node.status().isEmpty()).toList();
         long responding = data.respondingNodes().count();
         LinkTable links = new LinkTable(data.later());
+        if (responding == 0 && !silent.isEmpty() && silent.stream().allMatch(NodeChecks::hasDenied)) {
+            Finding denied = Finding.problem(
+                    Finding.CLUSTER,
+                    "the nodes refuse these credentials, so nothing was checked; the endpoints are from "
+                            + data.endpointsSource(),
+                    remedy(ReasonKind.DENIED));
+            return Stream.concat(Stream.of(denied), silent.stream().map(node -> unreachable(node, links)));
+        }
         if (responding == 0) {
             Finding nothing = Finding.problem(
                     Finding.CLUSTER,
@@ -49,6 +57,12 @@ final class NodeChecks {
         return unreachable;
     }
 
+    private static boolean hasDenied(NodeView node) {
+        return node.failure()
+                .filter(failure -> failure.kind() == ReasonKind.DENIED)
+                .isPresent();
+    }
+
     private static Finding unreachable(NodeView node, LinkTable links) {
         if (node.isUnknownEndpoint()) {
             return Finding.warning(
@@ -56,8 +70,8 @@ final class NodeChecks {
                     "is not the address of a node, and does not respond: " + node.error(),
                     "if it belonged to a former node, remove it from the endpoints of coordctl and of the clients");
         }
-        String what =
-                "does not respond" + (node.nodeId().isEmpty() ? "" : " at " + node.apiAddress()) + ": " + node.error();
+        String what = (hasDenied(node) ? "refuses the request" : "does not respond")
+                + (node.nodeId().isEmpty() ? "" : " at " + node.apiAddress()) + ": " + node.error();
         List<String> reaching = links.reaching(node);
         ReasonKind kind = node.failure().orElseThrow().kind();
         if (reaching.isEmpty() || isAboutCredentials(kind)) {

@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 
 /** Runner of a command of the system that ends soon, such as {@code systemctl} or {@code getent}. */
 public final class ShortCommand {
@@ -29,7 +30,7 @@ public final class ShortCommand {
      * @throws IOException if it can't be started, or was killed because of too much time or output
      */
     public static CommandOutcome run(ProcessBuilder command, Duration limit, Time time) throws IOException {
-        String name = new File(command.command().get(0)).getName();
+        String name = programOf(command.command());
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         long start = time.nanoTime();
@@ -59,6 +60,16 @@ public final class ShortCommand {
         } finally {
             process.destroyForcibly();
         }
+    }
+
+    /** Returns the name of the program for messages. It looks behind {@code env}, with its options and variables. */
+    public static String programOf(List<String> command) {
+        return command.stream()
+                .filter(word -> !word.startsWith("-") && !word.matches("\\w+=.*"))
+                .map(word -> new File(word).getName())
+                .filter(name -> !name.equals("env"))
+                .findFirst()
+                .orElse("env");
     }
 
     /** Doesn't wait for the end of the stream, because a daemon that the command has started may keep it open. */

@@ -8,6 +8,7 @@ import dev.coordinator.testing.FullTier;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 @FullTier("starts programs")
@@ -26,6 +27,13 @@ final class ShortCommandTest {
     void aCommandThatHangsEndsAtItsLimit() {
         assertThatThrownBy(() -> run("exec sleep 600", Duration.ofMillis(1)))
                 .hasMessage("sh has not responded within 1ms");
+    }
+
+    @Test
+    void messagesNameTheProgramBehindEnv() {
+        assertThat(ShortCommand.programOf(
+                        List.of("/usr/bin/env", "--chdir=/srv", "PWD=/srv", "env", "A=b", "/bin/compose", "up")))
+                .isEqualTo("compose");
     }
 
     private static ShortCommand.CommandOutcome run(String line, Duration limit) throws IOException {

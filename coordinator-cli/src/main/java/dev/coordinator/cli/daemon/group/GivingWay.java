@@ -93,7 +93,7 @@ final class GivingWay {
         }
         return veto.isPresent()
                 ? "This instance is unelectable, because " + reason.get() + "."
-                : "This instance is electable although " + reason.get() + ", because no other one has taken over.";
+                : "This instance is electable although " + reason.get() + ", because it knows of no other primary.";
     }
 
     Optional<String> veto() {

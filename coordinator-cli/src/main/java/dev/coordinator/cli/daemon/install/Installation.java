@@ -27,12 +27,19 @@ record Installation(
 
     record PoolMember(String pool, String id) {}
 
-    /** @param stopTime how long its unit lets the group take to stop */
+    /**
+     * @param stopTime how long its unit lets the group take to stop
+     * @param givesWay whether a failing health check only prefers another host
+     */
     record InspectedService(
-            ManagedService service, ServicePlan plan, ProjectOptions projectOptions, Duration stopTime) {
+            ManagedService service,
+            ServicePlan plan,
+            ProjectOptions projectOptions,
+            Duration stopTime,
+            boolean givesWay) {
 
         InspectedService(ManagedService service, ServicePlan plan) {
-            this(service, plan, new ProjectOptions(), Duration.ZERO);
+            this(service, plan, new ProjectOptions(), Duration.ZERO, false);
         }
     }
 }

@@ -26,6 +26,7 @@ import dev.coordinator.v1.Instance;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -161,14 +162,37 @@ final class InstallationReader {
             address.requireUsableInNetwork();
         }
         DaemonArguments arguments = runArguments(pool, group.options());
+        boolean givesWay = arguments
+                .value("--health-mode")
+                .filter("prefer"::equalsIgnoreCase)
+                .isPresent();
+        if (givesWay) {
+            requireRunnable(arguments.value("--health-command").orElse(""));
+        }
         Optional<PoolMember> member = memberOf(pool, arguments);
         List<ManagedService> replaced = installed.replacedBy(group);
         LeaseSettings lease = leaseFor(group, arguments);
         InspectedService inspected =
-                new InspectedService(group, plan, request.project(), stopTime(plan, arguments, lease));
+                new InspectedService(group, plan, request.project(), stopTime(plan, arguments, lease), givesWay);
         warnings = new GroupWarnings(cluster, commands, inspected, arguments)
                 .collect(request.file(), ownId(arguments), lease, replaced);
         return installation(HostUnit.of(group), arguments, member, Optional.of(inspected));
+    }
+
+    /** A preference that can't run fails on all hosts alike. The group would run, but never follow its check. */
+    private void requireRunnable(String healthCommand) throws IOException {
+        try {
+            commands.run("sh", "-c", healthCommand);
+        } catch (HostCommands.CommandFailedException failure) {
+            if (failure.couldNotRun()) {
+                throw new UnsafeServiceException(
+                        "--health-command can't run: " + failure.getMessage(), "Correct it, or install its program");
+            }
+        } catch (InterruptedIOException e) {
+            throw e;
+        } catch (IOException slow) {
+            // The unit reports a check that fails or hangs.
+        }
     }
 
     /** The failure of another program has the exit status of a failure, not that of a refusal. */

@@ -5,6 +5,7 @@ import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.daemon.install.HostUnit.UnitKind;
+import dev.coordinator.cli.daemon.install.Installation.InspectedService;
 import dev.coordinator.cli.daemon.install.Installation.PoolMember;
 import dev.coordinator.cli.daemon.run.FailedUnit;
 import dev.coordinator.cli.daemon.service.HostCommands;
@@ -166,7 +167,7 @@ final class JoinWait {
                     "This host has joined the jobs of " + member.pool() + ". See: sudo coordctl jobs --connection "
                             + installed.unit().connectionFile());
         }
-        if (!instance.get().getElectable()) {
+        if (!instance.get().getElectable() && !givesWay(instance.get())) {
             JoinOutcome unelectable =
                     pending("is unelectable (" + instance.get().getUnelectableReason() + ")");
             // A service may still be stopping, and then recovers.
@@ -193,6 +194,14 @@ final class JoinWait {
                 false,
                 describeRole(id) + "." + hint,
                 Optional.of(new SeenTerm(id, primary.getEpoch())));
+    }
+
+    /** Such a host is unelectable, but is a standby: it takes over if no other one does. */
+    private boolean givesWay(Instance instance) {
+        return installed.service().filter(InspectedService::givesWay).isPresent()
+                && instance.getRole() != Role.ROLE_PRIMARY
+                && !instance.getUnelectableReason().startsWith(FailedUnit.REASON_PREFIX)
+                && new ReportedWork(instance).doubt().isPresent();
     }
 
     private String describeRole(String primary) {

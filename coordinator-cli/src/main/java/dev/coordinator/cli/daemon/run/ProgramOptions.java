@@ -105,8 +105,8 @@ final class ProgramOptions {
             names = "--health-command",
             order = 20,
             paramLabel = "LINE",
-            description = "Shell command that checks whether this instance may be primary. The instance joins the pool "
-                    + "after its first success.")
+            description = "Shell command that checks whether this instance may be primary. Unless --health-mode is "
+                    + "prefer, the instance joins the pool after its first success.")
     @Nullable
     private String healthCommand;
 

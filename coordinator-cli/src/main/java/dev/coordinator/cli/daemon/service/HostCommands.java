@@ -52,6 +52,11 @@ public interface HostCommands {
             this.errors = errors;
         }
 
+        /** Whether a shell has not found its program, or may not run it. */
+        public boolean couldNotRun() {
+            return status == 126 || status == 127;
+        }
+
         boolean wasKilled() {
             return status >= FIRST_STATUS_OF_SIGNAL;
         }

@@ -60,7 +60,7 @@ public final class SystemCommands implements HostCommands {
         if (outcome.status() != 0) {
             // Compose prints its warnings first, and they would leave no room for the reason.
             String errors = outcome.errors().replaceAll("(?m)^time=\\S+ level=warning .*", "");
-            throw new CommandFailedException(program, outcome.status(), shortened(errors));
+            throw new CommandFailedException(ShortCommand.programOf(command), outcome.status(), shortened(errors));
         }
         return outcome.output();
     }

@@ -72,7 +72,7 @@ final class InstallPlannerTest {
         host.set("web.service", "TimeoutStopUSec=" + needed + "s").populate("system.slice/web.service");
         ManagedService web = host.service("--unit=web");
         InspectedService inspected =
-                new InspectedService(web, web.inspect(), new ProjectOptions(), Duration.ofSeconds(allowed));
+                new InspectedService(web, web.inspect(), new ProjectOptions(), Duration.ofSeconds(allowed), false);
 
         assertThat(plan(installation(inspected, "token")).steps())
                 .filteredOn(step -> step.description().startsWith("Stop"))

@@ -125,7 +125,11 @@ final class ProjectStepsTest {
     private List<String> install(String... options) throws IOException {
         ManagedService group = group();
         InspectedService inspected = new InspectedService(
-                group, group.inspect(), CommandLine.populateCommand(new ProjectOptions(), options), Duration.ZERO);
+                group,
+                group.inspect(),
+                CommandLine.populateCommand(new ProjectOptions(), options),
+                Duration.ZERO,
+                false);
         return carryOut(new InstallPlanner(root, host)
                 .install(InstallPlannerTest.installation(inspected, "token"), InstallPlannerTest.SHIPPED));
     }

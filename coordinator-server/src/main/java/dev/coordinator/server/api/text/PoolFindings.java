@@ -49,8 +49,8 @@ public final class PoolFindings {
     /** From this number on, the maximum may be reached within days. */
     private static final int MANY_INSTANCES = MAX_INSTANCES * 8 / 10;
 
-    /** With a shorter lease, an election in the cluster may take longer than the remaining lease. */
-    private static final long SHORT_LEASE_MILLIS = 10_000;
+    /** With a shorter lease, even an election on a LAN may take longer than the remaining lease. */
+    private static final long SHORT_LEASE_MILLIS = 5_000;
 
     /** Fraction of the lease. A smaller margin leaves no time to stop if two clock rates differ by a percent. */
     private static final double SMALL_MARGIN = 0.02;
@@ -421,7 +421,9 @@ public final class PoolFindings {
                 .ifPresent(text -> problem(
                         PoolCheck.PART_DOWN,
                         "not everything works " + text,
-                        "repair it there, or move the work: coordctl switchover " + name));
+                        pool.successors() == 0
+                                ? "repair it there, or on another host"
+                                : "repair it there, or move the work: coordctl switchover " + name));
         hostProblems(ProblemKind.RAN_ON_STANDBY)
                 .ifPresent(text -> warn(
                         PoolCheck.RAN_ON_STANDBY,
@@ -487,11 +489,11 @@ public final class PoolFindings {
                         "the next start will be refused " + text,
                         "correct that before the lease moves; the host repeats its check"));
         hostProblems(ProblemKind.START_DOUBTED)
-                .ifPresent(text -> warn(
-                        PoolCheck.START_DOUBTED,
-                        "the program may fail to start " + text,
-                        "repair the host before it is needed; it stays electable. If this finding outlasts the repair,"
-                                + " restart coordctl there"));
+                .ifPresent(
+                        text -> warn(
+                                PoolCheck.START_DOUBTED,
+                                "the program may fail to start " + text,
+                                "repair the host before it is needed. If this finding outlasts the repair, restart coordctl there"));
     }
 
     private void checkFailedTerms() {
@@ -564,7 +566,7 @@ public final class PoolFindings {
         Map<String, String> warnings = new LinkedHashMap<>();
         if (settings.leaseTtlMillis() < SHORT_LEASE_MILLIS) {
             warnings.put(
-                    "--lease-ttl " + exact(SHORT_LEASE_MILLIS),
+                    "--lease-ttl " + exact(2 * SHORT_LEASE_MILLIS),
                     "lease_ttl is " + exact(settings.leaseTtlMillis())
                             + ": an election in the cluster may stop the primary");
         }
