@@ -117,8 +117,7 @@ final class InstallPlannerTest {
     void theGatesOfAGroupAreRemovedAlsoAfterAPurgeOfItsSettings(String option) throws IOException {
         host.addService("worker.service");
         ManagedService group = host.service("--unit=web", "--unit=worker").inPool("orders/shop");
-        carryOut(plan(installation(
-                new InspectedService(group, group.inspect(), new ProjectOptions(), Duration.ZERO), "token")));
+        carryOut(plan(installation(new InspectedService(group, group.inspect()), "token")));
         Optional<ManagedService> named = Optional.of(host.service("--unit=web")).filter(any -> option.equals("--unit"));
         HostUnit unit = named.map(HostUnit::of).orElse(HostUnit.ofProgram("orders/shop"));
         assertThat(new InstallPlanner(root, host).uninstall(unit, named).steps())
