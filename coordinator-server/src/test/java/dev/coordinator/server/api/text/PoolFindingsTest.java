@@ -143,9 +143,9 @@ final class PoolFindingsTest {
                 .updatePoolSettings(UpdatePoolSettingsRequest.newBuilder()
                         .setPool("orders")
                         .setSettings(PoolSettings.newBuilder()
-                                .setCheckInIntervalMs(2_000)
-                                .setLeaseTtlMs(9_000)
-                                .setSafetyMarginMs(100)
+                                .setCheckInIntervalMs(1_200)
+                                .setLeaseTtlMs(4_000)
+                                .setSafetyMarginMs(50)
                                 .setDrainTimeoutMs(1_000)
                                 .setFailback(true)
                                 .setHoldDownMs(0))
@@ -157,8 +157,8 @@ final class PoolFindingsTest {
                 .extracting(Finding::getRemedy)
                 .containsExactly(
                         "coordctl pool set orders --lease-ttl 10s",
-                        "coordctl pool set orders --drain-timeout 2s",
-                        "coordctl pool set orders --safety-margin 900ms",
+                        "coordctl pool set orders --drain-timeout 1200ms",
+                        "coordctl pool set orders --safety-margin 400ms",
                         "coordctl pool set orders --hold-down 5m");
     }
 
