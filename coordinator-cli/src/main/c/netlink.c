@@ -24,7 +24,7 @@ int netlink_subscribe(void) {
 }
 
 static bool is_refresh_of_floating_address(const struct nlmsghdr *change) {
-    int left = (int)IFA_PAYLOAD(change);
+    int64_t left = (int64_t)IFA_PAYLOAD(change);
     for (struct rtattr *each = IFA_RTA(NLMSG_DATA(change)); RTA_OK(each, left); each = RTA_NEXT(each, left)) {
         if (each->rta_type == IFA_CACHEINFO) {
             const struct ifa_cacheinfo *times = RTA_DATA(each);
