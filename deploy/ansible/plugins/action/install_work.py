@@ -24,7 +24,7 @@ class ActionModule(SiteAction):
             members = [f"--crontab=./{work.crontab.name}", f"--pool-prefix={work.pool}"]
         else:
             files = [connection]
-            members = [f"--pool={work.pool}", *(f"--{key.replace('_', '-')}={name}" for key, name in work.members)]
+            members = work.group_options
         return self.install(
             work.place,
             files,

@@ -73,7 +73,7 @@ class Coordctl:
         return self.run("--connection", connection, "--timeout", timeout, "--output", "json", *arguments, stdin=stdin)
 
     def without_cluster(self, *arguments: str, stdin: str = "") -> Outcome:
-        """For a command that checks its input first. It ends with UNAVAILABLE if that is valid."""
+        """For a command that checks its input first. If it then needs the cluster, it ends with UNAVAILABLE."""
         return self.run("--endpoints", "unix:/dev/null/none", "--timeout", "100ms", *arguments, stdin=stdin)
 
     def _launcher(self) -> Path:

@@ -34,7 +34,7 @@ SYNONYMS = {"floating_ips": "floating_ip", "units": "unit", "labels": "label", "
 
 # The playbook sets these itself.
 RESERVED_KEYS = (
-    "pool", "pool_prefix", "crontab", "agent", "check", "dry_run", "output", "quiet", "help",
+    "pool", "pool_prefix", "crontab", "agent", "check", "check_options", "dry_run", "output", "quiet", "help",
     "connection", "endpoints", "ca", "cert", "key", "token_file", "profile",
 )
 

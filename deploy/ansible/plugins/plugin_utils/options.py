@@ -15,12 +15,12 @@ CRONTAB_OPTIONS = ("--user",)
 
 
 def check(coordctl: Coordctl, site: Site) -> None:
-    coordctl.run("--version").require("coordctl doesn't run on the control machine")
+    install_help = coordctl.run("install", "--help").require("coordctl doesn't run on the control machine").output
     for work in site.works.values():
         for options in dict.fromkeys(map(tuple, work.options.values())):
             if work.crontab:
                 _check_crontab(coordctl, work, options)
-            elif options:
+            elif "--check-options" in install_help:  # Release 1.4.0 lacks it.
                 _check_group(coordctl, work, options)
     if site.pool_settings:
         outcome = coordctl.without_cluster("apply", "--dry-run", "--file=-", stdin=pools_file(site))
@@ -54,12 +54,10 @@ def _check_crontab(coordctl: Coordctl, work: Work, options: tuple[str, ...]) -> 
 
 
 def _check_group(coordctl: Coordctl, work: Work, options: tuple[str, ...]) -> None:
-    """With --help, a command still converts each value, but does nothing."""
-    own = [option for option in options if _name(option) in GROUP_OPTIONS]
-    passed_on = [option for option in options if option not in own]
-    if own:
-        coordctl.run("install", *own, "--help").require(work.place)
-    _require_known(work, passed_on, coordctl.run("run", *passed_on, "--help").require(work.place).output)
+    passed_on = [option for option in options if _name(option) not in GROUP_OPTIONS]
+    if passed_on:
+        _require_known(work, passed_on, coordctl.run("run", "--help").output)
+    coordctl.without_cluster("install", "unused", "--check-options", *work.group_options, *options).require(work.place)
 
 
 def _require_known(work: Work, options: list[str], help_text: str) -> None:

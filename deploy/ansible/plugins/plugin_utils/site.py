@@ -43,6 +43,11 @@ class Work:
         return list(self.options)
 
     @property
+    def group_options(self) -> list[str]:
+        """The options of `coordctl install` that name a group."""
+        return [f"--pool={self.pool}", *(f"--{key.replace('_', '-')}={name}" for key, name in self.members)]
+
+    @property
     def application(self) -> str:
         return self.pool.split("/")[0]
 

@@ -104,6 +104,12 @@ public final class HostInstallCommand extends CliCommand {
     @Nullable
     private String user;
 
+    @Option(
+            names = "--check-options",
+            order = 10,
+            description = "Only check the options of a group. That works on any machine, and doesn't read FILE.")
+    private boolean checksOptions;
+
     @Unmatched
     private final List<String> others = new ArrayList<>();
 
@@ -118,23 +124,15 @@ public final class HostInstallCommand extends CliCommand {
     private int install(PlanExecution execution) throws IOException, InterruptedException {
         HostCommands commands = new SystemCommands(context.time());
         Optional<ManagedService> service = serviceOptions.service(context.root(), commands);
+        if (checksOptions) {
+            new InstallationReader(context, commands, request(service, "")).checkOptions();
+            return ExitStatus.OK.code();
+        }
         String connection = readConnection();
         CommandContext cluster = context.withConnectionOptions(
                 name -> Optional.of(Files.isRegularFile(file) ? file.toString() : connection)
                         .filter(any -> name.equals("--connection")));
-        InstallationReader reader = new InstallationReader(
-                cluster,
-                commands,
-                new InstallRequest(
-                        file,
-                        connection,
-                        application(connection),
-                        service,
-                        work,
-                        project,
-                        Optional.ofNullable(pool),
-                        Optional.ofNullable(user),
-                        others));
+        InstallationReader reader = new InstallationReader(cluster, commands, request(service, connection));
         execution.requireRootAndSystemd();
         Installation wanted;
         try {
@@ -161,6 +159,19 @@ public final class HostInstallCommand extends CliCommand {
             context.printError(outcome.text());
         }
         return (outcome.isWorking() ? ExitStatus.OK : ExitStatus.FAILED).code();
+    }
+
+    private InstallRequest request(Optional<ManagedService> service, String connection) {
+        return new InstallRequest(
+                file,
+                connection,
+                application(connection),
+                service,
+                work,
+                project,
+                Optional.ofNullable(pool),
+                Optional.ofNullable(user),
+                others);
     }
 
     private void warn(String text) {

@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
@@ -101,6 +102,15 @@ final class InstallationReader {
         return wanted;
     }
 
+    /** Rejects the options of a group that are wrong on every host. It needs neither the members nor the cluster. */
+    void checkOptions() throws UnsafeServiceException {
+        ManagedService group = inItsPool(request.service()
+                .orElseThrow(() -> new UsageException(
+                        "--check-options is only for a group. For a crontab, use: coordctl cron --check")));
+        requireNoEngine(group);
+        LeaseSettings unused = leaseFor(group, runArguments(group.pool(), group.options(), () -> "any"));
+    }
+
     /** What {@link #read} has found to warn of. */
     List<String> warnings() {
         return warnings;
@@ -143,14 +153,18 @@ final class InstallationReader {
         return request.work().isAgent() ? agent() : program();
     }
 
-    private Installation service(ManagedService named) throws IOException, InterruptedException {
+    private ManagedService inItsPool(ManagedService named) {
         String application = request.application();
-        String pool = request.pool()
+        return named.inPool(request.pool()
                 .orElse(
                         named.name().equals(application)
                                 ? application
-                                : application + "/" + named.name().replaceAll("[^\\w.:-]", "_"));
-        ManagedService group = named.inPool(pool);
+                                : application + "/" + named.name().replaceAll("[^\\w.:-]", "_")));
+    }
+
+    private Installation service(ManagedService named) throws IOException, InterruptedException {
+        ManagedService group = inItsPool(named);
+        String pool = group.pool();
         requireNoEngine(group);
         InstalledGroups installed = new InstalledGroups(cluster.root(), commands);
         for (ComposeProject project : group.members(ComposeProject.class)) {
@@ -161,7 +175,7 @@ final class InstallationReader {
         for (FloatingAddress address : group.members(FloatingAddress.class)) {
             address.requireUsableInNetwork();
         }
-        DaemonArguments arguments = runArguments(pool, group.options());
+        DaemonArguments arguments = runArguments(pool, group.options(), this::hostName);
         boolean givesWay = arguments
                 .value("--health-mode")
                 .filter("prefer"::equalsIgnoreCase)
@@ -238,7 +252,7 @@ final class InstallationReader {
 
     private Installation program() throws IOException {
         String pool = request.pool().orElse(request.application());
-        DaemonArguments arguments = runArguments(pool, List.of());
+        DaemonArguments arguments = runArguments(pool, List.of(), this::hostName);
         List<String> command = new ArrayList<>(arguments.positional());
         command.set(0, programFile(command.get(0)));
         Installation program =
@@ -257,10 +271,10 @@ final class InstallationReader {
                         + " that systemd could start." + " Give the path of an executable file."));
     }
 
-    private DaemonArguments runArguments(String pool, List<String> serviceOptions) {
+    private DaemonArguments runArguments(String pool, List<String> serviceOptions, Supplier<String> defaultId) {
         List<String> words = new ArrayList<>(List.of("--pool=" + pool));
         if (request.others().stream().noneMatch(word -> word.matches("--id(=.*)?"))) {
-            words.add("--id=" + hostName());
+            words.add("--id=" + defaultId.get());
         }
         words.addAll(serviceOptions);
         words.addAll(request.others());
