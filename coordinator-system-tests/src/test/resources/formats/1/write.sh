@@ -122,6 +122,15 @@ work_on_standby() { # SUFFIX of the pool
   check_in "$pool" b '"jobReport": {"problems": [{"kind": "HOST_PROBLEM_KIND_RAN_ON_STANDBY", "text": "worker.service was running"}]}'
 }
 
+# Since 1.5.0: the hosts of that pool also report the problems of a group.
+group_problems() { # SUFFIX of the pool
+  [[ $("$ctl" help install 2>/dev/null) == *--check-options* ]] || return 0
+  check_in "doubled$1" a '"jobReport": {"problems": [{"kind": "HOST_PROBLEM_KIND_PART_DOWN", "text": "no web"}]}'
+  check_in "doubled$1" c '"jobReport": {"problems": [
+    {"kind": "HOST_PROBLEM_KIND_TERM_FAILED", "text": "crashed"},
+    {"kind": "HOST_PROBLEM_KIND_START_REFUSED", "text": "no gate"}]}'
+}
+
 # Into a snapshot.
 start --set raft.snapshot_interval=10s
 settings held '"safetyMarginMs": "60000", "flapWindowMs": "7200000", "failback": false, "holdDownMs": "5000"'
@@ -157,6 +166,7 @@ dead_process ''
 sites_and_job_reports '' 10700000
 host_problems ''
 work_on_standby ''
+group_problems ''
 until compgen -G "$work/data/snapshot/snapshot_*" >/dev/null; do sleep 0.2; done
 sleep 1
 stop
@@ -192,6 +202,7 @@ dead_process -in-log
 sites_and_job_reports -in-log 10600000
 host_problems -in-log
 work_on_standby -in-log
+group_problems -in-log
 # A second node, added and removed.
 sed -e 's/id: n1, data_dir: "[^"]*/&2/; s/{id: n1/{id: n2/g; s/:740\([0-2]\)"/:741\1"/g' "$work/node.yaml" >"$work/n2.yaml"
 "$server" join --config "$work/n2.yaml"

@@ -20,6 +20,7 @@ import dev.coordinator.server.node.runtime.CoordinatorNode;
 import dev.coordinator.server.node.runtime.ProcessFailStop;
 import dev.coordinator.server.webhook.Receiver;
 import dev.coordinator.testing.FreePorts;
+import dev.coordinator.testing.PastRelease;
 import dev.coordinator.testing.Timeouts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -196,31 +197,32 @@ final class FirstFormatIT {
     }
 
     /** They appear only as findings, which the comparison of the responses leaves out. */
-    @Test
-    void theProblemsOfHostsAreReadFromTheSnapshotAndFromTheLog() throws Exception {
-        unpack(6);
+    @ParameterizedTest
+    @MethodSource("releasesWithProblemsOfHosts")
+    void theProblemsOfHostsAreReadFromTheSnapshotAndFromTheLog(int release) throws Exception {
+        unpack(release);
         try (CoordinatorNode node = start(configuration("first-format", "data", URI.create("http://127.0.0.1:1/")))) {
             assertThat(node.httpPort()).hasValue(ports.get(2));
-            for (String pool : List.of("troubled", "troubled-in-log")) {
-                assertThat(get("/v1/pools/" + pool).body())
+            for (String suffix : List.of("", "-in-log")) {
+                assertThat(get("/v1/pools/troubled" + suffix).body())
                         .contains(
                                 "on a: a daemon stays",
                                 "on a: no native guard",
                                 "on b: the user is unknown",
                                 "on c: no such file");
+                String doubled = get("/v1/pools/doubled" + suffix).body();
+                if (release >= 7) {
+                    assertThat(doubled).contains("ran-on-standby", "worker.service was running");
+                }
+                if (release >= 8) {
+                    assertThat(doubled).contains("no web", "on c: crashed", "on c: no gate");
+                }
             }
         }
     }
 
-    @Test
-    void workOnAStandbyIsReadFromTheSnapshotAndFromTheLog() throws Exception {
-        unpack(7);
-        try (CoordinatorNode node = start(configuration("first-format", "data", URI.create("http://127.0.0.1:1/")))) {
-            assertThat(node.httpPort()).hasValue(ports.get(2));
-            for (String pool : List.of("doubled", "doubled-in-log")) {
-                assertThat(get("/v1/pools/" + pool).body()).contains("ran-on-standby", "worker.service was running");
-            }
-        }
+    static IntStream releasesWithProblemsOfHosts() {
+        return PastRelease.rulesVersions().filter(release -> release >= 6);
     }
 
     /** Creates a pool whose primary reports a failed run. */

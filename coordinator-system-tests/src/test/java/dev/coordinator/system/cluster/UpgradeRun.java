@@ -3,6 +3,7 @@ package dev.coordinator.system.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.base.Splitter;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Member;
@@ -23,6 +24,7 @@ import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.StatusRequest;
 import io.grpc.StatusRuntimeException;
+import java.io.File;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -37,23 +39,31 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Upgrade of a cluster from an earlier release, back, and forward again, one node after the other and under load: no
  * primary loses its lease, the report of a dead process always ends one, and checkpoints work at the latest once the
- * upgrade is finalized. {@code .ci/upgrade} builds the earlier release and runs this test.
+ * upgrade is finalized. {@code .ci/upgrade} builds the earlier releases and runs this test.
  */
 @Tag("upgrade")
+@ParameterizedClass
+@MethodSource("earlierReleases")
 final class UpgradeRun {
 
-    private static final Path EARLIER = Path.of(System.getProperty("upgrade.from", "missing: -Dupgrade.from"));
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int POOLS = 30;
+
+    @Parameter
+    Path earlier;
 
     @TempDir
     Path folder;
@@ -65,9 +75,14 @@ final class UpgradeRun {
     private NodeCluster nodes;
     private volatile boolean ended;
 
+    static Stream<Path> earlierReleases() {
+        String folders = System.getProperty("upgrade.from", "missing: -Dupgrade.from");
+        return Splitter.on(File.pathSeparator).splitToStream(folders).map(Path::of);
+    }
+
     @BeforeEach
     void start() throws Exception {
-        nodes = ClusterSpec.nodes(3).ofRelease(EARLIER).start(folder);
+        nodes = ClusterSpec.nodes(3).ofRelease(earlier).start(folder);
     }
 
     @AfterEach
@@ -88,7 +103,7 @@ final class UpgradeRun {
             Thread load = new Thread(this::checkInConstantly);
             load.start();
 
-            for (Path release : List.of(ServerProcess.THIS_RELEASE, EARLIER, ServerProcess.THIS_RELEASE)) {
+            for (Path release : List.of(ServerProcess.THIS_RELEASE, earlier, ServerProcess.THIS_RELEASE)) {
                 long before = answered.get();
                 for (int node = 0; node < 3; node++) {
                     change(node, release);
