@@ -15,10 +15,14 @@ START_SECONDS = 120
 class ActionModule(SiteAction):
     def perform(self) -> dict[str, Any]:
         node = self.site.nodes[self.host]
-        state = cluster.watch(self.coordctl, START_SECONDS, lambda each: each.has_response_of(node.id))
-        if not state.has_response_of(node.id):
+
+        def has_started(state: cluster.ClusterState) -> bool:
+            return state.is_waiting(node) or state.has_response_of(node.id)
+
+        last = cluster.watch(self.coordctl, START_SECONDS, has_started)
+        if not has_started(last):
             raise SiteError(f"The control machine gets no response from {node.id} at {node.endpoint(API_PORT)}.")
-        if not state.is_waiting(node.id):
+        if not last.is_waiting(node):
             return {}
         addresses = (f"--api={node.endpoint(API_PORT)}", f"--raft={node.endpoint(RAFT_PORT)}")
         self.coordctl.as_admin("cluster", "replace", node.id, node.id, *addresses).require(f"{node.id} has not joined")

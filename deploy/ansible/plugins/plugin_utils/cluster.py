@@ -6,6 +6,7 @@ import time
 from typing import Any, Callable
 
 from .coordctl import Coordctl
+from .site import API_PORT, Node
 
 PAUSE_SECONDS = 1
 
@@ -13,6 +14,7 @@ PAUSE_SECONDS = 1
 class ClusterState:
     def __init__(self, report: dict[str, Any]) -> None:
         self._statuses = {node["status"]["nodeId"]: node["status"] for node in report.get("nodes", []) if "status" in node}
+        self._waiting = {node["apiAddress"] for node in report.get("nodes", []) if node.get("waitingToBeAdded")}
         self._leader = self._statuses.get(report.get("leaderId"), {})
         self.has_quorum = bool(report.get("quorum"))
 
@@ -37,9 +39,9 @@ class ClusterState:
     def has_response_of(self, node: str) -> bool:
         return node in self._statuses
 
-    def is_waiting(self, node: str) -> bool:
-        """Whether it runs with an empty log, and waits to be added."""
-        return bool(self._statuses.get(node, {}).get("waitingToBeAdded"))
+    def is_waiting(self, node: Node) -> bool:
+        """Whether it runs with an empty log. Such a node accepts no token, so it can't tell its id."""
+        return node.endpoint(API_PORT) in self._waiting
 
     def troubles(self, index: int, ignored: str | None = None) -> list[str]:
         """Returns why no node may stop now. Each must have applied the log up to the index."""
@@ -52,7 +54,7 @@ class ClusterState:
         status = self._statuses.get(node)
         if status is None:
             return "doesn't respond"
-        if self.is_waiting(node) or self.members[node].get("standing") != "NODE_STANDING_MEMBER":
+        if status.get("waitingToBeAdded") or self.members[node].get("standing") != "NODE_STANDING_MEMBER":
             return "is joining or leaving"
         if status.get("draining"):
             return "is drained"

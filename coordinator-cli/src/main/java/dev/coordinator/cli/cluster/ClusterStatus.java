@@ -327,6 +327,7 @@ public final class ClusterStatus {
                 .with("nodeId", node.nodeId())
                 .with("apiAddress", node.apiAddress())
                 .with("reachable", node.status().isPresent())
+                .with("waitingToBeAdded", node.isWaitingToBeAdded())
                 .with("problem", node.error());
         node.status().ifPresent(status -> json.with("status", MessageJson.struct(status)));
         return json.build();

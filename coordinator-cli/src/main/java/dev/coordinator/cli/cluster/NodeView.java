@@ -1,6 +1,7 @@
 package dev.coordinator.cli.cluster;
 
 import dev.coordinator.cli.connection.FailureReason;
+import dev.coordinator.cli.connection.FailureReason.ReasonKind;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeRole;
@@ -121,6 +122,13 @@ public record NodeView(
                 && kind == AddressKind.NODE
                 && listed.filter(node -> node.getStanding() == NodeStanding.NODE_STANDING_JOINING)
                         .isEmpty();
+    }
+
+    /** Whether the node runs with an empty data directory. It says so in its status, or when it refuses the token. */
+    boolean isWaitingToBeAdded() {
+        return status.filter(StatusResponse::getWaitingToBeAdded).isPresent()
+                || failure.filter(reason -> reason.kind() == ReasonKind.NOT_ADDED)
+                        .isPresent();
     }
 
     /** Whether the node is listed as a voter but runs with a new, empty data directory. */
