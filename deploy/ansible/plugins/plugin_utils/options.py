@@ -16,11 +16,15 @@ CRONTAB_OPTIONS = ("--user",)
 
 def check(coordctl: Coordctl, site: Site) -> None:
     install_help = coordctl.run("install", "--help").require("coordctl doesn't run on the control machine").output
+    # Release 1.4.0 has neither this option, nor the timer for messages.
+    is_current = "--check-options" in install_help
+    if site.notify and not is_current:
+        raise SiteError("coordinator_notify needs release 1.5.0 or later in coordinator_packages.")
     for work in site.works.values():
         for options in dict.fromkeys(map(tuple, work.options.values())):
             if work.crontab:
                 _check_crontab(coordctl, work, options)
-            elif "--check-options" in install_help:  # Release 1.4.0 lacks it.
+            elif is_current:
                 _check_group(coordctl, work, options)
     if site.pool_settings:
         outcome = coordctl.without_cluster("apply", "--dry-run", "--file=-", stdin=pools_file(site))
