@@ -146,10 +146,11 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
             return;
         }
         BooleanSupplier isPrimary = () -> membership.status().role() == MemberRole.PRIMARY;
-        boolean isAdmitted = runs.awaitAdmissionWhile(
+        boolean isPrepared = runs.awaitPreparedWhile(
                 () -> isPrimary.getAsBoolean() && time.since(startNanos).compareTo(MAX_START_WAIT) < 0);
-        if (!isAdmitted && isPrimary.getAsBoolean()) {
-            LOG.warn(skips + " until its PrimaryLifecycle beans have started");
+        if (!isPrepared && isPrimary.getAsBoolean()) {
+            LOG.warn(skips + " until its PrimaryLifecycle beans have started. It no longer waits for these, nor for"
+                    + " the listeners of LeaseGrantedEvent");
         }
     }
 
@@ -244,6 +245,7 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
         }
         if (runs.admit(epoch, this::mayStart)) {
             events.publishEvent(new LeaseGrantedEvent(epoch));
+            runs.markPrepared(epoch);
             runs.takeDeferred().forEach(Runnable::run);
         }
     }

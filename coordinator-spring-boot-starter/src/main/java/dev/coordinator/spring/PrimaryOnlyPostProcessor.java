@@ -296,8 +296,9 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
             return Optional.of("Spring calls it on every instance to inject a dependency. Use a PrimaryLifecycle");
         }
         if (isCalledAtStart(method, targetClass)) {
-            return Optional.of("no instance is primary yet when Spring calls it. Use an @EventListener for"
-                    + " LeaseGrantedEvent");
+            return Optional.of(
+                    "Spring calls it only once, so an instance that becomes primary later would never run it. Use an @EventListener for"
+                            + " LeaseGrantedEvent");
         }
         if (method.getReturnType() != void.class && AnnotatedElementUtils.hasAnnotation(method, Scheduled.class)) {
             return Optional.of("a standby would log an error at each run, because it has no value to return. Let the"

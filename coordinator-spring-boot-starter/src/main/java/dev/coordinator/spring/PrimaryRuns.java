@@ -35,6 +35,7 @@ final class PrimaryRuns implements CurrentEpoch {
     private final JobCalls calls;
     private final Set<Runnable> deferred = new LinkedHashSet<>();
     private volatile Optional<Epoch> admitted = Optional.empty();
+    private Optional<Epoch> prepared = Optional.empty();
     private Optional<Thread> closing = Optional.empty();
 
     /** @param isHeld whether this instance holds the lease in that epoch now */
@@ -144,16 +145,26 @@ final class PrimaryRuns implements CurrentEpoch {
         return admitted.isPresent();
     }
 
-    /** Returns whether runs are admitted. An interrupt ends the wait. */
-    synchronized boolean awaitAdmissionWhile(BooleanSupplier condition) {
+    /** The listeners of the grant have returned. They may have prepared what the first runs need. */
+    synchronized void markPrepared(Epoch epoch) {
+        prepared = Optional.of(epoch);
+        notifyAll();
+    }
+
+    /** Returns whether runs are admitted and prepared. An interrupt ends the wait. */
+    synchronized boolean awaitPreparedWhile(BooleanSupplier condition) {
         try {
-            while (admitted.isEmpty() && condition.getAsBoolean()) {
+            while (!isPrepared() && condition.getAsBoolean()) {
                 time.waitOn(this, LEASE_CHECK_INTERVAL);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        return admitted.isPresent();
+        return isPrepared();
+    }
+
+    private boolean isPrepared() {
+        return admitted.isPresent() && admitted.equals(prepared);
     }
 
     /** Returns whether a run would be skipped. If so, keeps the action for {@link #takeDeferred}. */

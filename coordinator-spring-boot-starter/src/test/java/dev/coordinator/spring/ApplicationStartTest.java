@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextRefreshedEvent;
 
 /** The start waits for the role. The test calls its methods on the event that starts Spring's scheduler. */
@@ -76,6 +77,28 @@ final class ApplicationStartTest {
 
         assertThat(run).succeedsWithin(PATIENCE);
         assertThat(done).containsExactly("billed", "reported", "started");
+    }
+
+    @Test
+    void firstCallsFollowTheListenersOfTheGrant() {
+        CompletableFuture<Void> run = start(application
+                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(
+                        ApplicationListener.class,
+                        () -> ApplicationListener.forPayload(event -> {
+                            if (event instanceof LeaseGrantedEvent) {
+                                done.add("preparing");
+                                beanStarted.join();
+                                done.add("prepared");
+                            }
+                        })));
+        // The client's listener and the start both wait for it.
+        await().until(() -> done.contains("preparing")
+                && Collections.frequency(time.timers(), PrimaryRuns.LEASE_CHECK_INTERVAL) >= 2);
+        beanStarted.complete(null);
+
+        assertThat(run).succeedsWithin(PATIENCE);
+        assertThat(done).containsExactly("preparing", "prepared", "billed", "reported", "started");
     }
 
     @Test

@@ -90,7 +90,7 @@ final class GuardTest {
         "CircularListener, circular reference",
         "EpochFromRequest, Inject CurrentEpoch",
         "AsyncRequest, would confirm requests",
-        "StartListener, no instance is primary yet",
+        "StartListener, Spring calls it only once",
         "StreamedResponse, returns before its work has ended",
         "LateResponse, returns before its work has ended"
     })

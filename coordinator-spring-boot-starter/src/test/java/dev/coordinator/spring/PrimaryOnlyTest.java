@@ -348,8 +348,8 @@ final class PrimaryOnlyTest {
     @ParameterizedTest
     @CsvSource({
         "InitMethod, can't intercept @PostConstruct",
-        "ReadyListener, no instance is primary yet",
-        "Runner, no instance is primary yet",
+        "ReadyListener, Spring calls it only once",
+        "Runner, Spring calls it only once",
         "ScheduledValue, a standby would log an error at each run"
     })
     void methodThatSpringCallsInAnotherWayIsRejected(String bean, String problem) throws ClassNotFoundException {
