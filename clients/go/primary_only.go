@@ -13,7 +13,6 @@ import (
 const (
 	firstResponse = 10 * time.Second      // after the start, until which anything waits for the role
 	roleCheck     = 20 * time.Millisecond // between two checks of the role
-	innerCalls    = 10 * time.Second      // after a request to stop, in which a job may still call other jobs
 )
 
 // ErrNotPrimary means that a Job was skipped, because this instance isn't primary or has to stop.
@@ -31,8 +30,8 @@ func (j Job) Run() { _ = j() }
 // Call WaitForRole before the scheduler starts. Otherwise one call waits for the role, and the other calls of this Job are
 // skipped until it has returned.
 //
-// A call from another job, in the same goroutine, is part of that run. It is still admitted for ten seconds after a request
-// to stop.
+// A call from another job, in the same goroutine, is part of that run. It is still admitted after a request to stop, so a
+// loop of such calls must watch its context.
 func (m *Membership) PrimaryOnly(work Work) Job {
 	var hasLateCall atomic.Bool // It runs alone. The delay must not make it overlap with the next call.
 	return func() error {
@@ -81,8 +80,8 @@ func (r *run) beginJob(goroutine uint64, followsLateCall bool) (lease *leaseCont
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	if outer := r.jobs[goroutine]; outer != nil && goroutine != 0 {
-		if refusal := outer.grant.refusalOfInnerCall(r.clock.now()); refusal != "" {
-			warnf(r.machine.logger, "%s: skips a part of a job: %s", r.machine.name, refusal)
+		if r.clock.now() >= outer.grant.end {
+			warnf(r.machine.logger, "%s: skips a part of a job: the lease of epoch %d has ended", r.machine.name, outer.grant.epoch)
 			return nil, nil
 		}
 		return outer, func() {}
@@ -105,24 +104,6 @@ func (r *run) beginJob(goroutine uint64, followsLateCall bool) (lease *leaseCont
 	}
 }
 
-// limitInnerCalls follows each request to stop. The first one counts.
-func (g *grant) limitInnerCalls(now time.Duration) {
-	if g.innerEnd == 0 {
-		g.innerEnd = now + innerCalls
-	}
-}
-
-// refusalOfInnerCall returns why a job must not call another one, or "" if it may.
-func (g *grant) refusalOfInnerCall(now time.Duration) string {
-	switch {
-	case now >= g.end:
-		return fmt.Sprintf("the lease of epoch %d has ended", g.epoch)
-	case g.innerEnd != 0 && now >= g.innerEnd, now-innerCalls >= g.stalls:
-		return fmt.Sprintf("the job has not returned within %.0f s of the request to stop", innerCalls.Seconds())
-	}
-	return ""
-}
-
 // goroutineID identifies the caller of a Job, which has no context as a parameter. It returns 0 if the id is unknown.
 func goroutineID() (id uint64) {
 	var trace [64]byte
@@ -134,7 +115,6 @@ func goroutineID() (id uint64) {
 func (r *run) awaitJobs(lease *leaseContext) {
 	r.mutex.Lock()
 	r.jobLease = nil
-	lease.grant.limitInnerCalls(r.clock.now())
 	cause := lease.grant.stopCause(r.clock.now())
 	r.mutex.Unlock()
 	lease.cancel(cause)

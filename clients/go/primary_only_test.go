@@ -51,7 +51,7 @@ func TestGuardedJobs(t *testing.T) {
 	}
 }
 
-func TestInnerCallsEndAfterTheWorkHasReturned(t *testing.T) {
+func TestInnerCallsOutlastTheWork(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	mayReturn := make(chan struct{})
@@ -62,7 +62,7 @@ func TestInnerCallsEndAfterTheWorkHasReturned(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	each := jobCase{t, membership, cancel, []string{"runs", "silence", "skipped", "close"}}
+	each := jobCase{t, membership, cancel, []string{"runs", "silence", "runs", "close"}}
 	each.expect(membership.PrimaryOnly(func(ctx context.Context, _ uint64) error {
 		close(mayReturn)
 		<-ctx.Done()

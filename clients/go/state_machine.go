@@ -49,7 +49,6 @@ type grant struct {
 	stalls      time.Duration // unless the work reports progress
 	signedToken string
 	jobs        sync.WaitGroup // calls of PrimaryOnly that run
-	innerEnd    time.Duration  // of the time in which a job may call others; 0 until the jobs are asked to stop
 
 	checkpoints Checkpoints
 	queue       checkpointQueue

@@ -59,5 +59,4 @@ func (g *grant) askToStop(now time.Duration, reason string) {
 		g.reason = reason
 	}
 	g.stop = true
-	g.limitInnerCalls(now)
 }

@@ -5,8 +5,6 @@ const { CheckpointQueue } = require('./checkpoints.js');
 
 /** @import { Checkpoints, StopReason } from '../index.cjs' */
 
-const INNER_CALLS = 10_000; // ms after a request to stop in which a job may still call other jobs
-
 /** One grant of the lease. Once it has ended it never returns. */
 class Grant {
   returned = false; // the work has ended, or will never begin
@@ -19,7 +17,6 @@ class Grant {
   replacedEnd = 0; // `end` before another process replaced this one; the cluster still accepts its writes
   /** @type {StopReason | null} */
   #reason = null;
-  #asked = Infinity; // when the work was first asked to stop
   #progressDeadline;
 
   /**
@@ -54,7 +51,6 @@ class Grant {
    */
   askToStop(now, reason) {
     this.#reason = this.stopReason(now) ?? reason;
-    this.#asked = Math.min(this.#asked, now);
   }
 
   /**
@@ -64,9 +60,7 @@ class Grant {
    */
   refusalOfInnerCall(now, outermostRuns) {
     if (now >= this.end) return `the lease of epoch ${this.epoch} has ended`;
-    if (this.mustStop(now) && !outermostRuns) return 'the work must stop, and the outermost job has returned';
-    if (now < Math.min(this.#asked, this.stalls) + INNER_CALLS) return '';
-    return `the job has not returned within ${INNER_CALLS / 1000} s of the request to stop`;
+    return this.mustStop(now) && !outermostRuns ? 'the work must stop, and the outermost job has returned' : '';
   }
 
   /**

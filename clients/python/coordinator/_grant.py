@@ -1,5 +1,4 @@
 """One grant of the lease, and why its work must stop. Times are in seconds of the lease clock."""
-import math
 from typing import Literal, Optional, Set
 
 from ._checkpoints import CheckpointQueue, Checkpoints
@@ -7,8 +6,6 @@ from ._checkpoints import CheckpointQueue, Checkpoints
 StopReason = Literal[
     "STEP_DOWN", "LEASE_ENDED", "EPOCH_ENDED", "NO_PROGRESS", "UNELECTABLE", "CLOSED", "SUPERSEDED", "RELEASED", "FORKED"
 ]
-
-INNER_CALLS = 10.0  # seconds after a request to stop in which a job may still call other jobs
 
 
 class Grant:
@@ -28,7 +25,6 @@ class Grant:
         self.replaced_end = 0.0  # `end` before another process replaced this one; the cluster still accepts its writes
         self._progress_deadline = progress_deadline
         self._reason: Optional[StopReason] = None
-        self._asked = math.inf  # when the work was first asked to stop
 
     @property
     def writes_end(self) -> float:
@@ -41,7 +37,6 @@ class Grant:
 
     def ask_to_stop(self, now: float, reason: StopReason) -> None:
         """The first reason stays."""
-        self._asked = min(self._asked, now)
         self._reason = self.stop_reason(now) or reason
 
     def refusal_of_inner_call(self, now: float, outermost_runs: bool) -> Optional[str]:
@@ -50,8 +45,6 @@ class Grant:
             return f"the lease of epoch {self.epoch} has ended"
         if self.must_stop(now) and not outermost_runs:
             return "the work must stop, and the outermost job has returned"
-        if now >= min(self._asked, self.stalls) + INNER_CALLS:
-            return f"the job has not returned within {INNER_CALLS:.0f} s of the request to stop"
         return None
 
     def stop_reason(self, now: float) -> Optional[StopReason]:

@@ -315,8 +315,8 @@ class Member:
         Call wait_for_role() before the scheduler starts. Otherwise one call waits for the role, and the other calls of
         this function are skipped until it has returned.
 
-        A call from another such function is part of that run. While the outermost call runs, it is still admitted for
-        ten seconds after a request to stop.
+        A call from another such function is part of that run. While the outermost call runs, it is still admitted
+        after a request to stop. So a loop of such calls must watch its lease.
 
         A coroutine is cancelled when it must stop, as in run(), and the call then returns STOPPED. An exception goes to
         the caller, and doesn't affect the lease.

@@ -141,11 +141,7 @@ final class DefaultMembership
         this.onEnded = context.onEnded();
         this.roleWait = new RoleWait(clock, eventLoop);
         this.jobGate = new JobGate(
-                instanceIncarnation,
-                jobCalls,
-                roleWait,
-                clock,
-                () -> heldEpoch().filter(this::canStart));
+                instanceIncarnation, jobCalls, roleWait, () -> heldEpoch().filter(this::canStart));
         this.listenerNotifier = new ListenerNotifier(listener, context.callbacks(), this::canStart, call -> {
             Future<?> unused = eventLoop.schedule(CALLBACK_RETRY_DELAY, call);
         });
@@ -756,7 +752,6 @@ final class DefaultMembership
                 workBeginNanos = now.earliestNanos();
             } else if (effect instanceof Effect.StopApplication stop) {
                 latestStop = Optional.of(stop);
-                jobGate.stopRequested(now);
             } else if (effect instanceof Effect.ResumeApplication) {
                 latestStop = Optional.empty();
             }

@@ -1,12 +1,8 @@
 package dev.coordinator.client;
 
-import dev.coordinator.client.LeaseClock.ClockDeadline;
-import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.internal.JobCalls;
 import dev.coordinator.client.internal.JobCalls.JobCall;
-import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,32 +11,20 @@ import java.util.function.Supplier;
 /** Gate for the wrapped jobs of one membership: decides whether a call runs, waits or is skipped. Thread-safe. */
 final class JobGate {
 
-    /** Time after a request to stop in which a job may still call other jobs. */
-    private static final Duration INNER_CALLS = Duration.ofSeconds(10);
-
     private static final BackgroundLog LOG = new BackgroundLog(DefaultMembership.class);
 
     private final InstanceIncarnation instance;
     private final JobCalls calls;
     private final RoleWait roleWait;
-    private final LeaseClock clock;
     private final Supplier<Optional<Epoch>> admitted;
     /** A call that has waited for the role runs alone. The delay must not make it overlap with the next one. */
     private final Set<Object> wrappersWithLateCall = ConcurrentHashMap.newKeySet();
 
-    private volatile ClockDeadline innerCallsEnd = ClockDeadline.NEVER;
-
     /** @param admitted the epoch that is held, unless its work must stop */
-    JobGate(
-            InstanceIncarnation instance,
-            JobCalls calls,
-            RoleWait roleWait,
-            LeaseClock clock,
-            Supplier<Optional<Epoch>> admitted) {
+    JobGate(InstanceIncarnation instance, JobCalls calls, RoleWait roleWait, Supplier<Optional<Epoch>> admitted) {
         this.instance = instance;
         this.calls = calls;
         this.roleWait = roleWait;
-        this.clock = clock;
         this.admitted = admitted;
     }
 
@@ -72,34 +56,17 @@ final class JobGate {
         return run(job);
     }
 
-    /** Must be called before other threads can see the request. */
-    void stopRequested(LeaseTime now) {
-        innerCallsEnd = now.after(INNER_CALLS);
-    }
-
+    /** A request to stop doesn't end the run: if its last step were skipped, the next primary could repeat the others. */
     private boolean callInner(PrimaryTask job) throws Exception {
-        boolean isOverdue = isStopOverdue();
-        if (!isOverdue && run(job)) {
+        if (run(job)) {
             return true;
         }
-        String reason = isOverdue
-                ? "the job has not returned within " + INNER_CALLS.toSeconds() + " s of the request to stop"
-                : "the lease has ended";
         LOG.log(
                 Level.WARNING,
-                "{0} epoch={1} skips a part of a job: {2}",
+                "{0} epoch={1} skips a part of a job: the lease has ended",
                 instance,
-                calls.currentEpoch().orElseThrow(),
-                reason);
+                calls.currentEpoch().orElseThrow());
         return false;
-    }
-
-    private boolean isStopOverdue() {
-        try {
-            return admitted.get().isEmpty() && clock.read().isPast(innerCallsEnd);
-        } catch (UncheckedIOException e) {
-            return false; // Without a clock there is no lease, so the call is skipped for that reason.
-        }
     }
 
     private boolean run(PrimaryTask job) throws Exception {

@@ -253,8 +253,8 @@ public interface Membership extends AutoCloseable {
      * <p>Call {@link #waitForRole} before the scheduler starts. Otherwise one call waits for the role, and other calls
      * with the same lambda expression or class are skipped until it has returned.
      *
-     * <p>A call from another job, on the same thread, is part of that run. It is still admitted for 10 s after a request
-     * to stop, unless the lease has ended.
+     * <p>A call from another job, on the same thread, is part of that run. It is still admitted after a request
+     * to stop, unless the lease has ended. So a loop of such calls must ask {@link #stopReason} when to end.
      *
      * <p>The default implementation, which the client overrides, doesn't delay a handover.
      *

@@ -13,10 +13,9 @@ final class WrapperRun {
 
     /** Time passes in whole seconds, and a lease ends between two of them. */
     private static final int LEASE_SECONDS = 20;
-    /** Limit of the wait for the role, and of inner calls after a request to stop. */
+    /** Limit of the wait for the role. */
     private static final int LIMIT_SECONDS = 10;
 
-    private static final int NEVER = 1_000_000;
     private static final int MAX_ROUNDS = 40;
 
     private final WrapperDriver driver;
@@ -35,7 +34,7 @@ final class WrapperRun {
     /** The last second of the lease, as the client must see it. */
     private int leaseEnd = -1;
 
-    private int stopRequested = NEVER;
+    private boolean mustStop;
     private boolean isUnelectable;
     private boolean isClosing;
     private boolean isClosed;
@@ -101,7 +100,7 @@ final class WrapperRun {
             case "switchover" -> isDraining = holdsLease();
             case "unelectable" -> {
                 isUnelectable = true;
-                requestStop();
+                mustStop = true;
                 perform(step);
             }
             case "electable" -> {
@@ -113,7 +112,7 @@ final class WrapperRun {
             case "close" -> {
                 if (!isClosing) {
                     isClosing = true;
-                    requestStop();
+                    mustStop = true;
                     perform(step);
                 }
             }
@@ -184,11 +183,11 @@ final class WrapperRun {
         } else if (isElectable && !isTaken && request.holds(0)) {
             epoch++;
             leaseEnd = isUnelectable || isClosing ? -1 : request.sent() + LEASE_SECONDS;
-            stopRequested = NEVER;
+            mustStop = false;
             isDraining = false;
         }
         if (isDraining) {
-            requestStop();
+            mustStop = true;
         }
         JsonObject response = new JsonObject();
         response.addProperty("role", !holdsLease() ? "ROLE_STANDBY" : isDraining ? "ROLE_DRAINING" : "ROLE_PRIMARY");
@@ -203,10 +202,6 @@ final class WrapperRun {
 
     private boolean holdsLease() {
         return now <= leaseEnd;
-    }
-
-    private void requestStop() {
-        stopRequested = Math.min(stopRequested, now);
     }
 
     private void perform(String command) {
@@ -234,17 +229,13 @@ final class WrapperRun {
             }
         }
         require(waiting.isEmpty() || (!knowsRole && now <= LIMIT_SECONDS), "a call waits too long");
-        require(
-                !holdsLease() || stopRequested == NEVER || !running.isEmpty(),
-                "a stop doesn't end, although each call has");
+        require(!holdsLease() || !mustStop || !running.isEmpty(), "a stop doesn't end, although each call has");
     }
 
     private void began(Call call, long inEpoch) {
         waiting.remove(call);
         require(holdsLease() && inEpoch == epoch, "a run begins without a lease");
-        require(
-                stopRequested == NEVER || (isPartOfRun(call) && now <= stopRequested + LIMIT_SECONDS),
-                "a call holds off the stop");
+        require(!mustStop || isPartOfRun(call), "a call holds off the stop");
         require(running.stream().noneMatch(other -> collide(call, other)), "the wrapper makes runs overlap");
         running.add(call);
     }
@@ -255,8 +246,7 @@ final class WrapperRun {
             return;
         }
         boolean yields = Stream.concat(waiting.stream(), running.stream()).anyMatch(other -> collide(call, other));
-        boolean mayRun =
-                holdsLease() && (stopRequested == NEVER || (isPartOfRun(call) && now < stopRequested + LIMIT_SECONDS));
+        boolean mayRun = holdsLease() && (!mustStop || isPartOfRun(call));
         boolean mayWait = !knowsRole && !isClosing && now < LIMIT_SECONDS;
         require(yields || !(mayRun || mayWait), "a call is skipped without a cause");
         require(
@@ -269,7 +259,7 @@ final class WrapperRun {
         if (holdsLease() && !request.holds(epoch)) {
             require(running.isEmpty(), "the lease is released during a run");
             require(!hasOrphans, "the lease is released after an interrupted job has failed");
-            require(stopRequested != NEVER, "the lease is released without a cause");
+            require(mustStop, "the lease is released without a cause");
             leaseEnd = -1;
         }
     }
