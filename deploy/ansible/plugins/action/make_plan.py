@@ -51,7 +51,7 @@ class ActionModule(SiteAction):
         return {
             "package": str(package.file),
             "package_step": plan.package_step(host, survey["package"], name, package.version, package.content_id()),
-            "may_join": node is not None and (node.id not in state.members or node.is_rebuilt or state.is_waiting(node)),
+            "may_join": node is not None and (node.id not in state.members or state.is_waiting(node)),
         }
 
     def _require_health(self, first: str) -> None:
