@@ -28,6 +28,17 @@ final class ServiceStartWaitTest {
     private final ManualTime time = new ManualTime().skippingSleeps();
 
     @Test
+    void aLabelNamesThePartThatIsDownIfTheNodesReportNoProblems() {
+        Instance instance = Instance.newBuilder()
+                .putLabels(GroupLabels.STARTED_EPOCH, "0")
+                .putLabels(GroupLabels.PART_DOWN, "web is unhealthy")
+                .build();
+
+        assertThat(new ReportedWork(instance).sightingIn(POOL, 7))
+                .isEqualTo(new GroupSighting(GroupSighting.SightedState.PART_DOWN, "web is unhealthy"));
+    }
+
+    @Test
     void aSlowStartIsAwaited() {
         GroupSighting slow = reported("3", "db " + ReportedWork.STILL_STARTING);
 

@@ -6,6 +6,9 @@ public final class GroupLabels {
     /** The latest epoch in which all members have started on this host; 0: none yet. */
     public static final String STARTED_EPOCH = "coordinator/started-epoch";
 
+    /** What doesn't work in its group. It repeats the problems, which nodes ignore before version 8 of the rules. */
+    public static final String PART_DOWN = "coordinator/part-down";
+
     /** Its floating addresses, separated by spaces. */
     public static final String ADDRESSES = "coordinator/floating-ips";
 

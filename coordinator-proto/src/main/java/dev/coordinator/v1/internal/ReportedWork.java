@@ -44,12 +44,18 @@ public final class ReportedWork {
         if (!isGroup(instance.getLabelsMap())) {
             return new GroupSighting(SightedState.NOT_REPORTED, "");
         }
-        List<String> parts = texts(HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN);
+        List<String> parts = partsDown();
         if (parts.isEmpty() && !isYetToStart(instance.getLabelsMap(), epoch)) {
             return new GroupSighting(SightedState.RUNNING, "");
         }
         boolean isOnlySlow = parts.stream().allMatch(part -> part.contains(STILL_STARTING));
         return new GroupSighting(isOnlySlow ? SightedState.STARTING : SightedState.PART_DOWN, String.join("; ", parts));
+    }
+
+    private List<String> partsDown() {
+        List<String> parts = texts(HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN);
+        String label = instance.getLabelsOrDefault(GroupLabels.PART_DOWN, "");
+        return parts.isEmpty() && !label.isEmpty() ? List.of(label) : parts;
     }
 
     /** Why it is certain to refuse the start. */

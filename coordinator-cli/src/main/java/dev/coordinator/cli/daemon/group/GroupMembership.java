@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.group;
 
+import com.google.common.base.Ascii;
 import dev.coordinator.cli.daemon.group.GroupEffect.PublishReport;
 import dev.coordinator.cli.daemon.group.GroupFacts.LeaseOwner;
 import dev.coordinator.cli.daemon.group.GroupFacts.PoolFacts;
@@ -68,7 +69,7 @@ final class GroupMembership {
         return primary.isEmpty() ? LeaseOwner.NO_HOST : LeaseOwner.ANOTHER_HOST;
     }
 
-    /** The label comes last, so that no reader sees a start without its problems. */
+    /** The label of the start comes last, so that no reader sees a start without its problems. */
     void publish(PublishReport report) {
         veto.setVeto(report.veto());
         setProblems(HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN, report.partsDown().stream());
@@ -77,6 +78,9 @@ final class GroupMembership {
         setProblems(HostProblemKind.HOST_PROBLEM_KIND_RAN_ON_STANDBY, report.strayWork().stream());
         readiness.setDoubtsOfGroup(
                 report.doubts().stream().map(SanitizedText::of).toList());
+        setLabel(
+                GroupLabels.PART_DOWN,
+                Ascii.truncate(SanitizedText.of(String.join("; ", report.partsDown())), MAX_LABEL_LENGTH, "..."));
         setLabel(GroupLabels.STARTED_EPOCH, Long.toString(report.startedEpoch()));
     }
 

@@ -16,7 +16,6 @@ import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.MemberPlan;
 import dev.coordinator.cli.daemon.service.ServicePlan;
 import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.internal.GroupLabels;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -72,7 +71,7 @@ final class GroupWarnings {
         for (ComposeProject project : group.members(ComposeProject.class)) {
             for (String unit : TiedUnits.startersOf(project, new HostPlan(cluster.root(), commands), commands)) {
                 warnings.add(unit + " also runs Compose for " + project.subject()
-                        + ". It fails on a standby, and can stop the project on the primary. Run: sudo systemctl disable "
+                        + ". It fails on a standby, and can stop the project on the primary. Run: sudo systemctl disable --now "
                         + unit);
             }
         }
@@ -116,10 +115,7 @@ final class GroupWarnings {
                         Stream.of(file.toString(), "--pool=" + group.pool()),
                         members,
                         arguments.optionsBesideMembers("--id").stream(),
-                        projectOptions
-                                .startTimeout()
-                                .map(limit -> "--start-timeout=" + DurationText.write(limit))
-                                .stream(),
+                        projectOptions.lasting(),
                         ownId.map(id -> "--id=" + id).stream())
                 .map(word -> word.matches("[\\w./:@=,+-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
                 .collect(Collectors.joining(" "));

@@ -80,7 +80,9 @@ final class InstallPlanner {
         }
         boolean isActive = loaded.is("ActiveState", "active") && !membersChange;
         if (project.isPresent() && (!isActive || needsRestart)) {
+            // In this order, because the stop of that starter may remove the containers that are compared.
             project.get().requireConsent();
+            project.get().requireNoOtherStarter();
         }
         if (wanted.service().isPresent() && !isActive) {
             if (!membersChange

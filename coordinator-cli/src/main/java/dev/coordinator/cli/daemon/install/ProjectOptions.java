@@ -3,9 +3,14 @@ package dev.coordinator.cli.daemon.install;
 import com.google.common.collect.Range;
 import dev.coordinator.cli.command.DurationConverter;
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.common.text.DurationText;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -28,8 +33,28 @@ final class ProjectOptions {
     @Option(
             names = "--accept-changes",
             order = 7,
-            description = "Install a project of Compose although that changes its name, its mounts or its variables.")
+            description =
+                    "Install a project of Compose although that changes its name, mounts, variables, ports or commands.")
     private boolean acceptsChanges;
+
+    @Option(
+            names = "--optional-mount",
+            order = 7,
+            paramLabel = "FOLDER",
+            description = "Start a project of Compose also while this folder isn't mounted. Repeatable.")
+    private List<Path> optionalMounts = new ArrayList<>();
+
+    /** Whether the project must wait for the mounts of this path. */
+    boolean requiresMount(String path) {
+        return optionalMounts.stream().noneMatch(folder -> (path + "/").startsWith(folder.normalize() + "/"));
+    }
+
+    /** The options that the next {@code install} needs again. */
+    Stream<String> lasting() {
+        return Stream.concat(
+                startTimeout().map(limit -> "--start-timeout=" + DurationText.write(limit)).stream(),
+                optionalMounts.stream().map(folder -> "--optional-mount=" + folder));
+    }
 
     Optional<Duration> startTimeout() {
         return Optional.ofNullable(startTimeout);
@@ -40,8 +65,14 @@ final class ProjectOptions {
     }
 
     void validate(boolean hasProject) {
-        if (!hasProject && (startTimeout != null || acceptsChanges)) {
-            throw new UsageException((acceptsChanges ? "--accept-changes" : "--start-timeout") + " needs --compose.");
+        if (!hasProject && (startTimeout != null || acceptsChanges || !optionalMounts.isEmpty())) {
+            throw new UsageException("Each of --start-timeout, --accept-changes and --optional-mount needs --compose.");
+        }
+        for (Path folder : optionalMounts) {
+            if (!folder.isAbsolute() || folder.normalize().getNameCount() == 0) {
+                throw new UsageException("--optional-mount must be a full path below /, not '"
+                        + SanitizedText.of(folder.toString()) + "'.");
+            }
         }
         if (startTimeout != null
                 && !Range.closed(MIN_START_TIMEOUT, MAX_START_TIMEOUT).contains(startTimeout)) {

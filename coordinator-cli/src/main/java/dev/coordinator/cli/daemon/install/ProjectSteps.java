@@ -46,6 +46,7 @@ final class ProjectSteps {
     /** Writes what the start waits for, and for how long. Returns whether that is a change. */
     boolean writeDropIn() throws IOException {
         String mounts = project.storage().paths().stream()
+                .filter(options::requiresMount)
                 // Of a path that a unit file can't express, the folders above still count.
                 .map(path -> path.replaceFirst("(?s)[^/]*[\\p{Cc}\"\\\\].*", ""))
                 .map(path -> "RequiresMountsFor=\"" + path.replace("%", "%%") + "\"\n")
@@ -66,6 +67,19 @@ final class ProjectSteps {
                     "Nothing was changed. Compose will run as root, without your options and variables. Write ~ and $HOME"
                             + " as full paths, and put variables, COMPOSE_PROJECT_NAME and COMPOSE_FILE into the file .env."
                             + " If the change is intended, add --accept-changes");
+        }
+    }
+
+    /** Compose ignores the override file if it is given {@code -f}. Such a unit would then run the project on a standby too. */
+    void requireNoOtherStarter() throws IOException {
+        Set<String> starters = project.needsOverride() ? TiedUnits.startersOf(project, plan, commands) : Set.of();
+        if (!starters.isEmpty()) {
+            throw new UnsafeServiceException(
+                    String.join(", ", starters) + " also runs Compose for " + project.subject()
+                            + ", and can start it without the gate",
+                    "Nothing was changed. Run 'sudo systemctl disable --now " + String.join(" ", starters)
+                            + "', and then this command again. Or give each service the line 'cgroup_parent: "
+                            + project.slice().orElseThrow() + "'");
         }
     }
 

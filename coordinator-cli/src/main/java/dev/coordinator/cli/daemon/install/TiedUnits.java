@@ -61,21 +61,25 @@ final class TiedUnits {
         return ties.found;
     }
 
-    /** The operator's own enabled units that run Compose for a project. */
+    /** The operator's own units that run Compose for a project, and are enabled or active. */
     static Set<String> startersOf(ComposeProject project, HostPlan host, HostCommands commands) throws IOException {
         Pattern folder = Pattern.compile(
                 "(?<![\\w/.])" + Pattern.quote(project.folder().toString()) + "(/|/[^/\\s]+\\.ya?ml)?(?![\\w/.-])");
-        Set<String> starters = new TreeSet<>();
+        List<String> files = new ArrayList<>(host.list(GatedUnit.FOLDER, "*[!@].service"));
         for (String links : host.list(GatedUnit.FOLDER, "*.{wants,requires}")) {
-            for (String link : host.list(links, "*[!@].service")) {
-                String name = link.substring(links.length() + 1);
-                if (OF_APPLICATION.matcher(name).matches()
-                        && host.read(link).orElse("").contains("compose")) {
-                    UnitProperties unit = UnitProperties.of(commands, name, "WorkingDirectory,ExecStart");
-                    if (folder.matcher(unit.get("WorkingDirectory") + " " + unit.get("ExecStart"))
-                            .find()) {
-                        starters.add(name);
-                    }
+            files.addAll(host.list(links, "*[!@].service"));
+        }
+        Set<String> starters = new TreeSet<>();
+        for (String file : files) {
+            String name = file.substring(file.lastIndexOf('/') + 1);
+            if (OF_APPLICATION.matcher(name).matches()
+                    && host.read(file).orElse("").contains("compose")) {
+                UnitProperties unit = UnitProperties.of(commands, name, "WorkingDirectory,ExecStart,ActiveState");
+                boolean isEnabled = !file.equals(GatedUnit.FOLDER + name);
+                if ((isEnabled || unit.get("ActiveState").matches("active|activating"))
+                        && folder.matcher(unit.get("WorkingDirectory") + " " + unit.get("ExecStart"))
+                                .find()) {
+                    starters.add(name);
                 }
             }
         }

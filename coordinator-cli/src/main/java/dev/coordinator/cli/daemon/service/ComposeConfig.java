@@ -87,9 +87,17 @@ final class ComposeConfig {
 
     /** Whether another service waits for its end. */
     boolean isAwaited(String name) {
+        return isAwaited(name, "service_completed_successfully");
+    }
+
+    boolean isHealthAwaited(String name) {
+        return isAwaited(name, "service_healthy");
+    }
+
+    private boolean isAwaited(String name, String condition) {
         return services().stream()
                 .anyMatch(other ->
-                        service(other).text("depends_on", name, "condition").equals("service_completed_successfully"));
+                        service(other).text("depends_on", name, "condition").equals(condition));
     }
 
     /** Without those that have no value, because they would come from the shell. */

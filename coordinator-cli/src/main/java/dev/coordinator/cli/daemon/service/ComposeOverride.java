@@ -116,6 +116,10 @@ final class ComposeOverride {
         return config;
     }
 
+    boolean isNeeded() {
+        return !listed.isEmpty() || fault().isPresent();
+    }
+
     /** Says why the file must be updated before the project starts. */
     Optional<String> fault() {
         if (!options.isEmpty()) {

@@ -139,6 +139,11 @@ public final class ComposeProject implements GroupMember {
         return inspected.orElseThrow().outdatedFile();
     }
 
+    /** Whether a service gets its gate only from the override file of coordctl. */
+    public boolean needsOverride() {
+        return inspected.orElseThrow().isNeeded();
+    }
+
     public synchronized void updateOverride() throws IOException {
         inspected = Optional.of(inspected.orElseThrow().update());
     }

@@ -51,7 +51,7 @@ public final class ProjectChanges {
         this.renamed = Collections.disjoint(inUse, own) ? inUse : List.of();
     }
 
-    /** Returns a clause for each difference. It has no value of a variable. */
+    /** Returns a clause for each difference. It has no command, and no value of a variable. */
     public Set<String> differences() throws IOException {
         Set<String> differences = new LinkedHashSet<>();
         for (ProjectContainer container : renamed) {
@@ -62,6 +62,11 @@ public final class ProjectChanges {
             if (config.startedServices().contains(container.service())) {
                 differences.addAll(ofMounts(container));
                 ofVariables(container).ifPresent(differences::add);
+                // Compose 1 prints ports and commands as they were typed, and not in Docker's terms.
+                if (!config.isOfCompose1()) {
+                    ofPorts(container).ifPresent(differences::add);
+                    ofCommand(container).ifPresent(differences::add);
+                }
             }
         }
         return differences;
@@ -108,9 +113,50 @@ public final class ProjectChanges {
         return mount == null ? "no mount" : mount.describe();
     }
 
+    /** With the network of the host or of another container, Docker ignores the ports. */
+    private Optional<String> ofPorts(ProjectContainer container) {
+        EngineData service = config.service(container.service());
+        Set<String> present = new TreeSet<>();
+        container
+                .data()
+                .entries("HostConfig", "PortBindings")
+                .forEach((target, bindings) -> bindings.items()
+                        .forEach(binding ->
+                                present.add(port(binding.text("HostIp"), binding.text("HostPort"), target))));
+        Set<String> wanted = new TreeSet<>();
+        for (EngineData entry : service.items("ports")) {
+            String protocol = entry.has("protocol") ? entry.text("protocol") : "tcp";
+            wanted.add(port(entry.text("host_ip"), entry.text("published"), entry.text("target") + "/" + protocol));
+        }
+        return present.equals(wanted) || service.text("network_mode").matches("host|(service|container):.*")
+                ? Optional.empty()
+                : Optional.of("the ports of " + container.service() + " are " + present + ", and would be " + wanted);
+    }
+
+    private static String port(String address, String published, String target) {
+        return (address.isEmpty() ? "0.0.0.0" : address) + ":" + published + "->" + target;
+    }
+
+    /** A service with its own entry point doesn't get the command of its image. */
+    private Optional<String> ofCommand(ProjectContainer container) throws IOException {
+        EngineData service = config.service(container.service());
+        List<String> wanted = words(service.items("command"));
+        if (wanted.isEmpty() && service.items("entrypoint").isEmpty()) {
+            wanted = words(imageOf(container).items("Config", "Cmd"));
+        }
+        List<String> present = words(container.data().items("Config", "Cmd"));
+        return present.equals(wanted)
+                ? Optional.empty()
+                : Optional.of("the command of " + container.service() + " would change");
+    }
+
+    private static List<String> words(List<EngineData> items) {
+        return items.stream().map(EngineData::text).toList();
+    }
+
     private Optional<String> ofVariables(ProjectContainer container) throws IOException {
         Map<String, String> present = variablesOf(container.data());
-        Map<String, String> wanted = variablesOfImage(container);
+        Map<String, String> wanted = variablesOf(imageOf(container));
         Set<String> declared =
                 config.service(container.service()).entries("environment").keySet();
         // A variable without a value removes that of the image.
@@ -125,15 +171,15 @@ public final class ProjectChanges {
                         "these variables of " + container.service() + " would change: " + String.join(", ", names));
     }
 
-    /** If the image is gone, any variable of the container may have come from it. */
-    private Map<String, String> variablesOfImage(ProjectContainer container) throws IOException {
+    /** If the image is gone, any setting of the container may have come from it. */
+    private EngineData imageOf(ProjectContainer container) throws IOException {
         try {
-            return variablesOf(ContainerEngine.DOCKER
+            return ContainerEngine.DOCKER
                     .inspect("image", List.of(container.data().text("Image")), commands)
-                    .get(0));
+                    .get(0);
         } catch (HostCommands.CommandFailedException failure) {
             ContainerEngine.requireMissing(failure);
-            return variablesOf(container.data());
+            return container.data();
         }
     }
 

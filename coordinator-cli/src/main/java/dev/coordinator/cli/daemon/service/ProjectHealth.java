@@ -32,6 +32,9 @@ final class ProjectHealth {
     /** The one-shot services that have succeeded. {@code prune} removes their containers. */
     private final Set<String> completed = new HashSet<>();
 
+    /** The services of the start, and those that have had a container since. One that was only added to the file isn't missing. */
+    private final Set<String> expected = new HashSet<>();
+
     /** Empty unless the last look has found all well. */
     private List<String> knownIds = List.of();
 
@@ -51,6 +54,10 @@ final class ProjectHealth {
         List<ProjectContainer> containers = containers(config);
         List<String> ids = containers.stream().map(ProjectContainer::id).toList();
         List<String> services = config.startedServices();
+        expected.addAll(
+                expected.isEmpty()
+                        ? services
+                        : containers.stream().map(ProjectContainer::service).toList());
         histories.keySet().retainAll(ids);
         List<String> faults = new ArrayList<>();
         boolean isReady = true;
@@ -107,7 +114,7 @@ final class ProjectHealth {
             List<ProjectContainer> own = containers.stream()
                     .filter(each -> each.service().equals(service))
                     .toList();
-            if (own.isEmpty() && !completed.contains(service)) {
+            if (own.isEmpty() && expected.contains(service) && !completed.contains(service)) {
                 absences.put(service, "the service " + service + " has no container");
             }
             for (ProjectContainer container : own) {

@@ -83,12 +83,11 @@ final class ProjectStart {
         }
     }
 
-    /** The health of a container that no other one needs can't be the cause. */
+    /** The health of a container can only be the cause if another one waits for it. */
     private boolean mayRecover(ProjectContainer container) {
         return container.lacksHealth()
                 && container.restarts() < CrashHistory.MAX_CRASHES
-                && config.startedServices().stream()
-                        .anyMatch(other -> config.service(other).has("depends_on", container.service()));
+                && config.isHealthAwaited(container.service());
     }
 
     /** Returns the reason of a failure. */

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** What an operator must know before a project is installed. */
@@ -41,7 +42,8 @@ final class ProjectWarnings {
                 "These services mount the socket of Docker",
                 config.startedServices().stream().filter(this::controlsDocker).toList(),
                 "A container that they create has no gate, and continues after a move.");
-        containers.forEach(this::addReplacement);
+        Map<String, String> images = ProjectImages.of(config, commands).ids();
+        containers.forEach(container -> addReplacement(container, images));
         addStrangers();
         return List.copyOf(warnings);
     }
@@ -57,7 +59,7 @@ final class ProjectWarnings {
                 .anyMatch(mount -> mount.source().matches("(/var)?/run(/docker\\.sock)?"));
     }
 
-    private void addReplacement(ProjectContainer container) {
+    private void addReplacement(ProjectContainer container, Map<String, String> images) {
         if (!container.folder().isEmpty() && !config.folder().isAt(container.folder())) {
             warnings.add("Compose takes the containers of " + container.folder() + " for those of " + folder
                     + ", because both projects have the name " + container.project()
@@ -65,9 +67,12 @@ final class ProjectWarnings {
         }
         String present = container.data().text("Config", "Image");
         String wanted = config.service(container.service()).text("image");
-        if (container.isUp() && !wanted.isEmpty() && !wanted.equals(present)) {
-            warnings.add("The container " + container.name() + " has the image " + present + ", and gets " + wanted
-                    + " at its next start.");
+        String id = ContainerEngine.shortId(container.data().text("Image"));
+        boolean isRenamed = !wanted.equals(present);
+        boolean isReplaced = !images.getOrDefault(container.service(), id).equals(id);
+        if (container.isUp() && !wanted.isEmpty() && (isRenamed || isReplaced)) {
+            warnings.add("The container " + container.name() + " has the image " + present + ", and gets "
+                    + (isRenamed ? wanted : "another version of it") + " at its next start.");
         }
     }
 

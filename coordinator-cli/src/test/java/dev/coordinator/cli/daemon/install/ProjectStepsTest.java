@@ -57,6 +57,33 @@ final class ProjectStepsTest {
                         "docker --context default stop shop-web-1");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        HostIp: '127.0.0.1', HostPort: '8080' | serve  | ports of web are [127.0.0.1:8080->80/tcp], and would be [0.0.0.0:8080
+        HostIp: '', HostPort: '8080'          | secret | the command of web would change.
+        """)
+    void otherPortsOrAnotherCommandNeedConsent(String binding, String command, String difference) throws IOException {
+        docker.define("{name: shop, services: {web: {command: [serve], ports: [{target: 80, published: '8080'}]}}}");
+        String fields = "HostConfig: {PortBindings: {'80/tcp': [{%s}]}}, Config: {Cmd: [%s]}";
+        docker.container("web", fields.formatted(binding, command));
+        assertThatThrownBy(() -> install()).hasMessageContaining(difference).hasMessageNotContaining("secret");
+
+        docker.container("web", fields.formatted("HostIp: '0.0.0.0', HostPort: '8080'", "serve"));
+
+        assertThat(install()).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/no, false", "/no/, false", "/no/my 100%, false", "/no/my, true"})
+    void theUnitDoesNotWaitForAnOptionalMount(String folder, boolean waits) throws IOException {
+        install("--optional-mount=" + folder);
+
+        String dropIn = Files.readString(
+                root.resolve(ProjectSteps.dropInOf(FakeDocker.UNIT).substring(1)));
+        assertThat(dropIn.contains("/no/my")).isEqualTo(waits);
+        assertThat(dropIn).contains(docker.folder().toString());
+    }
+
     @Test
     void equalContainersAndThoseOfAStandbyNeedNoConsent() throws IOException {
         docker.container("web", """
@@ -86,6 +113,8 @@ final class ProjectStepsTest {
     @CsvSource({
         "--start-timeout=0s, true, between",
         "--start-timeout=25h, true, between",
+        "--optional-mount=backup, true, full path",
+        "--optional-mount=/, true, below /",
         "--accept-changes, false, needs --compose"
     })
     void badOptionsAreRefused(String option, boolean hasProject, String message) {
@@ -105,17 +134,27 @@ final class ProjectStepsTest {
     }
 
     @Test
-    void theOperatorsOwnUnitForTheProjectIsFound() throws IOException {
+    void theOperatorsOwnUnitForTheProjectMustNotBypassTheGate() throws IOException {
         Path links = Files.createDirectories(root.resolve("etc/systemd/system/multi-user.target.wants"));
         for (String unit : List.of("a.service", "b.service", "c.service")) {
             Files.writeString(links.resolve(unit), "ExecStart=docker compose up");
         }
+        for (String disabled : List.of("d.service", "e.service")) {
+            Files.writeString(links.resolveSibling(disabled), "ExecStart=docker compose up");
+            host.set(disabled, "WorkingDirectory=" + docker.folder());
+        }
         host.set("a.service", "WorkingDirectory=" + docker.folder())
+                .set("d.service", "ActiveState=active")
                 .set("b.service", "ExecStart=docker compose -f " + docker.folder() + "/compose.yaml up")
                 .set("c.service", "WorkingDirectory=" + docker.folder() + "-test");
 
         assertThat(TiedUnits.startersOf(group().members(ComposeProject.class).get(0), new HostPlan(root, host), host))
-                .containsExactly("a.service", "b.service");
+                .containsExactly("a.service", "b.service", "d.service");
+        assertThatThrownBy(() -> install()).hasMessageContaining("disable --now a.service b.service d.service");
+
+        docker.define("{name: shop, services: {web: {cgroup_parent: coordinator-shop.slice}}}");
+
+        assertThat(install()).as("with the gate in the Compose file").isNotEmpty();
     }
 
     private ManagedService group() {

@@ -29,6 +29,17 @@ final class ComposeProjectTest {
         docker.define("{name: shop, services: {web: {}}}");
     }
 
+    @ParameterizedTest
+    @CsvSource({"sha256:id-shop, false", "sha256:older, true"})
+    void aNewerImageOfTheSameNameIsAWarning(String image, boolean warns) throws IOException {
+        docker.define("{name: shop, services: {web: {image: shop}}}");
+        docker.container("web", "Image: '" + image + "', Config: {Image: shop}");
+
+        assertThat(docker.inspected().warnings())
+                .filteredOn(warning -> warning.contains("gets another version of it"))
+                .hasSize(warns ? 1 : 0);
+    }
+
     @Test
     void aStartGatesAddedServicesAndForgetsRemovedOnes() throws IOException {
         docker.started();

@@ -21,12 +21,14 @@ public final class FakeDocker {
 
     private final FakeHost host;
     private final Path folder;
+    private final ManagedService group;
     private final Map<String, JsonObject> containers = new TreeMap<>();
     private JsonObject project = new JsonObject();
 
     public FakeDocker(FakeHost host, Path root) throws IOException {
         this.host = host;
         this.folder = Files.createDirectory(root.resolve("shop")).toRealPath();
+        this.group = host.service("--compose=" + folder);
         Files.createFile(folder.resolve("compose.yaml"));
         host.addContainer("docker")
                 .set(UNIT, "ActiveState=active", "TimeoutStartUSec=10min")
@@ -56,8 +58,13 @@ public final class FakeDocker {
                 host.service("--compose=" + folder).inspect().members().get(0).member();
     }
 
+    /** The periodic check of the project that {@link #started} has returned. */
+    void inspectAgain() throws IOException {
+        ServicePlan unused = group.inspect();
+    }
+
     ComposeProject started() throws IOException {
-        ServicePlan plan = host.service("--compose=" + folder).inspect();
+        ServicePlan plan = group.inspect();
         plan.start();
         return (ComposeProject) plan.members().get(0).member();
     }

@@ -97,6 +97,22 @@ final class ProjectHealthTest {
         assertThat(after(1).partsDown()).containsExactly("the service web has no container");
     }
 
+    @Test
+    void anAddedServiceIsMissingOnlyAfterItHasHadAContainer() throws IOException {
+        assertThat(after(5).isReady()).isTrue();
+        docker.define("{name: shop, services: {web: {}, db: {}, added: {cgroup_parent: coordinator-shop.slice}}}");
+        docker.inspectAgain();
+        after(30);
+        assertThat(after(30).partsDown()).isEmpty();
+
+        docker.container("added", "");
+        after(30);
+        docker.remove("added");
+        after(1);
+
+        assertThat(after(30).partsDown()).containsExactly("the service added has no container");
+    }
+
     @ParameterizedTest
     @CsvSource({"[], true", "[{ExitCode: 1}], false"})
     void aHealthCheckIsAwaitedUnlessItsFirstRunIsLate(String probes, boolean isReady) throws IOException {

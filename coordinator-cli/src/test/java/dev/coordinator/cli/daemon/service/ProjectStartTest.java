@@ -24,7 +24,8 @@ final class ProjectStartTest {
     ProjectStartTest(@TempDir Path root) throws IOException {
         this.host = new FakeHost(root);
         this.docker = new FakeDocker(host, root);
-        docker.define("{name: shop, services: {db: {}, web: {depends_on: {db: {}}}}}");
+        docker.define("{name: shop, services: {db: {}, cache: {}, web: {depends_on:"
+                + " {db: {condition: service_healthy}, cache: {condition: service_started}}}}}");
         host.answer("--output=cat", " Container shop-db-1  Error\ndependency failed to start\n Container a  Stopped\n")
                 .respond("systemctl start", command -> {
                     attempts++;
@@ -54,6 +55,7 @@ final class ProjectStartTest {
     @CsvSource(delimiter = '|', textBlock = """
         db  | State: {Health: {Status: unhealthy}}                 | 57
         web | State: {Health: {Status: unhealthy}}                 | 12
+        cache | State: {Health: {Status: unhealthy}}               | 12
         db  | RestartCount: 3, State: {Health: {Status: starting}} | 12
         db  | State: {}                                            | 12
         db  | State: {Status: exited}                              | 0
