@@ -33,17 +33,19 @@ final class GivingWay {
     private boolean isHandingOver;
 
     private boolean wasPrimary;
+    private Duration longestLease = Duration.ZERO;
     private Duration stay = Duration.ZERO;
     private Duration staysUntil = Duration.ZERO;
 
     /** Returns a message if the decision has changed. */
-    Optional<String> update(Duration now, PoolFacts pool, List<HostHandicap> handicaps) {
+    Optional<String> update(Duration now, PoolFacts pool, List<HostHandicap> handicaps, boolean hasFailedTerm) {
         // The response to that report has a current list of successors.
         boolean hasReportedHandicap = !lasting.isEmpty() && pool.hasReport();
         boolean isLinkDown = handicaps.stream().anyMatch(each -> each.kind() == HandicapKind.LINK);
         linkDownSince = Elapsed.since(isLinkDown, linkDownSince, now);
         vacantSince = Elapsed.since(pool.owner() == LeaseOwner.NO_HOST, vacantSince, now);
         lasting = handicaps.stream().filter(each -> hasLasted(each, now)).toList();
+        longestLease = Comparators.max(longestLease, pool.lease());
         updateStay(now, pool);
 
         if (isHandingOver && (pool.owner() == LeaseOwner.THIS_HOST || pool.owner() == LeaseOwner.UNKNOWN)) {
@@ -55,7 +57,10 @@ final class GivingWay {
             boolean hasBetterHost = hasReportedHandicap && pool.hasSuccessor() && now.compareTo(staysUntil) >= 0;
             mayGiveWay = gaveWay || (!lasting.isEmpty() && hasBetterHost);
         } else {
-            mayGiveWay = !Elapsed.atLeast(LONGEST_VACANCY, vacantSince, now);
+            // The others see a vacancy only at their next check-in, which comes within half a lease. They may do
+            // better.
+            Duration patience = LONGEST_VACANCY.plus(hasFailedTerm ? longestLease.dividedBy(2) : Duration.ZERO);
+            mayGiveWay = !Elapsed.atLeast(patience, vacantSince, now);
         }
         Optional<String> reason = handicaps.stream().map(HostHandicap::text).findFirst();
         veto = mayGiveWay ? reason : Optional.empty();

@@ -109,7 +109,9 @@ final class GroupStateMachine {
             case STARTING, RUNNING -> watchMembers(now, facts);
             case CLEARING, STOPPING -> phase;
         };
-        givingWay.update(now, facts.pool(), facts.handicaps()).ifPresent(this::alert);
+        givingWay
+                .update(now, facts.pool(), facts.handicaps(), failedTerm.isPresent())
+                .ifPresent(this::alert);
         if (inspectingSince.isEmpty() && now.compareTo(nextInspection) >= 0) {
             inspectingSince = Optional.of(now);
             effects.add(new InspectGroup());

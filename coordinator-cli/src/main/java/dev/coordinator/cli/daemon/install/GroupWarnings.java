@@ -169,8 +169,9 @@ final class GroupWarnings {
                     + (addresses == 0 ? " For an address, use --floating-ip." : ""));
         }
         if (isGiven.test("--health-command") && addresses < group.members().size()) {
-            found.add("--health-command must succeed while " + group.subject()
-                    + " is stopped, or that never starts. To check the running service, use --liveness-command.");
+            found.add(
+                    "--health-command must succeed while " + group.subject()
+                            + " is stopped, because standbys run it too. To check the running service, use --liveness-command.");
         }
         return found;
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.daemon.group.SimulatedGroupHost.GroupFault;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -100,6 +101,29 @@ final class GroupScenariosTest {
         pool.terms = 0;
 
         requireTermsAfterALongTime(2);
+    }
+
+    @Test
+    void ifAllChecksFailAHostWhoseTermHasFailedLetsTheOthersGoFirst() {
+        SimulatedPool slow = new SimulatedPool(1, Duration.ofMinutes(2), false);
+        slow.pass(Duration.ofMinutes(1));
+        SimulatedGroupHost broken = slow.hosts.stream()
+                .filter(SimulatedGroupHost::hasTerm)
+                .findAny()
+                .orElseThrow();
+        slow.hosts.forEach(host -> host.faults.add(GroupFault.CHECK_FAILS));
+        slow.pass(Duration.ofMinutes(5));
+        assertThat(broken.hasTerm()).isTrue();
+        slow.terms = 0;
+
+        broken.faults.addAll(List.of(GroupFault.SERVICE_DIES, GroupFault.START_FAILS));
+        slow.pass(Duration.ofSeconds(45));
+
+        assertThat(slow.terms).isEqualTo(1);
+        assertThat(slow.hosts)
+                .filteredOn(SimulatedGroupHost::hasTerm)
+                .hasSize(1)
+                .doesNotContain(broken);
     }
 
     @Test
