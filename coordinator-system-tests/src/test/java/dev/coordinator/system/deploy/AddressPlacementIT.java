@@ -23,7 +23,8 @@ final class AddressPlacementIT {
     private static final String CREATE_DEVICE = "ip link add eth0 up type veth peer name switch; ip link set switch up";
     private static final String ADD_OWN = "ip address add 192.0.2.2/24 dev eth0";
     private static final String OWN = "eth0 192.0.2.2/24";
-    private static final String FLOATING = "eth0 192.0.2.10/32";
+    private static final String FLOATING = "eth0 192.0.2.10/24";
+    private static final String WITHOUT_PREFIX = "eth0 192.0.2.10/32";
     private static final String ASIDE = "lo 192.0.2.10/32";
 
     private static final String STAND_INS = """
@@ -114,8 +115,40 @@ final class AddressPlacementIT {
                 "ip route get 198.51.100.7 | grep 'src 192.0.2.2 '");
 
         assertThat(addresses.get(0)).isEqualTo("eth0 192.0.2.10/24");
-        assertThat(addresses.get(1).split(", ")).containsExactlyInAnyOrder(OWN, FLOATING);
+        assertThat(addresses.get(1).split(", ")).containsExactlyInAnyOrder(OWN, WITHOUT_PREFIX);
+        assertThat(addresses.get(2)).isEqualTo(OWN + ", " + FLOATING);
         assertThat(host.run("ip route get 198.51.100.7")).contains("via 192.0.2.1", "src 192.0.2.2 ");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void connectionsOfTheHostToItComeFromTheOwnAddress(Form form) throws Exception {
+        host.run(ADD_OWN);
+
+        assertThat(keep(form, "192.0.2.10/24", "ip route get 192.0.2.10 | grep 'src 192.0.2.2 '"))
+                .containsOnly(OWN + ", " + FLOATING);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anOwnAddressThatIsReplacedBetweenTwoLooksBecomesTheFirstAgain(Form form) throws Exception {
+        host.run(ADD_OWN + "; ip route add default via 192.0.2.1");
+
+        List<String> addresses = keep(
+                form,
+                "192.0.2.10/24",
+                "ip address delete 192.0.2.2/24 dev eth0; " + ADD_OWN,
+                "ip route get 198.51.100.7 | grep 'src 192.0.2.2 '");
+
+        assertThat(addresses.get(2)).isEqualTo(OWN + ", " + FLOATING);
+        assertThat(host.run("ip route get 198.51.100.7")).contains("via 192.0.2.1", "src 192.0.2.2 ");
+    }
+
+    @Test
+    void ifTheKernelCannotSpareTheOwnAddressANewOneGetsNoPrefix() throws Exception {
+        host.run(ADD_OWN + "; mount --bind -o ro /proc/sys /proc/sys");
+
+        assertThat(keep(Form.PROGRAM, "192.0.2.10/24")).containsExactly(OWN + ", " + WITHOUT_PREFIX);
     }
 
     @Test
@@ -133,7 +166,7 @@ final class AddressPlacementIT {
     void anotherPrefixChangesNoRoute(String address) throws Exception {
         host.run(ADD_OWN);
 
-        assertThat(keep(Form.UNIT, address)).containsExactly(OWN + ", " + FLOATING);
+        assertThat(keep(Form.UNIT, address)).containsExactly(OWN + ", " + WITHOUT_PREFIX);
     }
 
     @ParameterizedTest
@@ -201,7 +234,7 @@ final class AddressPlacementIT {
     void aDeletedAddressIsLoggedAndReturns() throws Exception {
         host.run(ADD_OWN);
 
-        assertThat(keep(Form.UNIT, "192.0.2.10/24", "ip address delete 192.0.2.10/32 dev eth0"))
+        assertThat(keep(Form.UNIT, "192.0.2.10/24", "ip address delete 192.0.2.10/24 dev eth0"))
                 .containsOnly(OWN + ", " + FLOATING);
         assertThat(log).containsSubsequence("is up", "was gone", "is up");
     }
