@@ -145,8 +145,8 @@ export class Member implements AsyncIterable<Lease> {
    * Call waitForRole() before the scheduler starts. Otherwise one call waits for the role, and the other calls of this
    * wrapper are skipped until it has returned.
    *
-   * A call from another such job is part of that run. While the outermost call runs, it is still admitted after a
-   * request to stop. So a loop of such calls must watch its lease.
+   * A call from another such job is part of that run. It is still admitted after a request to stop, unless the job
+   * starts its own next call. So a loop of such calls must watch its lease.
    *
    * If the job throws an AbortError because it must stop, the call resolves to STOPPED. Another error is logged and goes
    * to the caller. It doesn't affect the lease.

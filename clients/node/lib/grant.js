@@ -55,12 +55,12 @@ class Grant {
 
   /**
    * @param {number} now
-   * @param {boolean} outermostRuns
+   * @param {boolean} restarts whether the call would begin the next round of a job whose outermost call has returned
    * @returns {string} why a job must not call another one; empty if it may
    */
-  refusalOfInnerCall(now, outermostRuns) {
+  refusalOfInnerCall(now, restarts) {
     if (now >= this.end) return `the lease of epoch ${this.epoch} has ended`;
-    return this.mustStop(now) && !outermostRuns ? 'the work must stop, and the outermost job has returned' : '';
+    return this.mustStop(now) && restarts ? 'the work must stop, and the job starts itself again' : '';
   }
 
   /**

@@ -22,11 +22,17 @@ const { MembershipStateMachine } = require('./state-machine.js');
 
 /** @import { Attributes, Checkpoints, Lease, MemberOptions, Primary, Status } from '../index.cjs' */
 /** @import { Grant } from './grant.js' */
-/** @typedef {{ ended: boolean, outermost?: JobCall }} JobCall of a function with primaryOnly */
+/**
+ * @typedef {object} JobCall of a function with primaryOnly
+ * @property {boolean} ended
+ * @property {JobCall} [outermost]
+ * @property {unknown[]} path the wrappers that have led to this call, and then its own. One that comes again cuts it there
+ */
 
 const CHECK = 1_000; // ms; no wait is longer, because timers stop while the machine is suspended
 const LOOP_PATIENCE = 10_000; // ms for which leave() waits for the body of a loop; behind an adapter, that may be its caller
 const FIRST_RESPONSE = 10_000; // ms after the start until which anything waits for the role
+const MAX_PATH = 100; // wrappers; a program may create a new one for each call
 const ROLE_CHECK = 20; // ms between two checks of the role
 const OPTIONS = [
   'nodes', 'address', 'priority', 'labels', 'ca', 'certificate', 'key', 'tokenFile', 'logger', 'progressDeadlineMs',
@@ -245,7 +251,7 @@ class Member {
         this.#warnedOfSkips = true;
         this.#logger.warn(`${this.#name}: skips all functions with primaryOnly until run() is called`);
       }
-      const run = () => this.#runJob((lease) => job.call(receiver, lease, ...args));
+      const run = () => this.#runJob(call, (lease) => job.call(receiver, lease, ...args));
       if (hasLateCall && !this.#outermostCall()) {
         this.#logger.warn(`${this.#name}: skips a job: an earlier call had to wait for the role, and has not returned.`
           + ' Call waitForRole() before the scheduler starts');
@@ -266,19 +272,23 @@ class Member {
   }
 
   /**
+   * @param {unknown} wrapper
    * @param {(lease: Lease) => unknown} job
    * @returns {Promise<unknown>}
    */
-  async #runJob(job) {
+  async #runJob(wrapper, job) {
     if (!this.#running) return SKIPPED;
     const { lease, grant } = this.#running, outermost = this.#outermostCall();
     if (!outermost && lease.mustStop()) return SKIPPED;
-    const refusal = outermost && grant.refusalOfInnerCall(this.#clock(), !outermost.ended);
+    const callers = (outermost && this.#callersJob.getStore()?.path) ?? [], repeated = callers.indexOf(wrapper);
+    const refusal = outermost && grant.refusalOfInnerCall(this.#clock(), outermost.ended && repeated >= 0);
     if (refusal) {
       this.#logger.warn(`${this.#name}: skips a part of a job: ${refusal}`);
       return SKIPPED;
     }
-    const call = { ended: false, outermost: outermost?.ended ? undefined : outermost };
+    const beginsRun = outermost?.ended && !lease.mustStop();
+    const path = [...(repeated < 0 ? callers : callers.slice(0, repeated)), wrapper].slice(-MAX_PATH);
+    const call = { ended: false, outermost: beginsRun ? undefined : outermost, path };
     grant.calls++;
     try {
       return await this.#callersJob.run(call, () => this.#callersLease.run(lease, job, lease));

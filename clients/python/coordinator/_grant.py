@@ -39,12 +39,15 @@ class Grant:
         """The first reason stays."""
         self._reason = self.stop_reason(now) or reason
 
-    def refusal_of_inner_call(self, now: float, outermost_runs: bool) -> Optional[str]:
-        """Why a job must not call another one; None if it may."""
+    def refusal_of_inner_call(self, now: float, restarts: bool) -> Optional[str]:
+        """Why a job must not call another one; None if it may.
+
+        `restarts` says whether the call would begin the next round of a job whose outermost call has returned.
+        """
         if self.stopped or now >= self.end:
             return f"the lease of epoch {self.epoch} has ended"
-        if self.must_stop(now) and not outermost_runs:
-            return "the work must stop, and the outermost job has returned"
+        if self.must_stop(now) and restarts:
+            return "the work must stop, and the job starts itself again"
         return None
 
     def stop_reason(self, now: float) -> Optional[StopReason]:

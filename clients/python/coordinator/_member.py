@@ -315,8 +315,8 @@ class Member:
         Call wait_for_role() before the scheduler starts. Otherwise one call waits for the role, and the other calls of
         this function are skipped until it has returned.
 
-        A call from another such function is part of that run. While the outermost call runs, it is still admitted
-        after a request to stop. So a loop of such calls must watch its lease.
+        A call from another such function is part of that run. It is still admitted after a request to stop, unless
+        the job starts its own next call. So a loop of such calls must watch its lease.
 
         A coroutine is cancelled when it must stop, as in run(), and the call then returns STOPPED. An exception goes to
         the caller, and doesn't affect the lease.
@@ -390,11 +390,13 @@ class Member:
         outer = next((outer for outer in call.enclosing if outer in self._calls), None)
         if outer and outer.grant:
             outermost = outer.outermost or outer
-            refusal = outer.grant.refusal_of_inner_call(self._clock(), not outermost.ended)
+            now = self._clock()
+            refusal = outer.grant.refusal_of_inner_call(now, outermost.ended and wrapper in outer.path)
             if refusal:
                 self._log.warning("%s: skips a part of a job: %s", self._name, refusal)
                 return None
-            if not outermost.ended:  # otherwise this call begins a run of its own
+            call.follow(outer)
+            if not outermost.ended or outer.grant.must_stop(now):  # otherwise this call begins a run of its own
                 call.outer, call.outermost = outer, outermost
             return outer.grant
         if wrapper.excludes(call):

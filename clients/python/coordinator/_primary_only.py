@@ -6,6 +6,7 @@ import inspect
 import threading
 from contextlib import suppress
 from contextvars import ContextVar
+from itertools import takewhile
 from typing import TYPE_CHECKING, Any, Callable, Optional, Tuple
 
 from ._grant import Grant
@@ -13,6 +14,8 @@ from ._job_name import name_wrapper
 
 if TYPE_CHECKING:
     from ._member import Member
+
+MAX_PATH = 100  # wrappers; a program may create a new one for each call
 
 # The calls of all members that the current thread or task is part of, the innermost first.
 ENCLOSING: "ContextVar[Tuple[Call, ...]]" = ContextVar("coordinator_calls", default=())
@@ -34,13 +37,20 @@ SKIPPED, STOPPED = NoResult.SKIPPED, NoResult.STOPPED
 class Call:
     """One call of a function with `primary_only`."""
 
-    def __init__(self) -> None:
+    def __init__(self, wrapper: "Wrapper") -> None:
+        self.wrapper = wrapper
+        self.path: Tuple[Wrapper, ...] = (wrapper,)  # the wrappers that have led to this call, and then its own
         self.thread = threading.current_thread()
         self.enclosing = tuple(call for call in ENCLOSING.get() if not call.ended)
         self.outer: Optional[Call] = None  # of the same member
         self.outermost: Optional[Call] = None  # of the same member; None if this call is the outermost
         self.grant: Optional[Grant] = None  # None if it is skipped
         self.ended: bool = False  # see Member._settle
+
+    def follow(self, outer: "Call") -> None:
+        """Continues the path of the caller. A wrapper that comes again cuts it there."""
+        callers = takewhile(lambda wrapper: wrapper is not self.wrapper, outer.path)
+        self.path = (*callers, self.wrapper)[-MAX_PATH:]
 
 
 class Wrapper:
@@ -61,7 +71,7 @@ def primary_only(member: "Member", function: Callable[..., Any]) -> Callable[...
     shared = Wrapper()
 
     def call(*args: Any, **options: Any) -> Any:
-        this = Call()
+        this = Call(shared)
         try:
             if member._delays(this, shared, blocking=True):
                 member.wait_for_role()
@@ -78,7 +88,7 @@ def primary_only(member: "Member", function: Callable[..., Any]) -> Callable[...
     async def call_async(*args: Any, **options: Any) -> Any:
         if not member._process:
             await asyncio.sleep(0)  # a task for run() may just have been created
-        this = Call()
+        this = Call(shared)
         try:
             if member._delays(this, shared, blocking=False):
                 await member.wait_for_role_async()

@@ -57,6 +57,9 @@ final class WrapperRun {
         final String id;
         final String wrapper;
         final Optional<Call> caller;
+        /** The wrappers that have led to this call, and then its own. A wrapper that comes again cuts it there. */
+        final List<String> path;
+
         Call outermost = this;
         boolean isLate;
         boolean wasInterrupted;
@@ -65,6 +68,9 @@ final class WrapperRun {
             this.id = Integer.toString(id);
             this.wrapper = wrapper;
             this.caller = caller;
+            Stream<String> callers = caller.stream().flatMap(each -> each.path.stream());
+            this.path = Stream.concat(callers.takeWhile(each -> !each.equals(wrapper)), Stream.of(wrapper))
+                    .toList();
         }
     }
 
@@ -143,8 +149,9 @@ final class WrapperRun {
 
     private void call(String wrapper, Optional<Call> caller) {
         Call call = new Call(++calls, wrapper, caller);
-        call.outermost =
-                caller.map(each -> each.outermost).filter(running::contains).orElse(call);
+        call.outermost = caller.map(each -> each.outermost)
+                .filter(each -> mustStop || running.contains(each))
+                .orElse(call);
         waiting.add(call);
         perform(caller.map(each -> "inner " + each.id).orElse("call") + " " + call.id + " " + wrapper);
         call.isLate = waiting.contains(call);
@@ -281,7 +288,10 @@ final class WrapperRun {
     }
 
     private boolean isPartOfRun(Call call) {
-        return running.contains(call.outermost);
+        return running.contains(call.outermost)
+                || call.caller
+                        .filter(caller -> !caller.path.contains(call.wrapper))
+                        .isPresent();
     }
 
     private static Call find(List<Call> calls, String id) {
