@@ -149,8 +149,10 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
         boolean isPrepared = runs.awaitPreparedWhile(
                 () -> isPrimary.getAsBoolean() && time.since(startNanos).compareTo(MAX_START_WAIT) < 0);
         if (!isPrepared && isPrimary.getAsBoolean()) {
-            LOG.warn(skips + " until its PrimaryLifecycle beans have started. It no longer waits for these, nor for"
-                    + " the listeners of LeaseGrantedEvent");
+            LOG.warn(
+                    runs.isAdmitted()
+                            ? "the application starts, although a listener of LeaseGrantedEvent has not returned"
+                            : skips + " until its PrimaryLifecycle beans have started");
         }
     }
 

@@ -167,13 +167,22 @@ final class PrimaryRuns implements CurrentEpoch {
         return admitted.isPresent() && admitted.equals(prepared);
     }
 
-    /** Returns whether a run would be skipped. If so, keeps the action for {@link #takeDeferred}. */
-    synchronized boolean deferOnStandby(Runnable onPrimary) {
-        boolean isStandby = admitted.filter(isHeld).isEmpty();
-        if (isStandby) {
+    synchronized boolean isAdmitted() {
+        return admitted.filter(isHeld).isPresent();
+    }
+
+    /**
+     * Returns whether a run has to wait. If so, keeps the action for {@link #takeDeferred}.
+     *
+     * @param isFirst whether it also waits for the listeners of the grant. Later runs don't, because a listener may never
+     *     return
+     */
+    synchronized boolean defer(Runnable onPrimary, boolean isFirst) {
+        boolean waits = !isAdmitted() || (isFirst && !isPrepared());
+        if (waits) {
             deferred.add(onPrimary);
         }
-        return isStandby;
+        return waits;
     }
 
     synchronized List<Runnable> takeDeferred() {

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -36,6 +37,7 @@ final class ScheduledJob extends ScheduledMethodRunnable {
     /** Regular runs overlap only as their scheduler allows. A run that catches up overlaps with none. */
     private final ReadWriteLock turns = new ReentrantReadWriteLock();
 
+    private final AtomicBoolean isFirst = new AtomicBoolean(true);
     private volatile boolean skipped;
 
     ScheduledJob(
@@ -61,7 +63,7 @@ final class ScheduledJob extends ScheduledMethodRunnable {
     private void runOrDefer() {
         if (catchesUp) {
             skipped = true; // Set first, because the instance can become primary right after the check.
-            if (pool().runs().deferOnStandby(onPrimary)) {
+            if (pool().runs().defer(onPrimary, isFirst.getAndSet(false))) {
                 return;
             }
             skipped = false;

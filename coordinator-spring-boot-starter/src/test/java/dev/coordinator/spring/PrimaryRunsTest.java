@@ -47,6 +47,19 @@ final class PrimaryRunsTest {
     }
 
     @Test
+    void onlyTheFirstScheduledRunWaitsForTheListenersOfTheGrant() {
+        Runnable catchUp = () -> {};
+        runs.admit(new Epoch(7), epoch -> true);
+
+        assertThat(runs.defer(() -> {}, /* isFirst= */ false)).isFalse();
+        assertThat(runs.defer(catchUp, /* isFirst= */ true)).isTrue();
+
+        runs.markPrepared(new Epoch(7));
+        assertThat(runs.defer(() -> {}, /* isFirst= */ true)).isFalse();
+        assertThat(runs.takeDeferred()).containsExactly(catchUp);
+    }
+
+    @Test
     void methodIsInterruptedAsSoonAsTheLeaseHasEnded() {
         runs.admit(new Epoch(7), epoch -> true);
         CompletableFuture<Void> work = CompletableFuture.runAsync(job, threads);
