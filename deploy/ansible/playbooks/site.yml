@@ -1,9 +1,12 @@
 # Installs, changes and upgrades the site of an inventory. docs/reference/ansible.md describes its variables.
 #
-# Each play ends the playbook at its first failure. The first two change nothing.
+# Each play ends the playbook at its first failure. The first two change nothing. The order of the steps
+# matters, so the plays ignore the strategy of ansible.cfg.
 - name: Read the inventory
-  hosts: all,localhost  # With localhost, an inventory without hosts gets an error too.
+  # The first host reads it, so that must not be a stranger. With localhost, an inventory without nodes gets an error too.
+  hosts: coordinator_nodes,localhost,all
   gather_facts: false
+  strategy: linear
   any_errors_fatal: true
   tasks:
     - name: Check the variables and the packages
@@ -20,6 +23,7 @@
 - name: Check the machines
   hosts: _coordinator_machines
   gather_facts: false
+  strategy: linear
   any_errors_fatal: true
   become: true
   vars: &connection
@@ -49,6 +53,7 @@
 - name: Prepare an upgrade
   hosts: _coordinator_machines
   gather_facts: false
+  strategy: linear
   any_errors_fatal: true
   tasks:
     - name: Save a backup
@@ -59,6 +64,7 @@
 - name: Upgrade one machine at a time
   hosts: _coordinator_machines
   gather_facts: false
+  strategy: linear
   serial: 1
   any_errors_fatal: true
   become: true
@@ -71,6 +77,7 @@
 - name: Install the packages, and write the folder
   hosts: _coordinator_machines
   gather_facts: false
+  strategy: linear
   any_errors_fatal: true
   become: true
   vars: *connection
@@ -87,6 +94,7 @@
 - name: Update the installed nodes
   hosts: coordinator_nodes
   gather_facts: false
+  strategy: linear
   serial: 1
   any_errors_fatal: true
   become: true
@@ -103,6 +111,7 @@
 - name: Install the new nodes
   hosts: coordinator_nodes
   gather_facts: false
+  strategy: linear
   serial: 1
   any_errors_fatal: true
   become: true
@@ -115,6 +124,7 @@
 - name: Prepare the pools
   hosts: _coordinator_machines
   gather_facts: false
+  strategy: linear
   any_errors_fatal: true
   become: true
   vars: *connection
@@ -140,6 +150,7 @@
 - name: Begin each new group on the host that serves today
   hosts: _coordinator_machines
   gather_facts: false
+  strategy: linear
   serial: 1
   any_errors_fatal: true
   become: true
@@ -153,6 +164,7 @@
 - name: Install the standbys and the crontabs
   hosts: _coordinator_machines
   gather_facts: false
+  strategy: linear
   serial: 1
   any_errors_fatal: true
   become: true
@@ -166,6 +178,7 @@
 - name: Install the primaries
   hosts: _coordinator_machines
   gather_facts: false
+  strategy: linear
   serial: 1
   any_errors_fatal: true
   become: true
@@ -179,6 +192,7 @@
 - name: Start the timers, and diagnose the site
   hosts: _coordinator_machines
   gather_facts: false
+  strategy: linear
   any_errors_fatal: true
   become: true
   vars: *connection

@@ -19,11 +19,13 @@ class ActionModule(SiteAction):
                 is_crontab_as_before = work.crontab and package_step == "upgrade" and not plan["changes_folder"]
                 if not is_crontab_as_before:
                     return {"changed": True}
+        files = {connection.name: connection}
         if work.crontab:
-            files = [connection, work.crontab]
-            members = [f"--crontab=./{work.crontab.name}", f"--pool-prefix={work.pool}"]
+            # The file names the unit. After a rename, a second unit would compete with the first.
+            name = self.registered("survey")["pools"].get(work.pool, work.crontab.name)
+            files[name] = work.crontab
+            members = [f"--crontab=./{name}", f"--pool-prefix={work.pool}"]
         else:
-            files = [connection]
             members = work.group_options
         return self.install(
             work.place,

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import os
+from pathlib import Path
 from typing import Any
 
 from ..plugin_utils import options, packages
@@ -15,9 +17,17 @@ class ActionModule(SiteAction):
 
     def perform(self) -> dict[str, Any]:
         site = self.site
-        left_out = [host for host in site.machines if host not in self.variables["ansible_play_hosts_all"]]
+        left_out = [host for host in site.machines if host not in self.variables["ansible_play_hosts"]]
         if left_out:
-            raise SiteError(f"--limit leaves out {', '.join(left_out)}, but the order of the steps depends on all machines.")
+            has_failed = left_out[0] in self.variables["ansible_play_hosts_all"]
+            cause = "A failure in an earlier play" if has_failed else "--limit"
+            raise SiteError(f"{cause} leaves out {', '.join(left_out)}, but the order of the steps depends on all machines.")
+        for source in map(Path, self.variables["ansible_inventory_sources"]):
+            if Path(os.path.abspath(source)) in site.folder.parents:
+                raise SiteError(
+                    f"coordinator_folder: Ansible would read the secrets in {site.folder} as a part of the inventory."
+                    f" Choose a folder beside {source}, such as ../{site.folder.name}."
+                )
         for package in packages.find(site.packages).values():
             if package.file.exists():
                 package.verify()

@@ -159,7 +159,7 @@ def main() -> None:
         has_address=bool(module.params["address"]) and is_local(module.params["address"]),
         has_mail=bool(module.get_bin_path("mail")),
         has_backup_timer=any(SETTINGS.glob("backup/*.connection")),
-        pools=list(settings),
+        pools={pool: file.stem for pool, file in settings.items()},
         groups={pool: group(module, members, settings.get(pool)) for pool, members in module.params["groups"].items()},
     )
 

@@ -11,6 +11,7 @@ from ansible.plugins.action import ActionBase
 
 from .coordctl import Coordctl
 from .errors import SiteError
+from .host_variables import HostVariables
 from .inventory import InventoryReader
 from .plan import Surveys
 from .values import plain
@@ -32,7 +33,8 @@ class SiteAction(ActionBase):  # type: ignore[misc]
         self.arguments = plain(self._task.args)
         self.is_check = bool(self._task.check_mode)
         try:
-            self.site = InventoryReader(self.variables["groups"], self.variables["hostvars"]).read()
+            host_variables = HostVariables(self.variables["hostvars"], self._loader)
+            self.site = InventoryReader(self.variables["groups"], host_variables).read()
             self.coordctl = Coordctl(self.site, Path(constants.DEFAULT_LOCAL_TMP))
             return {"changed": False, **self.perform()}
         except (SiteError, OSError) as error:
@@ -51,9 +53,9 @@ class SiteAction(ActionBase):  # type: ignore[misc]
         result: dict[str, Any] = self._execute_module(f"coordinator.cluster.{name}", arguments, task_vars=self.variables)
         return result
 
-    def install(self, place: str, files: list[Path], **arguments: Any) -> dict[str, Any]:
+    def install(self, place: str, files: dict[str, Path], **arguments: Any) -> dict[str, Any]:
         """Calls the module run_install. A failure begins with the place in the inventory."""
-        contents = {file.name: base64.b64encode(file.read_bytes()).decode() for file in files}
+        contents = {name: base64.b64encode(file.read_bytes()).decode() for name, file in files.items()}
         result = self.call_module("run_install", files=contents, **arguments)
         if result.get("failed"):
             result["msg"] = f"{place}: {result.get('msg')}"

@@ -10,6 +10,7 @@ from typing import Any, Mapping
 
 from . import values
 from .errors import SiteError, suggestion
+from .host_variables import HostVariables
 from .site import NODES, Node, Site, Work
 
 SITE_VARIABLES = (
@@ -40,9 +41,9 @@ RESERVED_KEYS = (
 
 
 class InventoryReader:
-    def __init__(self, groups: Mapping[str, list[str]], hostvars: Mapping[str, Mapping[str, Any]]) -> None:
+    def __init__(self, groups: Mapping[str, list[str]], variables: HostVariables) -> None:
         self._groups = {str(name): [str(host) for host in hosts] for name, hosts in groups.items()}
-        self._hostvars = hostvars
+        self._variables = variables
         self._node_hosts = self._groups.get(NODES, [])
 
     def read(self) -> Site:
@@ -52,6 +53,11 @@ class InventoryReader:
                 " If Ansible has warned that it can't parse the inventory, correct that first."
             )
         self._require_known_variables(self._node_hosts)
+        if self._shared("coordinator_packages") is None:
+            raise SiteError(
+                "coordinator_packages is not set. Set it in the inventory, or in the group_vars beside that. The variables"
+                " of your own playbook don't count."
+            )
         works = self._works()
         site = Site(
             packages=self._path("coordinator_packages", self._shared("coordinator_packages")),
@@ -77,31 +83,23 @@ class InventoryReader:
     def _require_known_variables(self, hosts: list[str]) -> None:
         known = SITE_VARIABLES + NODE_VARIABLES
         for host in hosts:
-            for name in self._hostvars[host]:
+            for name in self._variables.names(host):
                 if name.startswith("coordinator_") and name not in known:
                     raise SiteError(f"{name} of {host} is no variable of this collection.{suggestion(name, known)}")
-
-    def _own(self, host: str, name: str) -> Any:
-        variables = self._hostvars[host]
-        try:
-            return values.plain(variables[name]) if name in variables else None
-        except Exception as failure:  # Each release of Ansible has its own errors for a template.
-            cause = re.search(r"'[\w.]+' is undefined", str(failure))
-            raise SiteError(f"{name} of {host} can't be evaluated: {cause[0] if cause else 'check its template'}.") from None
 
     def _shared(self, name: str, hosts: list[str] | None = None) -> Any:
         """Returns the value for the whole site. A host without a node need not have it."""
         first = self._node_hosts[0]
-        value = self._own(first, name)
+        value = self._variables.get(first, name)
         for host in hosts or []:
-            own = self._own(host, name)
+            own = self._variables.get(host, name)
             if own != value and (own is not None or host in self._node_hosts):
                 raise SiteError(f"{name} differs between {first} and {host}. Set it once, in the vars of the group all.")
         return value
 
     def _path(self, place: str, value: Any) -> Path:
         """A relative path begins at the inventory, so that the current directory can't choose another folder."""
-        base = self._own(self._node_hosts[0], "inventory_dir") or os.getcwd()
+        base = self._variables.get(self._node_hosts[0], "inventory_dir") or os.getcwd()
         return Path(os.path.abspath(os.path.join(base, os.path.expanduser(values.text(place, value)))))
 
     def _folder(self) -> Path:
@@ -133,13 +131,13 @@ class InventoryReader:
         return nodes
 
     def _node(self, host: str, is_rebuilt: bool) -> Node:
-        given = self._own(host, "coordinator_address") or self._own(host, "ansible_host") or host
+        given = self._variables.get(host, "coordinator_address") or self._variables.get(host, "ansible_host") or host
         place = f"coordinator_address of {host}, by default its ansible_host,"
         address = values.text(place, given).strip("[]")
         if not _is_ip_address(address):
             values.matching(place, address, r"(?![\d.]+$)[\w.-]+", "a host name or an IP address, without a port")
-        name = self._own(host, "coordinator_node_id") or host
-        listen = self._own(host, "coordinator_listen")
+        name = self._variables.get(host, "coordinator_node_id") or host
+        listen = self._variables.get(host, "coordinator_listen")
         if listen is not None and not _is_ip_address(values.text(f"coordinator_listen of {host}", listen)):
             raise SiteError(f"coordinator_listen of {host} must be an IP address such as 0.0.0.0, not '{listen}'.")
         node_id = values.matching(f"coordinator_node_id of {host}, by default its name,", name, NAME, NAME_RULE)
