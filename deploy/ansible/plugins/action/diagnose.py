@@ -29,7 +29,7 @@ class ActionModule(SiteAction):
         problems = int(report["problems"])
         lines = [f"coordctl doctor: {_count(problems, 'problem')}, {_count(int(report['warnings']), 'warning')}."]
         lines += [
-            f"{finding['level']}: {finding['where']}: {finding['what']} {finding['next']}".strip()
+            "; fix: ".join(filter(None, [f"{finding['level']}: {finding['where']}: {finding['what']}", finding["next"]]))
             for finding in report["findings"]
             if finding["level"] != "ok"
         ]

@@ -22,7 +22,8 @@ class ActionModule(SiteAction):
         command = ["coordinator-server", "install", file.name]
         command += ["--join"] if node.is_rebuilt else []
         command += [f"--listen={node.listen}"] if node.listen and not is_installed else []
-        result = self.install(f"The node {node.id} refuses {file}, from coordinator_folder", {file.name: file}, command=command)
+        place = f"The node {node.id} refuses {file}, from coordinator_folder"
+        result = self.install(place, {file.name: file}, command=command)
         if result.get("rc") == DATA_REFUSED and "--join" in result["msg"]:
             result["msg"] += f" For --join, give the playbook: -e coordinator_rebuilt={self.host}"
         return result

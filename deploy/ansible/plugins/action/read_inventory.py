@@ -22,6 +22,9 @@ class ActionModule(SiteAction):
             has_failed = left_out[0] in self.variables["ansible_play_hosts_all"]
             cause = "A failure in an earlier play" if has_failed else "--limit"
             raise SiteError(f"{cause} leaves out {', '.join(left_out)}, but the order of the steps depends on all machines.")
+        for name in self.variables:
+            if name.startswith("coordinator_") and name not in self.variables["hostvars"][self.host]:
+                raise SiteError(f"{name} is a variable of a playbook, which doesn't count. Set it in the inventory.")
         for source in map(Path, self.variables["ansible_inventory_sources"]):
             if Path(os.path.abspath(source)) in site.folder.parents:
                 raise SiteError(

@@ -55,7 +55,9 @@ def install(module: Any, folder: str) -> dict[str, Any]:
         if status != UNAVAILABLE or not command[0].endswith("coordctl"):
             break
     if status != 0:
-        module.fail_json(msg=" ".join(errors.split()) or output, rc=status)
+        # The jobs of a crontab come before the error, and their commands may contain passwords.
+        error = re.search(r"(?ms)^coordctl: .*", errors)
+        module.fail_json(msg=" ".join((error[0] if error else errors).split()) or output, rc=status)
     report: dict[str, Any] = json.loads(output)
     # coordinator-server, and coordctl of release 1.4.0, warn only there.
     report.setdefault("warnings", re.findall(r"(?m)^Warning: (.*)", errors))

@@ -26,10 +26,12 @@ SITE_VARIABLES = (
     "coordinator_shrink",
 )
 NODE_VARIABLES = ("coordinator_address", "coordinator_node_id", "coordinator_listen")
+ADDRESS_VARIABLES = ("coordinator_address", "ansible_ssh_host", "ansible_host")
 
 NAME = r"[A-Za-z0-9][A-Za-z0-9._-]{0,62}"
 NAME_RULE = "1 to 63 characters of [A-Za-z0-9._-] that begin with a letter or digit"
-NOTIFY = r"(?s)#!.+\n.+|https?://[^\s/]+\S*|\w[\w.+=-]*@[\w.-]+([,\s]+\w[\w.+=-]*@[\w.-]+)*"
+MAILBOX = r"(\w[\w.+=-]*@[\w.-]+|[a-z_][\w-]*)"  # An address, or a local user.
+NOTIFY = rf"(?s)#!.+\n.+|https?://[^\s/]+\S*|{MAILBOX}([,\s]+{MAILBOX})*"
 MEMBER_KEYS = ("floating_ip", "unit", "compose", "container")
 SYNONYMS = {"floating_ips": "floating_ip", "units": "unit", "labels": "label", "host": "hosts"}
 
@@ -131,7 +133,7 @@ class InventoryReader:
         return nodes
 
     def _node(self, host: str, is_rebuilt: bool) -> Node:
-        given = self._variables.get(host, "coordinator_address") or self._variables.get(host, "ansible_host") or host
+        given = next(filter(None, (self._variables.get(host, name) for name in ADDRESS_VARIABLES)), host)
         place = f"coordinator_address of {host}, by default its ansible_host,"
         address = values.text(place, given).strip("[]")
         if not _is_ip_address(address):
