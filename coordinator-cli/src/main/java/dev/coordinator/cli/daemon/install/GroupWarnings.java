@@ -69,10 +69,10 @@ final class GroupWarnings {
                             doubt -> warnings.add(Character.toUpperCase(doubt.charAt(0)) + doubt.substring(1) + "."));
         }
         for (ComposeProject project : group.members(ComposeProject.class)) {
-            for (String unit : TiedUnits.startersOf(project, new HostPlan(cluster.root(), commands), commands)) {
-                warnings.add(unit + " also runs Compose for " + project.subject()
-                        + ". It fails on a standby, and can stop the project on the primary. Run: sudo systemctl disable --now "
-                        + unit);
+            for (ProjectStarter starter :
+                    ProjectStarter.of(project, new HostPlan(cluster.root(), commands), commands)) {
+                warnings.add(starter.unit() + " also runs Compose for " + project.subject()
+                        + ". It fails on a standby, and can stop the project on the primary. Run: " + starter.remedy());
             }
         }
         for (FloatingAddress address : group.members(FloatingAddress.class)) {

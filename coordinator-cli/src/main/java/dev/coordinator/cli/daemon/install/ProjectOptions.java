@@ -3,6 +3,7 @@ package dev.coordinator.cli.daemon.install;
 import com.google.common.collect.Range;
 import dev.coordinator.cli.command.DurationConverter;
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.daemon.service.ProjectMounts;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.common.text.DurationText;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ final class ProjectOptions {
             names = "--accept-changes",
             order = 7,
             description =
-                    "Install a project of Compose although that changes its name, mounts, variables, ports or commands.")
+                    "Install a project of Compose although that changes its name, files, mounts, variables, ports or commands.")
     private boolean acceptsChanges;
 
     @Option(
@@ -44,9 +45,22 @@ final class ProjectOptions {
             description = "Start a project of Compose also while this folder isn't mounted. Repeatable.")
     private List<Path> optionalMounts = new ArrayList<>();
 
-    /** Whether the project must wait for the mounts of this path. */
-    boolean requiresMount(String path) {
-        return optionalMounts.stream().noneMatch(folder -> (path + "/").startsWith(folder.normalize() + "/"));
+    /**
+     * Returns the paths without whose mounts the project must not start.
+     *
+     * @throws UsageException if an optional folder has none of the paths
+     */
+    List<String> required(List<String> paths) {
+        List<String> required = new ArrayList<>(paths);
+        for (Path folder : optionalMounts) {
+            List<String> optional = ProjectMounts.below(folder.normalize(), paths);
+            if (optional.isEmpty()) {
+                throw new UsageException("--optional-mount: the project mounts nothing in '"
+                        + SanitizedText.of(folder.toString()) + "'.");
+            }
+            required.removeAll(optional);
+        }
+        return required;
     }
 
     /** The options that the next {@code install} needs again. */

@@ -4,6 +4,7 @@ import dev.coordinator.cli.daemon.service.ComposeProject;
 import dev.coordinator.cli.daemon.service.GatedUnit;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ProjectChanges;
+import dev.coordinator.cli.daemon.service.ProjectMounts;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import dev.coordinator.cli.text.SanitizedText;
 import java.io.IOException;
@@ -45,16 +46,20 @@ final class ProjectSteps {
 
     /** Writes what the start waits for, and for how long. Returns whether that is a change. */
     boolean writeDropIn() throws IOException {
-        String mounts = project.storage().paths().stream()
-                .filter(options::requiresMount)
-                // Of a path that a unit file can't express, the folders above still count.
-                .map(path -> path.replaceFirst("(?s)[^/]*[\\p{Cc}\"\\\\].*", ""))
-                .map(path -> "RequiresMountsFor=\"" + path.replace("%", "%%") + "\"\n")
-                .collect(Collectors.joining());
+        List<String> paths = project.storage().paths();
+        String mounts = mountLines("Wants", options.required(paths)) + mountLines("After", paths);
         String timeout = options.startTimeout()
                 .map(limit -> "[Service]\nTimeoutStartSec=" + limit.toSeconds() + "\n")
                 .orElse("");
         return plan.write(dropInOf(project.unit()), UnitSettings.HEADER + "[Unit]\n" + mounts + timeout);
+    }
+
+    private static String mountLines(String key, List<String> paths) {
+        return paths.stream()
+                .flatMap(ProjectMounts::unitsOf)
+                .distinct()
+                .map(unit -> key + "=" + unit + "\n")
+                .collect(Collectors.joining());
     }
 
     /** For an installation that starts the project again. */
@@ -72,14 +77,20 @@ final class ProjectSteps {
 
     /** Compose ignores the override file if it is given {@code -f}. Such a unit would then run the project on a standby too. */
     void requireNoOtherStarter() throws IOException {
-        Set<String> starters = project.needsOverride() ? TiedUnits.startersOf(project, plan, commands) : Set.of();
+        List<String> starters = project.needsOverride()
+                ? ProjectStarter.of(project, plan, commands).stream()
+                        .filter(ProjectStarter::choosesFiles)
+                        .map(ProjectStarter::unit)
+                        .toList()
+                : List.of();
         if (!starters.isEmpty()) {
             throw new UnsafeServiceException(
                     String.join(", ", starters) + " also runs Compose for " + project.subject()
                             + ", and can start it without the gate",
-                    "Nothing was changed. Run 'sudo systemctl disable --now " + String.join(" ", starters)
-                            + "', and then this command again. Or give each service the line 'cgroup_parent: "
-                            + project.slice().orElseThrow() + "'");
+                    "Nothing was changed. Give each service the line 'cgroup_parent: "
+                            + project.slice().orElseThrow()
+                            + "'. Or run 'sudo systemctl disable --now " + String.join(" ", starters)
+                            + "' first; if that runs 'down', the containers lose their anonymous volumes");
         }
     }
 

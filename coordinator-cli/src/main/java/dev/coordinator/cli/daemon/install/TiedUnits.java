@@ -1,6 +1,5 @@
 package dev.coordinator.cli.daemon.install;
 
-import dev.coordinator.cli.daemon.service.ComposeProject;
 import dev.coordinator.cli.daemon.service.GatedUnit;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ServicePlan;
@@ -11,7 +10,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -27,7 +25,7 @@ final class TiedUnits {
     private static final List<String> DEPENDENCIES = List.of("Requires", "Wants", "BindsTo", "Upholds");
     private static final List<String> DEPENDENTS =
             List.of("RequiredBy", "WantedBy", "BoundBy", "UpheldBy", "RequisiteOf", "ConsistsOf", "TriggeredBy");
-    private static final Pattern OF_APPLICATION = Pattern.compile(
+    static final Pattern OF_APPLICATION = Pattern.compile(
             "(?!systemd-|coordctl-|coordinator-|dbus\\.|-\\.|tmp\\.mount).*\\.(service|timer|socket|path|mount)");
 
     /**
@@ -59,31 +57,6 @@ final class TiedUnits {
             }
         }
         return ties.found;
-    }
-
-    /** The operator's own units that run Compose for a project, and are enabled or active. */
-    static Set<String> startersOf(ComposeProject project, HostPlan host, HostCommands commands) throws IOException {
-        Pattern folder = Pattern.compile(
-                "(?<![\\w/.])" + Pattern.quote(project.folder().toString()) + "(/|/[^/\\s]+\\.ya?ml)?(?![\\w/.-])");
-        List<String> files = new ArrayList<>(host.list(GatedUnit.FOLDER, "*[!@].service"));
-        for (String links : host.list(GatedUnit.FOLDER, "*.{wants,requires}")) {
-            files.addAll(host.list(links, "*[!@].service"));
-        }
-        Set<String> starters = new TreeSet<>();
-        for (String file : files) {
-            String name = file.substring(file.lastIndexOf('/') + 1);
-            if (OF_APPLICATION.matcher(name).matches()
-                    && host.read(file).orElse("").contains("compose")) {
-                UnitProperties unit = UnitProperties.of(commands, name, "WorkingDirectory,ExecStart,ActiveState");
-                boolean isEnabled = !file.equals(GatedUnit.FOLDER + name);
-                if ((isEnabled || unit.get("ActiveState").matches("active|activating"))
-                        && folder.matcher(unit.get("WorkingDirectory") + " " + unit.get("ExecStart"))
-                                .find()) {
-                    starters.add(name);
-                }
-            }
-        }
-        return starters;
     }
 
     private void search(String member, boolean forDependencies) throws IOException {

@@ -219,7 +219,7 @@ public final class ComposeProject implements GroupMember {
                 }
             }
         }
-        new UnitControl(unit(), commands).lateMounts().forEach(mount -> lacking.add("the mount " + mount));
+        new ProjectMounts(unit(), commands).late().forEach(mount -> lacking.add("the mount " + mount));
         return Optional.of(subject() + " lacks " + String.join(", ", lacking)).filter(text -> !lacking.isEmpty());
     }
 

@@ -60,6 +60,9 @@ public final class ProjectChanges {
         }
         for (ProjectContainer container : renamed.isEmpty() ? own : renamed) {
             if (config.startedServices().contains(container.service())) {
+                container.files().stream()
+                        .filter(file -> !config.folder().mayRead(file))
+                        .forEach(file -> differences.add("Compose would no longer read " + file));
                 differences.addAll(ofMounts(container));
                 ofVariables(container).ifPresent(differences::add);
                 // Compose 1 prints ports and commands as they were typed, and not in Docker's terms.

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.service;
 
+import com.google.common.base.Splitter;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,6 +66,11 @@ record ProjectContainer(EngineData data) {
 
     String folder() {
         return label("project.working_dir");
+    }
+
+    /** The Compose files from which it was created. */
+    List<String> files() {
+        return Splitter.on(',').omitEmptyStrings().splitToList(label("project.config_files"));
     }
 
     String service() {

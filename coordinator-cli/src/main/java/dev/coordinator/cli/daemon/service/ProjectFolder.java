@@ -1,6 +1,7 @@
 package dev.coordinator.cli.daemon.service;
 
 import com.google.common.base.Splitter;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What the folder of a project says about it, beyond the output of Compose.
@@ -61,6 +63,20 @@ record ProjectFolder(Path path, Path realPath, List<String> files, Map<String, S
         return files.size() == 1 && !settings.containsKey("COMPOSE_FILE")
                 ? Optional.of(files.get(0))
                 : Optional.empty();
+    }
+
+    /** Whether Compose may read a file of this name without options. The folder may have had another path. */
+    boolean mayRead(String file) {
+        String chosen = settings.getOrDefault("COMPOSE_FILE", "");
+        Stream<String> read = chosen.isEmpty()
+                ? DEFAULT_FILES.stream().flatMap(name -> Stream.of(name, name.replace(".", ".override.")))
+                : Splitter.on(settings.getOrDefault("COMPOSE_PATH_SEPARATOR", ":"))
+                        .splitToStream(chosen);
+        String name = new File(file).getName();
+        return chosen.contains("$")
+                || read.map(each -> each.startsWith("/") ? each : path + "/" + each)
+                        .flatMap(each -> Stream.of(each, ProjectMount.withoutLinks(each)))
+                        .anyMatch(each -> new File(each).getName().equals(name));
     }
 
     boolean isAt(String other) {

@@ -95,6 +95,7 @@ final class ProjectStart {
         Instant begin = time.instant();
         long beginNanos = time.nanoTime();
         try {
+            new ProjectMounts(unit, commands).start(limit);
             new UnitControl(unit, commands).start(limit);
             return Optional.empty();
         } catch (HostCommands.CommandFailedException failed) {

@@ -40,17 +40,18 @@ final class UnitControl {
             if (!now.is("Result", "", "success")) {
                 throw new HostCommands.CommandFailedException(unit + " has failed: " + endOf(now));
             }
-            List<String> mounts = lateMounts();
+            List<String> mounts =
+                    lateAmong(UnitProperties.of(commands, unit, "Requires").words("Requires"), commands);
             throw mounts.isEmpty()
                     ? failure
                     : new HostCommands.CommandFailedException(unit + " lacks the mount " + String.join(", ", mounts));
         }
     }
 
-    /** The mount points that it requires, and that have failed or are still awaited. */
-    List<String> lateMounts() throws IOException {
+    /** The mount points among these units that have failed or are still awaited. */
+    static List<String> lateAmong(List<String> units, HostCommands commands) throws IOException {
         List<String> late = new ArrayList<>();
-        for (String required : UnitProperties.of(commands, unit, "Requires").words("Requires")) {
+        for (String required : units) {
             if (required.endsWith(".mount") && !required.equals("-.mount")) {
                 UnitProperties mount = UnitProperties.of(commands, required, "ActiveState,Job,Where");
                 if (mount.is("ActiveState", "failed") || !mount.is("Job", "", "0")) {

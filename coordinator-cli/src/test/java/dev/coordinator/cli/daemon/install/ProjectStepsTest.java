@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** The installation of a project of Compose. */
@@ -73,15 +74,37 @@ final class ProjectStepsTest {
         assertThat(install()).isNotEmpty();
     }
 
+    @Test
+    void aFileThatComposeWouldNoLongerReadNeedsConsent() throws IOException {
+        docker.define("{name: shop, services: {web: {}}}");
+        docker.container(
+                "web", "Config: {Labels: {com.docker.compose.project.config_files: '/a/compose.yaml,/a/prod.yaml'}}");
+        assertThatThrownBy(() -> install()).hasMessageContaining(": Compose would no longer read /a/prod.yaml.");
+
+        docker.define("{name: shop, services: {web: {cgroup_parent: coordinator-shop.slice}}}");
+        Files.writeString(docker.folder().resolve(".env"), "COMPOSE_FILE=compose.yaml:./prod.yaml");
+
+        assertThat(install()).isNotEmpty();
+    }
+
     @ParameterizedTest
-    @CsvSource({"/no, false", "/no/, false", "/no/my 100%, false", "/no/my, true"})
-    void theUnitDoesNotWaitForAnOptionalMount(String folder, boolean waits) throws IOException {
+    @ValueSource(strings = {"/no", "/no/", "/no/my 100%"})
+    void anOptionalMountOnlyComesFirst(String folder) throws IOException {
         install("--optional-mount=" + folder);
 
-        String dropIn = Files.readString(
-                root.resolve(ProjectSteps.dropInOf(FakeDocker.UNIT).substring(1)));
-        assertThat(dropIn.contains("/no/my")).isEqualTo(waits);
-        assertThat(dropIn).contains(docker.folder().toString());
+        assertThat(dropIn()).content().contains("After=no.mount\n", "Wants=").doesNotContain("Wants=no");
+    }
+
+    @Test
+    void anOptionalMountMayBeALinkButNoTypo() throws IOException {
+        Path link = Files.createSymbolicLink(root.resolve("backup"), Files.createDirectory(root.resolve("usb")));
+        docker.define("{name: shop, services: {web: {volumes: ['" + link + ":/data']}}}");
+        assertThatThrownBy(() -> install("--optional-mount=" + root + "/back"))
+                .hasMessageContaining("mounts nothing in");
+
+        install("--optional-mount=" + link);
+
+        assertThat(dropIn()).content().containsPattern("After=.*-usb").doesNotContainPattern("Wants=.*-(usb|backup)");
     }
 
     @Test
@@ -99,14 +122,16 @@ final class ProjectStepsTest {
     @Test
     void theUnitWaitsForItsMountsUntilItIsUninstalled() throws IOException {
         install("--start-timeout=1h");
-        Path dropIn = root.resolve(ProjectSteps.dropInOf(FakeDocker.UNIT).substring(1));
-        assertThat(dropIn)
+        assertThat(dropIn())
                 .content()
-                .contains("RequiresMountsFor=\"/no/my 100%%\"\n", "=\"" + docker.folder(), "TimeoutStartSec=3600\n");
+                .contains(
+                        "Wants=no.mount\n", "Wants=no-my\\x20100\\x25.mount\n", "-shop.mount", "TimeoutStartSec=3600\n")
+                .as("the end of an automount must not stop the project")
+                .doesNotContain("Requires");
 
         carryOut(new InstallPlanner(root, host).uninstall(HostUnit.of(group()), Optional.of(group())));
 
-        assertThat(dropIn).doesNotExist();
+        assertThat(dropIn()).doesNotExist();
     }
 
     @ParameterizedTest
@@ -148,13 +173,43 @@ final class ProjectStepsTest {
                 .set("b.service", "ExecStart=docker compose -f " + docker.folder() + "/compose.yaml up")
                 .set("c.service", "WorkingDirectory=" + docker.folder() + "-test");
 
-        assertThat(TiedUnits.startersOf(group().members(ComposeProject.class).get(0), new HostPlan(root, host), host))
-                .containsExactly("a.service", "b.service", "d.service");
-        assertThatThrownBy(() -> install()).hasMessageContaining("disable --now a.service b.service d.service");
+        assertThat(starters()).extracting(ProjectStarter::unit).containsExactly("a.service", "b.service", "d.service");
+        assertThatThrownBy(() -> install()).hasMessageContaining("disable --now b.service'");
 
         docker.define("{name: shop, services: {web: {cgroup_parent: coordinator-shop.slice}}}");
 
         assertThat(install()).as("with the gate in the Compose file").isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        docker compose -f a.yml up -d                    | refuses
+        docker-compose --file=a.yml run backup           | refuses
+        env COMPOSE_FILE=a.yml docker compose up         | refuses
+        docker compose run backup tar -f a.tar           | warns
+        sh -c docker compose rm -f; docker compose up    | warns
+        docker compose -f a.yml exec db backup           | warns
+        docker compose -f a.yml logs -f                  | nothing
+        """)
+    void onlyAStartFromOtherFilesPreventsTheInstallation(String command, String result) throws IOException {
+        Files.writeString(
+                Files.createDirectories(root.resolve("etc/systemd/system")).resolve("a.service"), command);
+        host.set("a.service", "WorkingDirectory=" + docker.folder(), "ExecStart=" + command, "TriggeredBy=a.timer");
+
+        assertThat(starters().stream()
+                        .findFirst()
+                        .map(each -> each.choosesFiles() ? "refuses" : "warns")
+                        .orElse("nothing"))
+                .isEqualTo(result);
+        assertThat(starters()).allMatch(each -> each.remedy().endsWith("disable --now a.timer"));
+    }
+
+    private List<ProjectStarter> starters() throws IOException {
+        return ProjectStarter.of(group().members(ComposeProject.class).get(0), new HostPlan(root, host), host);
+    }
+
+    private Path dropIn() {
+        return root.resolve(ProjectSteps.dropInOf(FakeDocker.UNIT).substring(1));
     }
 
     private ManagedService group() {

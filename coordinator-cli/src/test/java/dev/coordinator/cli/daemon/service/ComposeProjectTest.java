@@ -104,7 +104,9 @@ final class ComposeProjectTest {
                 {name: shop, networks: {own: {}, front: {external: true, name: proxy}},
                  services: {web: {build: .}, job: {build: ., image: job}, cache: {image: redis}, db: {image: pg}}}""");
         List.of("shop-web", "redis", "own", "proxy").forEach(host::prune);
-        host.set(FakeDocker.UNIT, "Requires=nas.mount").set("nas.mount", "ActiveState=failed", "Where=/nas");
+        host.respond("list-units", command -> "nas.mount loaded failed failed /nas\n");
+        host.set(FakeDocker.UNIT, "Wants=nas.mount nas-shop.mount")
+                .set("nas.mount", "ActiveState=failed", "Where=/nas");
         ComposeProject project = docker.inspected();
 
         assertThat(project.doubt().orElseThrow())

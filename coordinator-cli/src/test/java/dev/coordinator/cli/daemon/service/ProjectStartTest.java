@@ -51,6 +51,16 @@ final class ProjectStartTest {
         assertThat(host.changes()).noneMatch(command -> command.endsWith("stop"));
     }
 
+    @Test
+    void composeDoesNotRunWithoutItsMounts() {
+        host.respond("list-units", command -> "nas.mount loaded inactive dead /nas\n")
+                .answer("--output=cat", "");
+        host.set(FakeDocker.UNIT, "Wants=absent.mount nas.mount").set("nas.mount", "Where=/nas");
+
+        assertThatThrownBy(docker::started).hasMessageEndingWith("lacks the mount /nas");
+        assertThat(attempts).isEqualTo(1);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         db  | State: {Health: {Status: unhealthy}}                 | 57
