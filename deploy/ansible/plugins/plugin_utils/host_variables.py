@@ -12,7 +12,7 @@ from .values import plain
 
 
 class HostVariables:
-    """Ansible's own `hostvars` won't do: up to release 2.18, it returns a template as it is if a variable is undefined."""
+    """Ansible's own `hostvars` won't do: in ansible-core 2.14, it returns a template as it is if a variable is undefined."""
 
     def __init__(self, hostvars: Any, loader: Any) -> None:
         self._hostvars = hostvars
