@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.CliRunner;
 import dev.coordinator.cli.CliRunner.Result;
-import dev.coordinator.time.Time;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,7 +14,6 @@ final class CheckOptionsTest {
     private static Result check(String options) {
         return new CliRunner()
                 .with("COORDCTL_ENDPOINTS", "unix:/dev/null/none")
-                .withTime(Time.system())
                 .run(("install missing.connection --timeout 100ms --check-options " + options).split(" "));
     }
 
