@@ -20,7 +20,7 @@ record ProjectStarter(String unit, boolean choosesFiles) {
 
     private static final Pattern STARTS = Pattern.compile("\\s(up|start|restart|run|create)\\b");
     private static final Pattern CHOOSES_FILES = Pattern.compile(
-            "\\bCOMPOSE_FILE=|compose(\\s-\\S+(\\s[^-]\\S*)?)*\\s(-f|--file)[\\s=][^;&]*" + STARTS.pattern());
+            "(\\bCOMPOSE_FILE=.*|compose(\\s-\\S+(\\s[^-]\\S*)?)*\\s(-f|--file)[\\s=][^;&]*)" + STARTS.pattern());
     private static final Pattern ONLY_READS = Pattern.compile("compose\\s(.*\\s)?(logs|ps|events|stats|top)\\b");
 
     /** Those that are enabled, active, or have a timer. */

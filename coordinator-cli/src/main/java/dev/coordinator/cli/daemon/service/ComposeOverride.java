@@ -76,7 +76,7 @@ final class ComposeOverride {
     }
 
     private static Path overrideOf(ProjectFolder folder, String mainFile) {
-        return folder.path().resolve(mainFile.replace(".", ".override."));
+        return folder.path().resolve(ProjectFolder.overrideOf(mainFile));
     }
 
     private static Set<String> servicesIfOwn(Path file, String slice) throws IOException {

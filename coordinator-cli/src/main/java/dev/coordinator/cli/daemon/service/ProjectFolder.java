@@ -65,11 +65,16 @@ record ProjectFolder(Path path, Path realPath, List<String> files, Map<String, S
                 : Optional.empty();
     }
 
+    /** The name of the file that Compose reads after this one. */
+    static String overrideOf(String mainFile) {
+        return mainFile.replace(".", ".override.");
+    }
+
     /** Whether Compose may read a file of this name without options. The folder may have had another path. */
     boolean mayRead(String file) {
         String chosen = settings.getOrDefault("COMPOSE_FILE", "");
         Stream<String> read = chosen.isEmpty()
-                ? DEFAULT_FILES.stream().flatMap(name -> Stream.of(name, name.replace(".", ".override.")))
+                ? DEFAULT_FILES.stream().flatMap(name -> Stream.of(name, overrideOf(name)))
                 : Splitter.on(settings.getOrDefault("COMPOSE_PATH_SEPARATOR", ":"))
                         .splitToStream(chosen);
         String name = new File(file).getName();

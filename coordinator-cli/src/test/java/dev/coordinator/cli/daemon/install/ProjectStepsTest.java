@@ -189,6 +189,7 @@ final class ProjectStepsTest {
         docker compose run backup tar -f a.tar           | warns
         sh -c docker compose rm -f; docker compose up    | warns
         docker compose -f a.yml exec db backup           | warns
+        env COMPOSE_FILE=a.yml docker compose exec db ls | warns
         docker compose -f a.yml logs -f                  | nothing
         """)
     void onlyAStartFromOtherFilesPreventsTheInstallation(String command, String result) throws IOException {
