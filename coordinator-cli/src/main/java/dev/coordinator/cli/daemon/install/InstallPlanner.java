@@ -319,13 +319,20 @@ final class InstallPlanner {
         }
     }
 
-    /** The unit stops the group just before it joins. If that cuts no member short, the group can serve while Java starts. */
+    /**
+     * The unit stops the group just before it joins. If that cuts no member short, the group can serve while Java starts.
+     *
+     * <p>A container is left to its engine. If the operator has started it with Podman, its monitor is in the slice, and
+     * Podman 4 never starts it again after a kill of that slice.
+     */
     private static boolean canUnitStop(InspectedService wanted) {
         Duration allowed = Comparators.min(wanted.stopTime(), LONGEST_STOP_BY_UNIT);
-        return wanted.plan()
-                .stopTimeout()
-                .filter(needed -> needed.compareTo(allowed) <= 0)
-                .isPresent();
+        return wanted.plan().members().stream()
+                        .allMatch(each -> each.engineStop().isEmpty())
+                && wanted.plan()
+                        .stopTimeout()
+                        .filter(needed -> needed.compareTo(allowed) <= 0)
+                        .isPresent();
     }
 
     private static Optional<String> otherThanRoot(String user) {

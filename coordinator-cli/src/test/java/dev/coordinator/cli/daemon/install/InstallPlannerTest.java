@@ -80,6 +80,17 @@ final class InstallPlannerTest {
     }
 
     @Test
+    void aRunningContainerIsStoppedByItsEngineHoweverQuickItIs() throws IOException {
+        host.addContainer("podman", ".Config.StopTimeout=1").populate("coordinator.slice/coordinator-web.slice");
+        ManagedService web = host.service("--container=web");
+        InspectedService inspected =
+                new InspectedService(web, web.inspect(), new ProjectOptions(), Duration.ofSeconds(5), false);
+
+        assertThat(plan(installation(inspected, "token")).steps())
+                .anyMatch(step -> step.description().equals("Stop the container web, which runs without a lease"));
+    }
+
+    @Test
     void aSecondInstallationChangesOnlyWhatDiffers() throws IOException {
         installWeb();
 
