@@ -91,7 +91,8 @@ class ManyPoolsIT {
         String text = IntStream.range(0, POOLS)
                 .mapToObj(pool -> "  " + name(pool) + ":\n    lease_ttl: 5m\n    drain_timeout: 4m\n")
                 .collect(Collectors.joining("", "pools:\n", ""));
-        Path file = Files.writeString(folder.resolve("pools.yaml"), text + "  wrong:\n    lease_ttl: 1s\n");
+        String wrong = "  wrong:\n    lease_ttl: 1s\n    check_in_interval: 1s\n";
+        Path file = Files.writeString(folder.resolve("pools.yaml"), text + wrong);
         ClusterCli.Result rejected = cli.run("apply", "-f", file.toString());
         assertThat(rejected.status()).isEqualTo(2);
         assertThat(rejected.err()).contains("pools.yaml:195:5: wrong.lease_ttl: at least 3 times check_in_interval");
