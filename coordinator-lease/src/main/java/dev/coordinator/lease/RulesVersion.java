@@ -53,7 +53,10 @@ public enum RulesVersion {
      * an instance with one of the first two. An operation without a target prefers an instance that would not refuse the
      * start, and a scheduled switchover needs one.
      */
-    V8(8);
+    V8(8),
+
+    /** Not released yet. A pool remembers its failed terms, and their instances rank last. */
+    V9(9);
 
     private final int number;
 
@@ -67,7 +70,7 @@ public enum RulesVersion {
     }
 
     static RulesVersion latest() {
-        return V8;
+        return V9;
     }
 
     /**
