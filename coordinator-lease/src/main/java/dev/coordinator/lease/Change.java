@@ -366,7 +366,9 @@ public record Change(
             /** An operator evicted its incarnation. */
             EVICTED,
             /** It is not in the preferred site, and the chosen instance is. */
-            OTHER_SITE
+            OTHER_SITE,
+            /** One of its terms has failed. The chosen instance has had no such term, or only an earlier one. */
+            TERM_FAILED
         }
     }
 }

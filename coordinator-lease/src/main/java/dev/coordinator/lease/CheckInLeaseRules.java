@@ -33,6 +33,7 @@ final class CheckInLeaseRules {
     RoleAssignment assignRole() {
         if (pool.isHeldBy(instance) && context.usesRules(RulesVersion.V2)) {
             pool.recordPrimaryCheckIn(context.now());
+            FailedTermRules.holderChecksIn(context, instance);
         }
         transitions.waitForPreferredSite();
         transitions.leaveBootstrapIfReady();

@@ -37,6 +37,7 @@ final class Instance {
     private long yieldsUntilMillis;
     private long claimedForeignEpoch;
     private long forgottenEpoch;
+    private long failedEpoch;
     private Liveness liveness = Liveness.LOST;
     private Optional<Suspension> cordon = Optional.empty();
     private Optional<DuplicateId> duplicateId = Optional.empty();
@@ -61,6 +62,7 @@ final class Instance {
         instance.yieldsUntilMillis = snapshot.yieldsUntilMillis();
         instance.claimedForeignEpoch = snapshot.claimedForeignEpoch();
         instance.forgottenEpoch = snapshot.forgottenEpoch();
+        instance.failedEpoch = snapshot.failedEpoch();
         instance.liveness = snapshot.liveness();
         instance.cordon = snapshot.cordon();
         instance.duplicateId = snapshot.duplicateId();
@@ -86,6 +88,7 @@ final class Instance {
                 yieldsUntilMillis,
                 claimedForeignEpoch,
                 forgottenEpoch,
+                failedEpoch,
                 liveness,
                 cordon,
                 duplicateId,
@@ -333,6 +336,15 @@ final class Instance {
 
     boolean mayHaveForgotten(long epoch) {
         return epoch <= forgottenEpoch;
+    }
+
+    /** Epoch of its latest term among the {@link FailedTerms} of its pool; 0 if it has none. */
+    long failedEpoch() {
+        return failedEpoch;
+    }
+
+    void setFailedEpoch(long epoch) {
+        failedEpoch = epoch;
     }
 
     boolean isLive() {

@@ -134,6 +134,7 @@ final class LeaseTransitions {
         LeaseGrant leaseGrant = held.grant();
         ClusterTime since = ClusterTime.earlier(context.now(), held.deadline());
         Optional<Instance> holder = pool.instance(leaseGrant.primary()).filter(pool::isHeldBy);
+        FailedTermRules.termEnds(context, pool, how.cause());
         LeaseState.Vacant vacancy = new LeaseState.Vacant(since, how, Optional.empty());
         if (pool.leaseState() instanceof LeaseState.Draining draining) {
             vacancy = new LeaseState.Vacant(
@@ -174,11 +175,14 @@ final class LeaseTransitions {
     }
 
     /**
-     * Whether a new incarnation may immediately take over the lease of the previous one: not if the lease was to move.
+     * Whether a new incarnation may immediately take over the lease of the previous one: not if the lease was to move,
+     * nor if that term has failed and another instance ranks higher for it.
      */
     boolean mayTakeOver(Instance instance, LeaseState.Vacant vacancy) {
         return vacancy.target().filter(target -> !target.equals(instance.id())).isEmpty()
-                && !instance.isYielding(context.now());
+                && !instance.isYielding(context.now())
+                && !(FailedTermRules.hasJustFailed(context, instance)
+                        && ranking().passesOverForFailure(instance));
     }
 
     /** Ends the incarnation of an instance, and revokes its handle. */
@@ -346,6 +350,7 @@ final class LeaseTransitions {
         if (context.usesRules(RulesVersion.V2)) {
             pool.recordPrimaryCheckIn(context.now());
         }
+        FailedTermRules.termBegins(context, instance);
     }
 
     void renew(LeaseState.Held held, boolean byClaim) {

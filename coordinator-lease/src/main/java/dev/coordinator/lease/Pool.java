@@ -45,6 +45,7 @@ final class Pool {
     private StatedLease statedLease = StatedLease.NONE;
     private PoolJobState jobState = PoolJobState.NONE;
     private PoolShare share = PoolShare.NONE;
+    private FailedTerms failedTerms = FailedTerms.NONE;
     private DeadlineQueue.@Nullable PoolDeadline entry;
 
     /** As the {@link StateLedger} has counted it last. */
@@ -68,6 +69,7 @@ final class Pool {
         pool.setSettingsOverrides(snapshot.settingsOverrides());
         pool.setCheckpoints(snapshot.checkpoints());
         pool.share = snapshot.share();
+        pool.failedTerms = snapshot.failedTerms();
         pool.lastPrimary = snapshot.lastPrimary();
         pool.primaryLastCheckIn = snapshot.primaryLastCheckIn();
         pool.pause = snapshot.pause();
@@ -96,7 +98,8 @@ final class Pool {
                 checkpoints,
                 statedLease,
                 jobState,
-                share);
+                share,
+                failedTerms);
     }
 
     /** Current entry in the deadline queue, which sets it; null if there is none. */
@@ -231,6 +234,27 @@ final class Pool {
     void setSettingsOverrides(SettingsOverrides newSet) {
         settingsOverrides = newSet;
         settings = statedLease.below(newSet).effective();
+        if (settings.flapWindowMillis() == 0) {
+            forgetFailedTerms();
+        }
+    }
+
+    FailedTerms failedTerms() {
+        return failedTerms;
+    }
+
+    void setFailedTerms(FailedTerms newFailedTerms) {
+        failedTerms = newFailedTerms;
+    }
+
+    void forgetFailedTerms() {
+        failedTerms = FailedTerms.NONE;
+        instances.forEach(instance -> instance.setFailedEpoch(0));
+    }
+
+    /** For reports only: no lease rule depends on it. */
+    boolean keepsFailing(ClusterTime now) {
+        return failedTerms.keepsFailing(now, grant() != null);
     }
 
     void setStatedLease(StatedLease newLease) {
@@ -357,6 +381,7 @@ final class Pool {
         changeHistory.clear();
         share = PoolShare.NONE.withAccount(share.account()).withBorrowed(share.borrowedBytes());
         jobState = PoolJobState.NONE;
+        failedTerms = FailedTerms.NONE;
         statedLease = StatedLease.NONE;
         setSettingsOverrides(SettingsOverrides.NONE);
         leaseState = newLeaseState;

@@ -32,6 +32,7 @@ import java.util.TreeMap;
  * @param preferredSite the site whose instances rank first
  * @param account see {@link PoolShare#account}
  * @param groupHosts live instances that have installed a group, at most {@link #MAX_GROUP_HOSTS}
+ * @param failing present while its terms keep failing
  */
 public record PoolView(
         PoolName name,
@@ -63,16 +64,14 @@ public record PoolView(
         Optional<String> preferredSite,
         JobsView jobs,
         int account,
-        List<PoolJobs.LabelledInstance> groupHosts) {
+        List<PoolJobs.LabelledInstance> groupHosts,
+        Optional<FailingView> failing) {
 
     /** Maximum number of notable instances in a view. */
     public static final int MAX_NOTABLE = 10;
 
     /** Maximum number of hosts of a group in a view. */
     public static final int MAX_GROUP_HOSTS = 32;
-
-    /** Label that the host of a group has. The lease rules never read it. */
-    private static final String GROUP_LABEL = "coordinator/started-epoch";
 
     static PoolView of(Pool pool, ClusterTime now, RulesVersion rules) {
         int displaceable = 0;
@@ -90,7 +89,9 @@ public record PoolView(
             losses += ofOne;
             maxInstanceLosses = Math.max(maxInstanceLosses, ofOne);
             SortedMap<String, String> labels = instance.attributes().labels();
-            if (instance.isLive() && groupHosts.size() < MAX_GROUP_HOSTS && labels.containsKey(GROUP_LABEL)) {
+            if (instance.isLive()
+                    && groupHosts.size() < MAX_GROUP_HOSTS
+                    && labels.containsKey(HostLabels.STARTED_EPOCH)) {
                 groupHosts.add(new PoolJobs.LabelledInstance(instance.id(), true, labels));
             }
             boolean isLatePrimary = pool.isHeldBy(instance) && !instance.isFresh(now);
@@ -129,7 +130,8 @@ public record PoolView(
                 pool.preferredSite(),
                 JobsView.of(pool, now),
                 pool.share().account(),
-                groupHosts);
+                groupHosts,
+                FailingView.of(pool, now));
     }
 
     /** Whether a new pool has enough candidates, but none of them is in its preferred site. */
@@ -306,7 +308,7 @@ public record PoolView(
         /** A coordctl of release 1.4.0 lacks this label, and runs until its restart. A drain must not leave its group behind. */
         private static InstanceAttributes withHost(Instance instance) {
             InstanceAttributes reported = instance.attributes();
-            if (!reported.labels().containsKey(GROUP_LABEL)) {
+            if (!reported.labels().containsKey(HostLabels.STARTED_EPOCH)) {
                 return reported;
             }
             SortedMap<String, String> labels = new TreeMap<>(reported.labels());

@@ -13,8 +13,9 @@ import java.util.stream.Stream;
  *
  * <p>First a filter: live, electable and not cordoned; in a paused pool only the last primary and the instance that an
  * operator selected. Then the order: the instance selected by an operator or by failback; instances that have just
- * released the lease last, the latest release at the end; fresh before stale; in the preferred site; higher priority; fewer recent losses;
- * longest continuously live; id. Losses only affect the order, so a pool with candidates always gets a primary. Only a
+ * released the lease last, the latest release at the end; fresh before stale; after repeated failures, no
+ * {@linkplain FailedTerms failed term} or the oldest one; in the preferred site; higher priority; fewer recent losses;
+ * longest continuously live; id. Failures and losses only affect the order, so a pool with candidates always gets a primary. Only a
  * fresh candidate is chosen.
  *
  * <p>The comparator sorts the best instance first. It is created for every check-in, so it is written as one method: a
@@ -42,6 +43,9 @@ final class Ranking implements Comparator<Instance> {
             by = Boolean.compare(other.isFresh(now), one.isFresh(now));
         }
         if (by == 0) {
+            by = Long.compare(failedEpoch(one), failedEpoch(other));
+        }
+        if (by == 0) {
             by = Boolean.compare(other.isInPreferredSite(), one.isInPreferredSite());
         }
         if (by == 0) {
@@ -58,6 +62,17 @@ final class Ranking implements Comparator<Instance> {
 
     private ClusterTime yieldedUntil(Instance instance) {
         return instance.isYielding(now) ? instance.yieldsUntil() : ClusterTime.ZERO;
+    }
+
+    /** 0 ranks first. Epochs only rise, so they order the failures. */
+    private long failedEpoch(Instance instance) {
+        return pool.failedTerms().affectsRanking() ? instance.failedEpoch() : 0;
+    }
+
+    /** Whether another candidate would be chosen, and this one ranks below it by a failed term. */
+    boolean passesOverForFailure(Instance instance) {
+        return choose().filter(best -> failedEpoch(best) < failedEpoch(instance))
+                .isPresent();
     }
 
     /** Best fresh candidate. */
@@ -206,6 +221,9 @@ final class Ranking implements Comparator<Instance> {
         }
         if (compare(other, chosen) < 0) {
             return RankedCandidate.Verdict.NOT_ITS_TURN;
+        }
+        if (failedEpoch(other) > failedEpoch(chosen)) {
+            return RankedCandidate.Verdict.TERM_FAILED;
         }
         if (chosen.isInPreferredSite() && !other.isInPreferredSite()) {
             return RankedCandidate.Verdict.OTHER_SITE;

@@ -126,7 +126,8 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
                 pool.checkpoints(),
                 pool.statedLease(),
                 pool.jobState().withoutRequests(),
-                pool.share());
+                pool.share(),
+                pool.failedTerms().withoutWork());
     }
 
     private Change recoveryChange(PoolSnapshot pool, Trigger trigger) {

@@ -62,7 +62,8 @@ public record StateSnapshot(
             PoolCheckpoints checkpoints,
             StatedLease statedLease,
             PoolJobState jobState,
-            PoolShare share) {
+            PoolShare share,
+            FailedTerms failedTerms) {
         public PoolSnapshot {
             dualClaims = List.copyOf(dualClaims);
             history = List.copyOf(history);
@@ -90,7 +91,8 @@ public record StateSnapshot(
                     newCheckpoints,
                     statedLease,
                     jobState,
-                    share);
+                    share,
+                    failedTerms);
         }
     }
 
@@ -112,6 +114,7 @@ public record StateSnapshot(
             long yieldsUntilMillis,
             long claimedForeignEpoch,
             long forgottenEpoch,
+            long failedEpoch,
             Liveness liveness,
             Optional<Suspension> cordon,
             Optional<DuplicateId> duplicateId,

@@ -275,7 +275,8 @@ final class RecoveryTest {
                         PoolCheckpoints.NONE,
                         StatedLease.NONE,
                         PoolJobState.NONE,
-                        PoolShare.NONE));
+                        PoolShare.NONE,
+                        FailedTerms.NONE));
         StateSnapshot empty = with(
                 paused,
                 new PoolSnapshot(
@@ -293,7 +294,8 @@ final class RecoveryTest {
                         PoolCheckpoints.NONE,
                         StatedLease.NONE,
                         PoolJobState.NONE,
-                        PoolShare.NONE));
+                        PoolShare.NONE,
+                        FailedTerms.NONE));
 
         assertThat(pool.instances()).isNotEmpty();
         RecoveryComparison.check(stored, paused, WALL);

@@ -46,6 +46,9 @@ public final class SimulatedMembership {
         /** Sends further requests to another node. */
         void switchNode();
 
+        /** The application starts, or continues after a stop that was called off. */
+        void startApplication(long epoch);
+
         /** Asks the application to stop. It confirms with this number. */
         void stopApplication(long number);
 
@@ -127,6 +130,11 @@ public final class SimulatedMembership {
         applyEffects(membershipStateMachine.release(now()));
     }
 
+    public void workFailed(long epoch, Duration lasted) {
+        applyEffects(membershipStateMachine.workEnded(
+                now(), new WorkEnd(new Epoch(epoch), lasted, false, Optional.of("broken"))));
+    }
+
     public void leave() {
         applyEffects(membershipStateMachine.leave(now()));
     }
@@ -160,6 +168,10 @@ public final class SimulatedMembership {
             environment.send(toRequest(send.message()));
         } else if (effect instanceof Effect.SwitchEndpoint) {
             environment.switchNode();
+        } else if (effect instanceof Effect.StartApplication start) {
+            environment.startApplication(start.epoch().number());
+        } else if (effect instanceof Effect.ResumeApplication resume) {
+            environment.startApplication(resume.epoch().number());
         } else if (effect instanceof Effect.StopApplication stopApplication) {
             environment.stopApplication(stopApplication.number());
         } else if (effect instanceof Effect.Ended) {
@@ -169,10 +181,9 @@ public final class SimulatedMembership {
 
     /** Maps a message as {@link RequestProtoMapper} does for a session. */
     private Request toRequest(MembershipRequest message) {
-        boolean electable = reportedState.unelectableReason().isEmpty();
         int priority = reportedState.member().priority();
         if (!(message instanceof MembershipRequest.CheckInMessage checkIn)) {
-            return new Request(message.seq(), true, OptionalLong.empty(), false, false, 0, 0, electable, priority);
+            return new Request(message.seq(), true, OptionalLong.empty(), false, false, 0, 0, true, priority);
         }
         boolean released = checkIn.leaseReport() instanceof LeaseReport.Released;
         return new Request(
@@ -183,7 +194,7 @@ public final class SimulatedMembership {
                 checkIn.handle() != 0 && checkIn.nonce() == 0 && !released,
                 checkIn.handle(),
                 checkIn.nonce(),
-                electable,
+                !checkIn.reportedState().isUnelectable(),
                 priority);
     }
 

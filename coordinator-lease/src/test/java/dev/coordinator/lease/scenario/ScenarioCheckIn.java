@@ -73,6 +73,9 @@ final class ScenarioCheckIn {
         } else if (clause.accept("site")) {
             sender.instanceAttributes = sender.instanceAttributes.withLabels(
                     new TreeMap<>(Map.of(SitePreference.LABEL, clause.take("a site"))));
+        } else if (clause.accept("started")) {
+            sender.instanceAttributes = sender.instanceAttributes.withLabels(
+                    new TreeMap<>(Map.of("coordinator/started-epoch", Long.toString(clause.number("an epoch")))));
         } else if (clause.accept("address")) {
             sender.instanceAttributes = sender.instanceAttributes.withAddress(clause.take("an address"));
         } else if (clause.accept("superseding")) {

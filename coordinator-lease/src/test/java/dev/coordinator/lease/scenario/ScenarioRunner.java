@@ -200,11 +200,16 @@ final class ScenarioRunner {
     }
 
     private List<String> look(PoolName pool) {
-        return machine()
+        List<String> lines = new ArrayList<>(machine()
                 .instances(pool, Optional.empty(), 100)
                 .map(instances ->
                         instances.stream().map(ScenarioOutput::instance).toList())
-                .orElse(List.of(pool + ": gone"));
+                .orElse(List.of(pool + ": gone")));
+        machine()
+                .view(pool)
+                .flatMap(PoolView::failing)
+                .ifPresent(failing -> lines.add(pool + ": keeps failing, " + failing.terms() + " terms in a row"));
+        return lines;
     }
 
     LeaseStateMachine machine() {

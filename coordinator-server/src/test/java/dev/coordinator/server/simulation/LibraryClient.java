@@ -44,6 +44,7 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
     private final HoldingNothingIsBinding holdingNothingIsBinding;
     private Optional<HeldLease> lease = Optional.empty();
     private long lastEpoch;
+    private long workingEpoch;
     private Optional<CheckpointWrite> unanswered = Optional.empty();
 
     /** @param file its state file, which names the processes that this one replaces, if it has one */
@@ -288,7 +289,23 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
     }
 
     @Override
+    public void startApplication(long epoch) {
+        workingEpoch = epoch;
+        instance().startWork(this, epoch);
+    }
+
+    /** Whether its work runs in this epoch, and was not asked to stop. */
+    boolean isWorkingIn(long epoch) {
+        return workingEpoch == epoch;
+    }
+
+    void failWork(long epoch, long lastedMillis) {
+        input(() -> membership.workFailed(epoch, Duration.ofMillis(lastedMillis)));
+    }
+
+    @Override
     public void stopApplication(long number) {
+        workingEpoch = 0;
         context().runNarrative().add(pool(), () -> this + " is to stop its work");
         inMillis(random().between(0, stopsWithinMillis), () -> input(() -> membership.stopped(number)));
     }

@@ -18,11 +18,21 @@ final class SimulatedInstances {
     private final boolean sendsNudges;
 
     SimulatedInstances(
-            SimulationContext simulationContext, SimulatedNetwork simulatedNetwork, SeededRandom seededRandom) {
+            SimulationContext simulationContext,
+            SimulatedNetwork simulatedNetwork,
+            SeededRandom seededRandom,
+            List<SimulatedMember> members) {
         this.simulationContext = simulationContext;
         this.simulatedNetwork = simulatedNetwork;
         this.seededRandom = seededRandom;
         this.sendsNudges = seededRandom.percent(60);
+        simulatedMembers.addAll(members);
+    }
+
+    /** Draws the instances. */
+    SimulatedInstances(
+            SimulationContext simulationContext, SimulatedNetwork simulatedNetwork, SeededRandom seededRandom) {
+        this(simulationContext, simulatedNetwork, seededRandom, List.of());
         for (int pool = 0; pool < simulationContext.runPlan().pools(); pool++) {
             for (int i = 0; i < simulationContext.runPlan().instances(); i++) {
                 simulatedMembers.add(new SimulatedMember(

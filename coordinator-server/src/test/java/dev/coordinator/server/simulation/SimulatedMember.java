@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
 
 /** Instance over all its processes: usually one client at a time, rarely two, sometimes none. */
 final class SimulatedMember {
@@ -18,6 +19,7 @@ final class SimulatedMember {
     private final Optional<StateFile> file;
     private final List<SimulatedClient> simulatedClients = new ArrayList<>();
     private int started;
+    private ObjLongConsumer<LibraryClient> work = (client, epoch) -> {};
 
     /** Kind of client. */
     enum Kind {
@@ -47,6 +49,15 @@ final class SimulatedMember {
         simulatedClient.start();
         started++;
         return simulatedClient;
+    }
+
+    /** Sets what its clients do when a term begins. */
+    void setWork(ObjLongConsumer<LibraryClient> newWork) {
+        work = newWork;
+    }
+
+    void startWork(LibraryClient client, long epoch) {
+        work.accept(client, epoch);
     }
 
     boolean hasStarted() {

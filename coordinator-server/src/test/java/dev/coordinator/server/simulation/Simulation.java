@@ -66,9 +66,10 @@ final class Simulation {
         try {
             simulation.run();
         } catch (RuntimeException | AssertionError e) {
-            return SimulationFailure.of(seed, e, simulation.simulationContext);
+            return SimulationFailure.of(seed, e, simulation.simulationContext, "SeedTest");
         }
-        return SimulationFailure.of(seed, new SameSeedSameRun().succeededOnRepeat(first), simulation.simulationContext);
+        return SimulationFailure.of(
+                seed, new SameSeedSameRun().succeededOnRepeat(first), simulation.simulationContext, "SeedTest");
     }
 
     private Outcome run() {

@@ -14,13 +14,14 @@ final class SimulationFailure extends AssertionError {
         this.invariant = invariant;
     }
 
-    static SimulationFailure of(long seed, Throwable cause, SimulationContext simulationContext) {
+    /** @param test the one that repeats a seed */
+    static SimulationFailure of(long seed, Throwable cause, SimulationContext simulationContext, String test) {
         BrokenInvariant broken = cause instanceof BrokenInvariant known ? known : new NothingIsThrown().by(cause);
         String text = "seed " + seed + " breaks " + broken.invariant() + ": " + broken.getMessage() + "\n"
                 + "after " + simulationContext.simulatedTime().happened() + " events, with "
                 + simulationContext.runPlan() + "\n"
                 + simulationContext.runNarrative().of(broken.pool()) + "\n"
-                + "Again: mvn test -pl coordinator-server -am -Dtest=SeedTest -Dseed=" + seed
+                + "Again: mvn test -pl coordinator-server -am -Dtest=" + test + " -Dseed=" + seed
                 + " -Dsurefire.failIfNoSpecifiedTests=false";
         return new SimulationFailure(seed, broken.invariant(), text, broken);
     }

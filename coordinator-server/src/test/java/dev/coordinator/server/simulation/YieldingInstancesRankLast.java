@@ -14,7 +14,7 @@ import java.util.Map;
 
 /**
  * An instance that gave its lease up isn't chosen for one interval while another candidate is on time, unless an
- * operator names it.
+ * operator names it, or later terms have failed.
  */
 final class YieldingInstancesRankLast implements LogInvariant {
 
@@ -47,6 +47,11 @@ final class YieldingInstancesRankLast implements LogInvariant {
                     AppliedCommand.pool(appliedCommand.after(), change.pool()).orElse(null);
             if (pool == null) {
                 continue;
+            }
+            if (change.kind() == ChangeKind.VACATED
+                    && pool.failedTerms().count() > 1
+                    && pool.failedTerms().lastEpoch() == change.epoch()) {
+                yieldsUntil.keySet().removeIf(member -> member.pool.equals(change.pool()));
             }
             if (change.kind() == ChangeKind.VACATED
                     && change.epoch() != 0

@@ -319,7 +319,8 @@ final class WatchHubTest {
                         Optional.empty(),
                         JobsView.NONE,
                         0,
-                        List.of()))
+                        List.of(),
+                        Optional.empty()))
                 .toList();
     }
 }

@@ -95,6 +95,7 @@ public final class ExplanationText {
             case LEFT -> "has left";
             case YIELDED -> "released the lease recently";
             case STALE -> "is overdue with its check-in";
+            case TERM_FAILED -> "has failed as primary recently";
             case OTHER_SITE -> "is not in the preferred site";
             case LOWER_PRIORITY -> "has a lower priority";
             case MORE_LOSSES -> "was lost more often recently";

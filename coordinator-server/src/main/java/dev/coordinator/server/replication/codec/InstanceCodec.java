@@ -39,6 +39,7 @@ final class InstanceCodec {
                 .setYieldsUntilMs(instance.yieldsUntilMillis())
                 .setAlarmedEpoch(instance.claimedForeignEpoch())
                 .setForgottenEpoch(instance.forgottenEpoch())
+                .setFailedEpoch(instance.failedEpoch())
                 .setPresence(CodecSupport.ordinal(instance.liveness()))
                 .setProfile(encode(instance.attributes()));
         instance.superseded().forEach(incarnation -> out.addSuperseded(incarnation.bits()));
@@ -79,6 +80,7 @@ final class InstanceCodec {
                 in.getYieldsUntilMs(),
                 in.getAlarmedEpoch(),
                 in.getForgottenEpoch(),
+                in.getFailedEpoch(),
                 CodecSupport.enumConstant(Liveness.values(), in.getPresence()),
                 in.hasCordon() ? Optional.of(OperatorActionCodec.suspension(in.getCordon())) : Optional.empty(),
                 in.hasDispute() ? Optional.of(decode(in.getDispute())) : Optional.empty(),

@@ -7,8 +7,10 @@ import dev.coordinator.journal.v1.Draining;
 import dev.coordinator.journal.v1.Held;
 import dev.coordinator.journal.v1.PoolState;
 import dev.coordinator.journal.v1.Quiet;
+import dev.coordinator.journal.v1.StoredFailedTerms;
 import dev.coordinator.journal.v1.Vacant;
 import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.FailedTerms;
 import dev.coordinator.lease.IncarnationId;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseEpoch;
@@ -57,6 +59,9 @@ final class PoolCodec {
         if (!pool.statedLease().equals(StatedLease.NONE)) {
             out.setStatedLease(SettingsCodec.encode(pool.statedLease()));
         }
+        if (!pool.failedTerms().equals(FailedTerms.NONE)) {
+            out.setFailedTerms(encode(pool.failedTerms()));
+        }
         return out.build();
     }
 
@@ -85,7 +90,29 @@ final class PoolCodec {
                         in.getForgottenWallMs(),
                         in.getKeptBytes(),
                         new ClusterTime(in.getKeptUntilMs()),
-                        in.getBorrowedBytes()));
+                        in.getBorrowedBytes()),
+                in.hasFailedTerms() ? decode(in.getFailedTerms()) : FailedTerms.NONE);
+    }
+
+    private static StoredFailedTerms encode(FailedTerms failed) {
+        StoredFailedTerms.Builder out = StoredFailedTerms.newBuilder()
+                .setCount(failed.count())
+                .setInARow(failed.inARow())
+                .setLastEpoch(failed.lastEpoch())
+                .setLastEndMs(failed.lastEnd().millis())
+                .setLongestWorkMs(failed.longestWorkMillis());
+        CodecSupport.setUnlessNever(failed.workingSince(), out::setWorkingSinceMs);
+        return out.build();
+    }
+
+    private static FailedTerms decode(StoredFailedTerms in) {
+        return new FailedTerms(
+                in.getCount(),
+                in.getInARow(),
+                in.getLastEpoch(),
+                new ClusterTime(in.getLastEndMs()),
+                in.getLongestWorkMs(),
+                CodecSupport.timeOrNever(in.hasWorkingSinceMs(), in.getWorkingSinceMs()));
     }
 
     /** State of a pool's lease ↔ the messages of a snapshot. */

@@ -19,6 +19,7 @@ import dev.coordinator.lease.CommandResult.Violation;
 import dev.coordinator.lease.DualClaim;
 import dev.coordinator.lease.DuplicateId;
 import dev.coordinator.lease.Eviction;
+import dev.coordinator.lease.FailedTerms;
 import dev.coordinator.lease.IncarnationId;
 import dev.coordinator.lease.IncarnationInfo;
 import dev.coordinator.lease.InstanceAttributes;
@@ -221,6 +222,7 @@ final class FixedValues {
                 0,
                 0,
                 0,
+                0,
                 Liveness.LIVE,
                 Optional.empty(),
                 Optional.empty(),
@@ -253,7 +255,8 @@ final class FixedValues {
                 PoolCheckpoints.NONE,
                 StatedLease.NONE,
                 PoolJobState.NONE,
-                PoolShare.NONE);
+                PoolShare.NONE,
+                FailedTerms.NONE);
         StateSnapshot state = new StateSnapshot(
                 new ClusterTime(5_000),
                 WALL,
@@ -352,7 +355,8 @@ final class FixedValues {
                 PoolCheckpoints.NONE,
                 StatedLease.NONE,
                 PoolJobState.NONE,
-                PoolShare.NONE);
+                PoolShare.NONE,
+                FailedTerms.NONE);
     }
 
     private static PoolSnapshot fullPool(LeaseState leaseState) {
@@ -374,7 +378,8 @@ final class FixedValues {
                 PoolCheckpoints.NONE,
                 StatedLease.NONE,
                 PoolJobState.NONE,
-                PoolShare.NONE);
+                PoolShare.NONE,
+                FailedTerms.NONE);
     }
 
     private static Change grant() {
@@ -423,6 +428,7 @@ final class FixedValues {
                 4_500,
                 6,
                 2,
+                0,
                 Liveness.LIVE,
                 Optional.of(new Suspension(new ClusterTime(35_000), WALL + 7, REQUESTER)),
                 Optional.of(new DuplicateId(OWNER, OTHER, WALL + 8)),
@@ -444,6 +450,7 @@ final class FixedValues {
                 0,
                 0,
                 -1,
+                0,
                 0,
                 0,
                 0,

@@ -143,7 +143,7 @@ final class GoldenBytesTest {
 
         assertThatThrownBy(() -> LogEntryCodec.decode(later.toByteArray()))
                 .isInstanceOf(DecodingException.class)
-                .hasMessage("this release supports versions 1 to 8 of the lease rules, not version 9");
+                .hasMessage("this release supports versions 1 to 9 of the lease rules, not version 10");
     }
 
     @Test

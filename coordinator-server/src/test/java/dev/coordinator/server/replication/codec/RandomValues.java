@@ -14,6 +14,7 @@ import dev.coordinator.lease.Command.ReportedEpoch;
 import dev.coordinator.lease.DualClaim;
 import dev.coordinator.lease.DuplicateId;
 import dev.coordinator.lease.Eviction;
+import dev.coordinator.lease.FailedTerms;
 import dev.coordinator.lease.IncarnationId;
 import dev.coordinator.lease.IncarnationInfo;
 import dev.coordinator.lease.InstanceAttributes;
@@ -264,7 +265,12 @@ public final class RandomValues {
                 random.nextBoolean() ? PoolCheckpoints.NONE : checkpoints(),
                 random.nextBoolean() ? StatedLease.NONE : new StatedLease(positive() % 100_000, bool(), time()),
                 bool() ? PoolJobState.NONE : jobState(),
-                bool() ? PoolShare.NONE : new PoolShare(account(), number(), number(), number(), time(), number()));
+                bool() ? PoolShare.NONE : new PoolShare(account(), number(), number(), number(), time(), number()),
+                bool() ? FailedTerms.NONE : failedTerms());
+    }
+
+    private FailedTerms failedTerms() {
+        return new FailedTerms(1 + random.nextInt(1_000), random.nextInt(1_000), positive(), time(), number(), time());
     }
 
     private int account() {
@@ -398,6 +404,7 @@ public final class RandomValues {
                 positive(),
                 positive(),
                 random.nextBoolean() ? -1 : positive(),
+                positive(),
                 positive(),
                 positive(),
                 positive(),

@@ -1,0 +1,58 @@
+package dev.coordinator.server.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.lease.RulesVersion;
+import dev.coordinator.testing.SearchDepth;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** S11 in runs with instances that stay broken. */
+@Tag("search")
+final class BrokenInstancesTest {
+
+    private static final RulesVersion NEWEST = RulesVersion.of(RulesVersion.latestNumber());
+    private static final long SEEDS = SearchDepth.times(40);
+
+    @Test
+    void aHealthyInstanceIsPrimaryAfterOneMoreFailedTermThanThereAreBrokenInstances() {
+        List<BrokenInstancesRun.Result> results = LongStream.rangeClosed(1, SEEDS)
+                .parallel()
+                .mapToObj(seed -> BrokenInstancesRun.run(seed, NEWEST))
+                .toList();
+
+        assertThat(results)
+                .as("runs that reach the bound")
+                .anyMatch(result -> result.mostFailures() > result.brokenInstances());
+        assertThat(results).as("runs with repeated failbacks").anyMatch(result -> result.failbacks() > 1);
+    }
+
+    @Test
+    void theRulesOfVersionEightStarveItInBothWays() {
+        List<String> kinds = List.of(AHealthyInstanceWorks.TAKE_TURNS, AHealthyInstanceWorks.KEEPS_THE_LEASE);
+        Set<String> found = new HashSet<>();
+
+        for (long seed = 1; seed <= SEEDS && found.size() < kinds.size(); seed++) {
+            try {
+                BrokenInstancesRun.run(seed, RulesVersion.V8);
+            } catch (SimulationFailure failure) {
+                assertThat(failure.invariant()).as("%s", failure).isEqualTo("AHealthyInstanceWorks");
+                kinds.stream().filter(failure.toString()::contains).forEach(found::add);
+            }
+        }
+
+        assertThat(found).containsExactlyInAnyOrderElementsOf(kinds);
+    }
+
+    /** To reproduce a failure: {@code -Dseed=…}. */
+    @Test
+    void oneSeed() {
+        long seed = Long.getLong("seed", 1);
+
+        assertThat(BrokenInstancesRun.run(seed, NEWEST)).isEqualTo(BrokenInstancesRun.run(seed, NEWEST));
+    }
+}
