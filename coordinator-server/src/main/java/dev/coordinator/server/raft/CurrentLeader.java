@@ -22,12 +22,15 @@ final class CurrentLeader {
 
     private final Time time;
 
-    private volatile Optional<PeerId> leader = Optional.empty();
+    private volatile Optional<TermLeader> leader = Optional.empty();
     private volatile Optional<PeerId> latest = Optional.empty();
     private volatile long lastContactNanos;
     private volatile long changedNanos;
     private volatile Runnable knownListener = () -> {};
     private volatile Runnable changeListener = () -> {};
+
+    /** A leader with the term in which it leads. */
+    record TermLeader(PeerId peer, long term) {}
 
     CurrentLeader(Time time) {
         this.time = time;
@@ -46,6 +49,10 @@ final class CurrentLeader {
     }
 
     Optional<PeerId> current() {
+        return leader.map(TermLeader::peer);
+    }
+
+    Optional<TermLeader> withTerm() {
         return leader;
     }
 
@@ -77,10 +84,18 @@ final class CurrentLeader {
         return leader.isPresent() && time.nanoTime() - changedNanos >= STABLE_NANOS;
     }
 
-    void set(Optional<PeerId> now) {
+    void set(PeerId peer, long term) {
+        change(Optional.of(new TermLeader(peer, term)));
+    }
+
+    void clear() {
+        change(Optional.empty());
+    }
+
+    private void change(Optional<TermLeader> now) {
         synchronized (this) {
             leader = now;
-            latest = now.isPresent() ? now : latest;
+            latest = now.isPresent() ? now.map(TermLeader::peer) : latest;
             lastContactNanos = time.nanoTime();
             changedNanos = lastContactNanos;
             notifyAll();
@@ -99,7 +114,7 @@ final class CurrentLeader {
     synchronized boolean awaitOtherThan(PeerId self, Duration atMost, BooleanSupplier shouldAbort)
             throws InterruptedException {
         long end = time.nanoTime() + atMost.toNanos();
-        while (leader.filter(other -> !other.equals(self)).isEmpty()) {
+        while (current().filter(other -> !other.equals(self)).isEmpty()) {
             if (time.nanoTime() - end >= 0 || shouldAbort.getAsBoolean()) {
                 return false;
             }

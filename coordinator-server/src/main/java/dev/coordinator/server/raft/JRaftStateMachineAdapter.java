@@ -153,7 +153,7 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
 
     @Override
     public void onLeaderStart(long term) {
-        currentLeader.set(Optional.of(self));
+        currentLeader.set(self, term);
         boolean succeeded = runUnlessFailed("this node could not take over leadership in term " + term, () -> {
             leading = true;
             stateMachine.leadershipGained(new Term(term));
@@ -167,7 +167,7 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
      */
     @Override
     public void onLeaderStop(Status status) {
-        currentLeader.set(Optional.empty());
+        currentLeader.clear();
         if (leading) {
             leading = false;
             boolean succeeded =
@@ -178,13 +178,13 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
 
     @Override
     public void onStartFollowing(LeaderChangeContext change) {
-        currentLeader.set(Optional.of(change.getLeaderId()));
+        currentLeader.set(change.getLeaderId(), change.getTerm());
         LOG.info("event=following leader={} term={}", change.getLeaderId().getEndpoint(), change.getTerm());
     }
 
     @Override
     public void onStopFollowing(LeaderChangeContext change) {
-        currentLeader.set(Optional.empty());
+        currentLeader.clear();
     }
 
     @Override

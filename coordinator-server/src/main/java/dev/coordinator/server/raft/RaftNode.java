@@ -28,6 +28,7 @@ import dev.coordinator.server.membership.PeerStatusTracker.LinkOwner;
 import dev.coordinator.server.membership.ProgressRule;
 import dev.coordinator.server.membership.ProgressRule.StallCause;
 import dev.coordinator.server.membership.VoterConfiguration;
+import dev.coordinator.server.raft.CurrentLeader.TermLeader;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException;
 import dev.coordinator.server.raft.JRaftConfig.JRaftNodeOptions;
 import dev.coordinator.server.raft.JRaftStateMachineAdapter.SnapshotTrigger;
@@ -153,7 +154,7 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
         snapshotTrigger = new SnapshotTrigger(settings.snapshotEntries(), this::requestSnapshot);
         stateMachine = new JRaftStateMachineAdapter(
                 self, consumer, fatalErrorLatch, currentLeader, executors.snapshots(), snapshotTrigger, meter, time);
-        sampler = new StatusSampler(node, storage, pace, time);
+        sampler = new StatusSampler(node, pace, time);
         peers = new RaftPeerTransport(
                 settings.clusterId(),
                 name,
@@ -457,13 +458,14 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
     @Override
     public LogStatus status() {
         StatusSampler.Sample sample = sampler.latest();
-        Optional<NodeId> leader = leader();
+        Optional<TermLeader> known = termLeader();
+        Optional<NodeId> leader = known.flatMap(this::nameOf);
         long applied = stateMachine.appliedIndex();
         long committed = Math.max(applied, sample.committedIndex());
         long last = Math.max(committed, sample.lastLogIndex());
         return new LogStatus(
                 role(leader),
-                sample.term(),
+                known.map(TermLeader::term).orElseGet(storage::term),
                 leader,
                 applied,
                 committed,
@@ -485,9 +487,19 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
     }
 
     private Optional<NodeId> leader() {
-        return node.getNodeState() == State.STATE_LEADER
-                ? Optional.of(name)
-                : currentLeader.current().filter(peer -> !peer.equals(self)).flatMap(PeerAddressResolver::nodeIdOf);
+        return termLeader().flatMap(this::nameOf);
+    }
+
+    /** Callers compare the leaders and terms of several nodes, so both must be from the same moment. */
+    private Optional<TermLeader> termLeader() {
+        long term = storage.term();
+        return node.getNodeState() == State.STATE_LEADER && term == storage.term()
+                ? Optional.of(new TermLeader(self, term))
+                : currentLeader.withTerm().filter(leader -> !leader.peer().equals(self));
+    }
+
+    private Optional<NodeId> nameOf(TermLeader leader) {
+        return leader.peer().equals(self) ? Optional.of(name) : PeerAddressResolver.nodeIdOf(leader.peer());
     }
 
     @Override

@@ -23,15 +23,13 @@ final class StatusSampler {
     private final ScheduledExecutorService executor;
     private final Node node;
     private final Pace pace;
-    private final VerifyingStorageFactory storage;
     private final ApplyBacklog backlog = new ApplyBacklog();
     private boolean isResting;
-    private volatile Sample latest = new Sample(0, 0, 0, Optional.empty());
+    private volatile Sample latest = new Sample(0, 0, Optional.empty());
 
-    StatusSampler(Node node, VerifyingStorageFactory storage, Pace pace, Time time) {
+    StatusSampler(Node node, Pace pace, Time time) {
         this.pace = pace;
         this.node = node;
-        this.storage = storage;
         this.executor = time.newScheduler(NonRejectingExecutors.threadFactory("raft-status"));
     }
 
@@ -56,8 +54,7 @@ final class StatusSampler {
     /** A failed or stopping node has no status; then the last sample remains. */
     private void sample() {
         try {
-            latest =
-                    new Sample(storage.term(), node.getLastCommittedIndex(), node.getLastLogIndex(), reachableVoters());
+            latest = new Sample(node.getLastCommittedIndex(), node.getLastLogIndex(), reachableVoters());
             backlog.observe(latest.committedIndex(), node.getLastAppliedLogIndex(), isResting);
             if (backlog.isBehind()) {
                 pace.alert();
@@ -82,5 +79,5 @@ final class StatusSampler {
     }
 
     /** @param reachableVoters the voters that the leader reaches; empty on a node that does not lead */
-    record Sample(long term, long committedIndex, long lastLogIndex, Optional<Set<NodeId>> reachableVoters) {}
+    record Sample(long committedIndex, long lastLogIndex, Optional<Set<NodeId>> reachableVoters) {}
 }

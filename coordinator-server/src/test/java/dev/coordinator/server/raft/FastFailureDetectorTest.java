@@ -8,7 +8,6 @@ import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Election timeouts of a follower after the connection of its leader was closed. */
@@ -30,7 +29,7 @@ final class FastFailureDetectorTest {
     @Test
     void closedLeaderConnectionReducesTheTimeoutToAQuarter() {
         FastFailureDetector loss = lossAt(A);
-        currentLeader.set(Optional.of(C));
+        currentLeader.set(C, 1);
 
         loss.connectionClosed(C.toString());
 
@@ -40,11 +39,11 @@ final class FastFailureDetectorTest {
     @Test
     void survivorsCheckOneAfterTheOther() {
         FastFailureDetector second = lossAt(B);
-        currentLeader.set(Optional.of(C));
+        currentLeader.set(C, 1);
         second.connectionClosed(C.toString());
 
         FastFailureDetector firstNow = lossAt(B);
-        currentLeader.set(Optional.of(A));
+        currentLeader.set(A, 1);
         firstNow.connectionClosed(A.toString());
 
         assertThat(watches).containsExactly(new Watch(QUARTER.multipliedBy(2), QUARTER), new Watch(QUARTER, QUARTER));
@@ -53,13 +52,13 @@ final class FastFailureDetectorTest {
     @Test
     void nextLeaderHasTheFullTimeoutAgain() {
         FastFailureDetector loss = lossAt(A);
-        currentLeader.set(Optional.of(C));
+        currentLeader.set(C, 1);
         loss.connectionClosed(C.toString());
         watches.clear();
 
-        currentLeader.set(Optional.empty());
+        currentLeader.clear();
         assertThat(watches).isEmpty();
-        currentLeader.set(Optional.of(B));
+        currentLeader.set(B, 1);
 
         assertThat(watches).containsExactly(new Watch(TIMEOUT, TIMEOUT));
     }
@@ -67,7 +66,7 @@ final class FastFailureDetectorTest {
     @Test
     void leaderThatStaysHasTheFullTimeoutAgainAfterOneTimeout() {
         FastFailureDetector loss = lossAt(A);
-        currentLeader.set(Optional.of(C));
+        currentLeader.set(C, 1);
         loss.connectionClosed(C.toString());
         watches.clear();
 
@@ -80,8 +79,8 @@ final class FastFailureDetectorTest {
     void newLeaderWithoutALostConnectionKeepsTheTimeouts() {
         FastFailureDetector unused = lossAt(A);
 
-        currentLeader.set(Optional.of(C));
-        currentLeader.set(Optional.of(B));
+        currentLeader.set(C, 1);
+        currentLeader.set(B, 1);
 
         assertThat(watches).isEmpty();
     }
@@ -91,7 +90,7 @@ final class FastFailureDetectorTest {
         FastFailureDetector loss = lossAt(A);
 
         loss.connectionClosed(C.toString());
-        currentLeader.set(Optional.of(C));
+        currentLeader.set(C, 1);
         loss.connectionClosed(B.toString());
         loss.connectionClosed("gibberish");
 
@@ -101,7 +100,7 @@ final class FastFailureDetectorTest {
     @Test
     void leaderDoesNotSuspectItself() {
         FastFailureDetector loss = lossAt(A);
-        currentLeader.set(Optional.of(A));
+        currentLeader.set(A, 1);
 
         loss.connectionClosed(A.toString());
 

@@ -16,7 +16,6 @@ import dev.coordinator.server.link.ElectionTimeout;
 import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -61,7 +60,7 @@ final class JRaftWorkaroundsTest {
     @Test
     void nodeStandsWhenItsTurnHasCome() {
         node.turnDelay = Duration.ofSeconds(1);
-        currentLeader.set(Optional.empty());
+        currentLeader.clear();
 
         time.advance(node.turnDelay.minus(MOMENT));
         assertThat(workarounds.maySend(voteRequest(true, 2))).isCompletedWithValue(false);
@@ -72,7 +71,7 @@ final class JRaftWorkaroundsTest {
     @Test
     void turnComesAlthoughTheLossOfTheLeaderIsNeverReported() {
         node.turnDelay = Duration.ofSeconds(1);
-        currentLeader.set(Optional.of(new PeerId("b", 1)));
+        currentLeader.set(new PeerId("b", 1), 1);
 
         time.advance(TIMEOUT.plus(node.turnDelay).minus(MOMENT));
         assertThat(workarounds.maySend(voteRequest(true, 2))).isCompletedWithValue(false);
@@ -83,7 +82,7 @@ final class JRaftWorkaroundsTest {
     @Test
     void nodeThatHasDeniedARivalNeedNotWaitForIt() {
         node.turnDelay = Duration.ofSeconds(1);
-        currentLeader.set(Optional.empty());
+        currentLeader.clear();
 
         workarounds.respondToPreVote(
                 voteRequest(true, 2).toBuilder().setServerId("b:1").build(), () -> DENIAL);
@@ -97,7 +96,7 @@ final class JRaftWorkaroundsTest {
     void nodesTakeTurnsAgainAfterASplitVoteOverSlowLinks() {
         timeout.follow(Duration.ofMillis(300));
         node.turnDelay = Duration.ofSeconds(1);
-        currentLeader.set(Optional.empty());
+        currentLeader.clear();
         time.advance(node.turnDelay);
         assertThat(workarounds.maySend(voteRequest(false, 2))).isCompletedWithValue(true);
 

@@ -14,9 +14,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,6 +104,32 @@ final class RaftNodeTest {
                         .isGreaterThanOrEqualTo(3);
                 assertThat(leads.lastLogIndex()).isGreaterThanOrEqualTo(leads.committedIndex());
             });
+        }
+    }
+
+    @Test
+    void statusNamesANewLeaderWithItsOwnTerm() throws IOException {
+        try (TestGroup group = TestGroup.startedOfThree(root, NO_SNAPSHOT)) {
+            NodeId first = group.awaitLeader();
+            long firstTerm = group.stateMachine(first).leading().orElseThrow().number();
+            List<NodeId> others =
+                    group.members().stream().filter(node -> !node.equals(first)).toList();
+            Map<NodeId, LogStatus> firstWithNewLeader = new HashMap<>();
+
+            CompletableFuture<Void> watch = CompletableFuture.runAsync(() -> await().pollInterval(Duration.ofMillis(1))
+                    .until(() -> {
+                        for (NodeId node : others) {
+                            LogStatus status = group.node(node).status();
+                            if (status.leader().filter(others::contains).isPresent()) {
+                                firstWithNewLeader.putIfAbsent(node, status);
+                            }
+                        }
+                        return firstWithNewLeader.size() == others.size();
+                    }));
+            group.stop(first);
+            watch.join();
+
+            assertThat(firstWithNewLeader.values()).allMatch(status -> status.term() > firstTerm);
         }
     }
 
