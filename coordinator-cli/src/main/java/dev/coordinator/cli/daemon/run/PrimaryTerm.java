@@ -40,8 +40,8 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     /** How long a run is tried whose process the host can't start. Meanwhile it is shown as running. */
     private static final Duration RUN_START_TIMEOUT = Duration.ofSeconds(15);
 
-    /** Longest wait for the cluster to receive a failed start. */
-    private static final Duration START_REPORT_TIMEOUT = Duration.ofSeconds(5);
+    /** Longest wait for the cluster to receive a failure. */
+    private static final Duration FAILURE_REPORT_TIMEOUT = Duration.ofSeconds(5);
 
     /** What all terms of an incarnation share. */
     record TermContext(
@@ -211,6 +211,10 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
                     + delay.map(wait -> "; restarting it in " + wait.toMillis() + "ms.")
                             .orElse("."));
             if (delay.isEmpty()) {
+                if (status != 0 && stopReason.isEmpty() && startFailure().isEmpty()) {
+                    failure = Optional.of(new ProgramFailure("the program has exited with " + status));
+                    mustReportFailure = true;
+                }
                 stopReason = Optional.of(StopReason.PROGRAM_ENDED);
                 return OptionalInt.of(runConfig
                         .surroundings()
@@ -284,19 +288,20 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     }
 
     /**
-     * Waits until the cluster knows of a failed start, if coordctl is about to exit: the request to leave the pool carries no reason. Call it when
+     * Waits until the cluster knows of the failure, if coordctl is about to exit: the request to leave the pool carries no reason. Call it when
      * the term has ended, because the release waits for that.
      */
     void awaitLastReport() {
         long start = time.nanoTime();
         await(() -> !mustReportFailure
+                || (failure.isPresent() && membership.status().failure().isPresent())
                 || (runConfig.readiness().isDelivered()
                         && membership
                                 .primary()
                                 .filter(known -> known.epoch().equals(epoch))
                                 .isEmpty()
                         && membership.status().role() == MemberRole.UNELECTABLE)
-                || time.since(start).compareTo(START_REPORT_TIMEOUT) >= 0);
+                || time.since(start).compareTo(FAILURE_REPORT_TIMEOUT) >= 0);
     }
 
     private ScheduledProgram.Leftovers backgroundOf(GuardedProcess ended) {
