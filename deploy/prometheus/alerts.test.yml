@@ -557,6 +557,20 @@ tests:
           - {labels: '{alertname="CoordinatorStartFailed", severity="ticket"}', value: 1}
           - {labels: '{alertname="CoordinatorNoInstanceCanStart", severity="page"}', value: 1}
 
+  # A pool finds a healthy instance after three failed terms. Later, all its instances fail.
+  - interval: 15s
+    input_series:
+      - series: 'coordinator_pools_failing{job="coordinator", instance="n1"}'
+        values: '0x3 1x10 0x24 1x20'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 3m30s
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 14m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorPoolKeepsFailing", severity="page"}', value: 1}
+
   # A container keeps crashing. A failed term causes no alert.
   - interval: 15s
     input_series:

@@ -168,6 +168,17 @@ groups:
             The primary has failed to start its program, and the other instances have failed too or have a doubt. coordctl doctor
             names the hosts and the reasons. See docs/guide/run.md#start-checks.
 
+      - alert: CoordinatorPoolKeepsFailing
+        expr: max by (job) (coordinator_pools_failing) > 0
+        # A pool that has found a healthy instance is clear after two minutes and a check-in.
+        for: 3m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.job }}: in {{ $value }} pools, one primary after the other fails"
+          description: >-
+            Their work crashes, or fails its start or its liveness check. coordctl doctor names the pools and the last reason.
+            See docs/operate/troubleshoot.md#a-pool-keeps-failing.
+
       - alert: CoordinatorStartFailed
         expr: max by (job) (coordinator_host_problems{kind="start_failed"}) > 0
         for: 5m

@@ -131,6 +131,22 @@ group_problems() { # SUFFIX of the pool
     {"kind": "HOST_PROBLEM_KIND_START_REFUSED", "text": "no gate"}]}'
 }
 
+# Since 1.6.0: a pool in which the terms of two instances have failed, so that the third one is primary.
+failed_terms() { # SUFFIX of the pool
+  grep -qs coordinator_pools_failing "$tree/docs/reference/metrics.md" || return 0
+  local instance
+  settings "failed$1"
+  check_in "failed$1" a '"priority": 2'
+  check_in "failed$1" b '"priority": 1'
+  check_in "failed$1" c
+  for instance in a b; do
+    check_in "failed$1" "$instance" '"priority": 1'
+    check_in "failed$1" "$instance" '"release": true, "electable": false, "unelectableReason": "no database"'
+    check_in "failed$1" "$instance" '"priority": 1'
+  done
+  check_in "failed$1" c
+}
+
 # Into a snapshot.
 start --set raft.snapshot_interval=10s
 settings held '"safetyMarginMs": "60000", "flapWindowMs": "7200000", "failback": false, "holdDownMs": "5000"'
@@ -167,6 +183,7 @@ sites_and_job_reports '' 10700000
 host_problems ''
 work_on_standby ''
 group_problems ''
+failed_terms ''
 until compgen -G "$work/data/snapshot/snapshot_*" >/dev/null; do sleep 0.2; done
 sleep 1
 stop
@@ -203,6 +220,7 @@ sites_and_job_reports -in-log 10600000
 host_problems -in-log
 work_on_standby -in-log
 group_problems -in-log
+failed_terms -in-log
 # A second node, added and removed.
 sed -e 's/id: n1, data_dir: "[^"]*/&2/; s/{id: n1/{id: n2/g; s/:740\([0-2]\)"/:741\1"/g' "$work/node.yaml" >"$work/n2.yaml"
 "$server" join --config "$work/n2.yaml"

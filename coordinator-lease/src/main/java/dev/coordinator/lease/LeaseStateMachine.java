@@ -315,7 +315,7 @@ public final class LeaseStateMachine {
     public Optional<PoolName> addStatistics(Optional<PoolName> after, int max, StateStatistics stateStatistics) {
         int counted = 0;
         for (Pool pool : pools.from("", after).values()) {
-            stateStatistics.add(pool);
+            stateStatistics.add(pool, time);
             counted++;
             if (counted == max) {
                 return Optional.of(pool.name());

@@ -65,7 +65,8 @@ public record PoolView(
         JobsView jobs,
         int account,
         List<PoolJobs.LabelledInstance> groupHosts,
-        Optional<FailingView> failing) {
+        Optional<FailingView> failing,
+        Optional<MissingHosts> missingHosts) {
 
     /** Maximum number of notable instances in a view. */
     public static final int MAX_NOTABLE = 10;
@@ -131,7 +132,8 @@ public record PoolView(
                 JobsView.of(pool, now),
                 pool.share().account(),
                 groupHosts,
-                FailingView.of(pool, now));
+                FailingView.of(pool, now),
+                live == pool.instances().size() ? Optional.empty() : MissingHosts.of(pool, now));
     }
 
     /** Whether a new pool has enough candidates, but none of them is in its preferred site. */

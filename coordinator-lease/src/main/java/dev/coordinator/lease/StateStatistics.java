@@ -56,6 +56,7 @@ public final class StateStatistics {
     private int idle;
     private int withoutPrimary;
     private int unableToStart;
+    private int failing;
     private final Map<ProblemKind, Integer> hostProblems = new EnumMap<>(ProblemKind.class);
     private final BiConsumer<PoolName, Boolean> observer;
 
@@ -113,6 +114,11 @@ public final class StateStatistics {
         return unableToStart;
     }
 
+    /** Number of pools whose terms {@linkplain FailedTerms#keepsFailing keep failing}. */
+    public int failingPools() {
+        return failing;
+    }
+
     /** Number of instances that report a problem of their host, by its kind; contains all kinds. */
     public Map<ProblemKind, Integer> hostProblems() {
         return Collections.unmodifiableMap(hostProblems);
@@ -127,7 +133,7 @@ public final class StateStatistics {
         return all;
     }
 
-    void add(Pool pool) {
+    void add(Pool pool, ClusterTime now) {
         PoolState state = state(pool.leaseState());
         pools.merge(state, 1, Integer::sum);
         if (pool.isIdle()) {
@@ -137,6 +143,7 @@ public final class StateStatistics {
         }
         observer.accept(pool.name(), pool.held().isPresent());
         paused += pool.pause().isPresent() ? 1 : 0;
+        failing += pool.keepsFailing(now) ? 1 : 0;
         int candidates = 0;
         for (Instance instance : pool.instances()) {
             instances.merge(state(pool, instance), 1, Integer::sum);

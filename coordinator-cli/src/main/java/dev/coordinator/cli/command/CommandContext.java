@@ -62,6 +62,11 @@ public final class CommandContext {
         return new CommandContext(environment, options.withConnectionOptions(given));
     }
 
+    /** Returns a copy that uses this connection file, given by its path or its content. */
+    public CommandContext withConnection(String connection) {
+        return withConnectionOptions(name -> name.equals("--connection") ? Optional.of(connection) : Optional.empty());
+    }
+
     /** Returns the value of an environment variable; empty if it is not set. */
     public String environmentVariable(String name) {
         return environment.variables().getOrDefault(name, "");

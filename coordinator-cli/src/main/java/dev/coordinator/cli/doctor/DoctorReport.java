@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,6 +30,9 @@ public record DoctorReport(List<CheckFinding> entries) {
 
     /** If a check has more findings of one level than this, the rest is only counted. */
     private static final int MAX_SIMILAR = 10;
+
+    /** An operator may have stopped these hosts, so they are no problem for a script. But a message must tell of them. */
+    private static final Set<String> MISSING_HOSTS = Set.of("hosts-stopped", "standby-lost");
 
     private static final int LEVEL_COLUMNS = 9;
 
@@ -58,8 +62,24 @@ public record DoctorReport(List<CheckFinding> entries) {
             new DoctorCheck("host-down", PoolChecks::hostsDown),
             new DoctorCheck("pools-readable", PoolChecks::readability));
 
-    /** A finding with the name of its check. */
-    record CheckFinding(String check, Finding finding) {}
+    /**
+     * A finding with the name of its check.
+     *
+     * @param parts number of the things that it joins; 0 if they aren't counted
+     */
+    record CheckFinding(String check, Finding finding, int parts) {
+
+        CheckFinding(String check, Finding finding) {
+            this(check, finding, 0);
+        }
+
+        private CheckFinding forMessage() {
+            return MISSING_HOSTS.contains(check)
+                    ? new CheckFinding(
+                            check, Finding.problem(finding.subject(), finding.message(), finding.remedy()), parts)
+                    : this;
+        }
+    }
 
     public DoctorReport {
         entries = List.copyOf(entries);
@@ -96,8 +116,10 @@ public record DoctorReport(List<CheckFinding> entries) {
                 .count();
     }
 
+    /** What {@code --notify} tells the operator. */
     DoctorReport onlyProblems() {
         return new DoctorReport(entries.stream()
+                .map(CheckFinding::forMessage)
                 .filter(entry -> entry.finding().severity() == Severity.PROBLEM)
                 .toList());
     }

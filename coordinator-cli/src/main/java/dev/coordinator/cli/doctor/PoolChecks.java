@@ -111,7 +111,7 @@ final class PoolChecks {
     private record PoolFinding(Pool pool, dev.coordinator.v1.Finding finding) {
 
         CheckFinding toCheckFinding() {
-            return new CheckFinding(finding.getCheck(), Finding.of(Finding.pool(pool), finding));
+            return new CheckFinding(finding.getCheck(), Finding.of(Finding.pool(pool), finding), finding.getParts());
         }
     }
 }

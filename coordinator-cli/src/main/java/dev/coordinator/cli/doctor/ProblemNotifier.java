@@ -27,11 +27,15 @@ final class ProblemNotifier {
      */
     record Diagnosis(DoctorReport report, boolean hasQuorum) {
 
-        /** Empty if all is well. It leaves out the texts, whose times and counts change while a problem stays. */
+        /**
+         * Empty if all is well. It leaves out the texts, whose times change while a problem stays. It has the number of a
+         * problem's parts, so that one container doesn't hide the next.
+         */
         String identity() {
             return (hasQuorum ? "" : "no quorum\n")
                     + report.onlyProblems().entries().stream()
-                            .map(entry -> entry.check() + " " + entry.finding().subject() + "\n")
+                            .map(entry -> entry.check() + " " + entry.finding().subject()
+                                    + (entry.parts() > 1 ? " " + entry.parts() : "") + "\n")
                             .distinct()
                             .sorted()
                             .collect(Collectors.joining());

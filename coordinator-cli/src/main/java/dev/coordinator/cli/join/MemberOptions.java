@@ -5,7 +5,6 @@ import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.Member;
-import dev.coordinator.v1.internal.GroupLabels;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -13,9 +12,6 @@ import picocli.CommandLine.Option;
 
 /** Options that describe an instance to the cluster. */
 public final class MemberOptions {
-
-    /** With more, the label of the host could displace those of the site, a group or a job. */
-    private static final int MAX_LABELS_BESIDE_HOST = 10;
 
     @Option(
             names = "--address",
@@ -78,13 +74,6 @@ public final class MemberOptions {
         } catch (UsageException wrongOption) {
             return new MemberOptions().member(pool, instance);
         }
-    }
-
-    /** Adds the label by which a drain finds the host, unless the user has set it. It is the id, as for a crontab. */
-    public static Member withHostLabel(Member member) {
-        return member.labels().containsKey(GroupLabels.HOST) || member.labels().size() > MAX_LABELS_BESIDE_HOST
-                ? member
-                : member.label(GroupLabels.HOST, member.instanceId());
     }
 
     /** Returns the error for an instance with a value that a node has found invalid. */

@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ProblemNotifierTest {
 
@@ -34,6 +36,33 @@ final class ProblemNotifierTest {
         }
 
         assertThat(sent).containsExactly("1 problem.", "No problems found.");
+    }
+
+    @Test
+    void aStandingPartDoesNotHideTheNext() throws Exception {
+        run(ofPool("part-down", Finding.problem("pool shop", "exporter is unhealthy", ""), 1));
+        run(ofPool("part-down", Finding.problem("pool shop", "exporter keeps crashing", ""), 1));
+        assertThat(sent).hasSize(1);
+
+        run(ofPool("part-down", Finding.problem("pool shop", "exporter keeps crashing; web has exited", ""), 2));
+
+        assertThat(sent).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"standby-lost", "hosts-stopped"})
+    void aMissingHostIsDeliveredAlthoughItIsOnlyAWarning(String check) throws Exception {
+        Diagnosis lost = ofPool(check, Finding.warning("pool shop", "h2 has not checked in", ""), 0);
+
+        run(lost);
+        run(WELL);
+
+        assertThat(sent).containsExactly("1 problem.", "No problems found.");
+        assertThat(lost.report().hasProblem()).isFalse();
+    }
+
+    private static Diagnosis ofPool(String check, Finding finding, int parts) {
+        return new Diagnosis(new DoctorReport(List.of(new DoctorReport.CheckFinding(check, finding, parts))), true);
     }
 
     @Test

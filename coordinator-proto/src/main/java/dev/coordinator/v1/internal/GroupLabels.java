@@ -18,6 +18,9 @@ public final class GroupLabels {
     /** The images of its containers, each as {@code NAME=ID}, separated by spaces. */
     public static final String IMAGES = "coordinator/images";
 
+    /** Set by a unit that {@code install} has written, also for a program. {@code uninstall} takes it back. */
+    public static final String INSTALLED = "coordinator/installed";
+
     /** The label by which a drain and the console find a host. */
     public static final String HOST = "host";
 

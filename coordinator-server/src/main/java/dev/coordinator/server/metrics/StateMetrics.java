@@ -26,6 +26,7 @@ public final class StateMetrics {
     private final Gauge paused;
     private final Gauge withoutSuccessor;
     private final Gauge unableToStart;
+    private final Gauge failing;
     private final Gauge hostProblems;
     private final Gauge idle;
     private final Gauge withoutPrimary;
@@ -54,6 +55,9 @@ public final class StateMetrics {
         unableToStart = metrics.settableGauge(
                 "coordinator_pools_unable_to_start",
                 "Pools whose latest primary has failed to start its program, while no other instance is known to be able to.");
+        failing = metrics.settableGauge(
+                "coordinator_pools_failing",
+                "Pools in which three terms in a row have failed, and no work has lasted since.");
         hostProblems = metrics.settableGauge(
                 "coordinator_host_problems",
                 "Instances that report a problem of their host: start_failed, start_doubted, process_survives, daemon_stays,"
@@ -129,6 +133,7 @@ public final class StateMetrics {
                         instances.labelValues(CheckInMetrics.label(state)).set(count));
         paused.set(stateStatistics.pausedPools());
         withoutSuccessor.set(stateStatistics.poolsWithoutSuccessor());
+        failing.set(stateStatistics.failingPools());
         unableToStart.set(stateStatistics.poolsUnableToStart());
         stateStatistics
                 .hostProblems()

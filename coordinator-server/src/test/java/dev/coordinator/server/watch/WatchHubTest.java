@@ -320,6 +320,7 @@ final class WatchHubTest {
                         JobsView.NONE,
                         0,
                         List.of(),
+                        Optional.empty(),
                         Optional.empty()))
                 .toList();
     }

@@ -165,7 +165,6 @@ public final class ForceStartCommand extends CliCommand {
     }
 
     private String variables(String settings, HostCommands commands) throws IOException {
-        String id = UnitSettings.valueOf(settings, "COORDINATOR_INSTANCE");
         return """
                 COORDINATOR_EPOCH=%d
                 %s
@@ -174,7 +173,7 @@ public final class ForceStartCommand extends CliCommand {
                 """.formatted(
                         epoch,
                         ServiceGate.FORCED,
-                        id.isEmpty() ? commands.run("uname", "-n").strip() : id,
+                        UnitSettings.memberOf(settings, commands).id(),
                         pool);
     }
 

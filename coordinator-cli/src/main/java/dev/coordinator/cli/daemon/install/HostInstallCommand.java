@@ -129,9 +129,7 @@ public final class HostInstallCommand extends CliCommand {
             return ExitStatus.OK.code();
         }
         String connection = readConnection();
-        CommandContext cluster = context.withConnectionOptions(
-                name -> Optional.of(Files.isRegularFile(file) ? file.toString() : connection)
-                        .filter(any -> name.equals("--connection")));
+        CommandContext cluster = context.withConnection(Files.isRegularFile(file) ? file.toString() : connection);
         InstallationReader reader = new InstallationReader(cluster, commands, request(service, connection));
         execution.requireRootAndSystemd();
         Installation wanted;
@@ -145,7 +143,9 @@ public final class HostInstallCommand extends CliCommand {
                 .install(wanted, ShippedUnits.ofThisProcess())
                 .steps();
         reader.warnings().forEach(this::warn);
+        InstalledInstances instances = new InstalledInstances(context, commands);
         execution.carryOut(steps);
+        instances.reportRemoved().forEach(this::warn);
         JoinWait wait = new JoinWait(cluster, commands, wanted);
         JoinOutcome outcome = work.isDryRun() ? new JoinOutcome("", true, "") : wait.await();
         wait.warnings().forEach(clause -> warn(clause + "."));

@@ -71,7 +71,9 @@ public final class HostUninstallCommand extends CliCommand {
                 .steps();
         boolean wasInstalled =
                 new HostPlan(context.root(), commands).read(unit.settingsFile()).isPresent();
+        InstalledInstances instances = new InstalledInstances(context, commands);
         execution.carryOut(steps);
+        instances.reportRemoved().forEach(warning -> context.printDiagnostic("Warning: " + warning));
         String outcome =
                 unit.unit() + " is not installed." + new LeftoverGates(new HostPlan(context.root(), commands)).advice();
         execution.printResult(

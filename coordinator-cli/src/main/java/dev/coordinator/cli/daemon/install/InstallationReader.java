@@ -13,6 +13,7 @@ import dev.coordinator.cli.daemon.install.HostUnit.UnitKind;
 import dev.coordinator.cli.daemon.install.Installation.InspectedService;
 import dev.coordinator.cli.daemon.install.Installation.PoolMember;
 import dev.coordinator.cli.daemon.run.RunCommand;
+import dev.coordinator.cli.daemon.run.UnitLabels;
 import dev.coordinator.cli.daemon.service.ComposeProject;
 import dev.coordinator.cli.daemon.service.FloatingAddress;
 import dev.coordinator.cli.daemon.service.HostCommands;
@@ -334,7 +335,10 @@ final class InstallationReader {
         boolean isRun = unit.kind() == UnitKind.SERVICE || unit.kind() == UnitKind.PROGRAM;
         if (isRun) {
             settings.set(UnitSettings.POOL, member.orElseThrow().pool());
-            ownId(arguments).ifPresent(id -> settings.set("COORDINATOR_INSTANCE", id));
+            ownId(arguments).ifPresent(id -> settings.set(UnitSettings.INSTANCE, id));
+        }
+        if (unit.kind() == UnitKind.PROGRAM) {
+            settings.set(UnitLabels.INSTALLED_VARIABLE, "1");
         }
         Stream.of("COORDINATOR_SITE", "JAVA_HOME")
                 .filter(name -> !cluster.environmentVariable(name).isEmpty())

@@ -1,5 +1,8 @@
 package dev.coordinator.cli.daemon.install;
 
+import dev.coordinator.cli.daemon.install.Installation.PoolMember;
+import dev.coordinator.cli.daemon.service.HostCommands;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +14,8 @@ import java.util.stream.Collectors;
 final class UnitSettings {
 
     static final String POOL = "COORDINATOR_POOL";
+
+    static final String INSTANCE = "COORDINATOR_INSTANCE";
 
     /** The first line of a file that may be replaced and removed. */
     static final String HEADER = "# Written by coordctl install, which replaces this file when it is run again.\n";
@@ -60,6 +65,13 @@ final class UnitSettings {
                 .findFirst()
                 .map(variable -> unquoted(variable.group(2), "\""))
                 .orElse("");
+    }
+
+    /** The instance of a group or program. Without an id of its own, it has the name of the host. */
+    static PoolMember memberOf(String text, HostCommands commands) throws IOException {
+        String id = valueOf(text, INSTANCE);
+        return new PoolMember(
+                valueOf(text, POOL), id.isEmpty() ? commands.run("uname", "-n").strip() : id);
     }
 
     static List<String> wordsOf(String text, String name) {

@@ -169,7 +169,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
 
     @Override
     public Member failedMember(List<String> commandLine) {
-        return MemberOptions.withHostLabel(memberOptions.memberIgnoringErrors(pool, instance));
+        return UnitLabels.addTo(memberOptions.memberIgnoringErrors(pool, instance), context);
     }
 
     @Override
@@ -240,7 +240,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
 
     private int run() throws InterruptedException {
         Member given = memberOptions.member(pool, instance);
-        Member member = FailedUnit.isShippedUnit(context) ? MemberOptions.withHostLabel(given) : given;
+        Member member = FailedUnit.isShippedUnit(context) ? UnitLabels.addTo(given, context) : given;
         HostCommands commands = new SystemCommands(context.time());
         requireWork(commands);
         Optional<JobDefinition> job = job();

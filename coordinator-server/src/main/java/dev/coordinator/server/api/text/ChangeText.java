@@ -51,6 +51,15 @@ public final class ChangeText {
         return event(change) + (details.isEmpty() ? "" : ": " + details) + before + attribution;
     }
 
+    /** How a term has failed: "on app-1 at 14:03:12: the process has died". */
+    static String ofFailure(Change change) {
+        String reported = change.trigger().requester().name().isEmpty()
+                ? change.trigger().requester().comment()
+                : "";
+        return "on " + name(change.from()) + " at " + time(change.wallMillis()) + ": "
+                + (reported.isEmpty() ? cause(change) : reported);
+    }
+
     /** Many changes of one kind that move no lease: "12 instances were cordoned". */
     public static String ofMany(ChangeKind kind, int count) {
         return count

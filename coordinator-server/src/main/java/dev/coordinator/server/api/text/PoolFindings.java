@@ -6,24 +6,19 @@ import dev.coordinator.lease.DualClaim;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseState;
 import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
+import dev.coordinator.lease.MissingHosts;
 import dev.coordinator.lease.PoolSetting;
 import dev.coordinator.lease.PoolSettings;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.lease.PoolView.ScheduledSwitchoverView;
 import dev.coordinator.lease.PoolView.SuspensionView;
-import dev.coordinator.lease.ReportedJobs;
-import dev.coordinator.lease.ReportedJobs.ProblemKind;
-import dev.coordinator.lease.ReportedJobs.ReportedProblem;
 import dev.coordinator.lease.Role;
 import dev.coordinator.server.api.jobstatus.JobStatus;
 import dev.coordinator.server.api.jobstatus.JobStatus.JobTrouble;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Severity;
-import dev.coordinator.v1.internal.ReportedWork;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +36,8 @@ public final class PoolFindings {
     /** A longer pause or cordon without an end may have been forgotten. */
     private static final long LONG_SUSPENSION_MILLIS = Duration.ofHours(1).toMillis();
 
-    /** A group that needs longer to start may have a fault that older rules or an older host don't report. */
-    private static final long USUAL_START_MILLIS = Duration.ofMinutes(2).toMillis();
+    /** Longer than a reboot takes. */
+    private static final long LONG_ABSENCE_MILLIS = Duration.ofMinutes(10).toMillis();
 
     private static final int MAX_INSTANCES = ClusterLimits.FIXED.instancesPerPool();
 
@@ -64,7 +59,7 @@ public final class PoolFindings {
     private final String name;
     private final boolean isRequired;
     private final long wallMillis;
-    private final List<Finding> found = new ArrayList<>();
+    private final FindingList found = new FindingList();
 
     private PoolFindings(PoolView pool, boolean isRequired, long wallMillis) {
         this.isRequired = isRequired;
@@ -82,27 +77,27 @@ public final class PoolFindings {
     public static List<Finding> of(PoolView pool, boolean isRequired, long wallMillis) {
         PoolFindings findings = new PoolFindings(pool, isRequired, wallMillis);
         findings.checkPrimary();
+        findings.checkFailing();
         findings.checkIdentities();
         findings.checkInstances();
         findings.checkOperations();
         findings.checkSettings();
         findings.checkJobs(JobStatus.allOf(pool, wallMillis), false);
-        findings.checkHosts();
-        findings.checkGroup();
+        HostFindings hosts = new HostFindings(pool, findings.found);
+        hosts.checkHosts();
+        hosts.checkGroup(wallMillis);
         JobStatus.hostDifference(pool)
-                .ifPresent(
-                        text -> findings.warn(PoolCheck.JOB_DIFFERS, "hosts of one crontab: " + text, DIFFERS_REMEDY));
-        findings.found.sort(Comparator.comparingInt(Finding::getRank));
-        return findings.found;
+                .ifPresent(text ->
+                        findings.found.warn(PoolCheck.JOB_DIFFERS, "hosts of one crontab: " + text, DIFFERS_REMEDY));
+        return findings.found.byUrgency();
     }
 
     /** Returns those of one job, the most urgent first. */
     public static List<Finding> ofJob(PoolView pool, JobStatus job, long wallMillis) {
         PoolFindings findings = new PoolFindings(pool, false, wallMillis);
         findings.checkJobs(List.of(job), true);
-        findings.checkHosts();
-        findings.found.sort(Comparator.comparingInt(Finding::getRank));
-        return findings.found;
+        new HostFindings(pool, findings.found).checkHosts();
+        return findings.found.byUrgency();
     }
 
     /** Whether it delays, prevents or triggers a change of primary, or puts the successor in question. */
@@ -113,12 +108,13 @@ public final class PoolFindings {
                         PoolCheck.PAUSED,
                         PoolCheck.SWITCHOVER_SCHEDULED,
                         PoolCheck.NO_INSTANCE_CAN_START,
+                        PoolCheck.KEEPS_FAILING,
                         PoolCheck.START_FAILED,
                         PoolCheck.START_REFUSED,
                         PoolCheck.TERM_FAILED,
                         PoolCheck.MEMBERS_DIFFER,
                         PoolCheck.START_DOUBTED)
-                .anyMatch(kind -> kind.title.equals(finding.getTitle()));
+                .anyMatch(kind -> kind.title().equals(finding.getTitle()));
     }
 
     private void checkPrimary() {
@@ -128,19 +124,19 @@ public final class PoolFindings {
         } else if (state instanceof LeaseState.Vacant) {
             checkVacancy();
         } else if (state instanceof LeaseState.Designated designated) {
-            warn(
+            found.warn(
                     PoolCheck.PRIMARY_AWAITED,
                     "no primary: " + designated.instance() + " is chosen but has not checked in yet",
                     "coordctl watch " + name);
         } else if (pool.waitsOnlyForPreferredSite()) {
-            add(
+            found.add(
                     PoolCheck.BOOTSTRAPPING,
                     Severity.SEVERITY_INFO,
                     "no primary yet: it waits up to one check-in interval for an instance in the preferred site "
                             + pool.preferredSite().orElseThrow(),
                     "");
         } else if (state instanceof LeaseState.Bootstrapping) {
-            add(
+            found.add(
                     PoolCheck.BOOTSTRAPPING,
                     severityWithoutPrimary(),
                     "no primary yet: " + pool.successors() + " of "
@@ -148,7 +144,7 @@ public final class PoolFindings {
                     "start the missing instances, or run: coordctl failover " + name);
         } else if (pool.grantsNothingForMillis() > 0) {
             boolean isUnwanted = state instanceof LeaseState.Deleted && pool.live() == 0 && !isRequired;
-            add(
+            found.add(
                     PoolCheck.GRANTS_NOTHING,
                     isUnwanted ? Severity.SEVERITY_INFO : severityWithoutPrimary(),
                     "no lease is granted for another " + DurationText.atMost(pool.grantsNothingForMillis())
@@ -165,25 +161,56 @@ public final class PoolFindings {
 
     private void checkIdle() {
         if (isRequired) {
-            problem(
+            found.problem(
                     PoolCheck.NO_PRIMARY,
                     "no primary, although one is required: all instances have left",
                     REQUIRED_REMEDY);
         } else {
-            add(PoolCheck.IDLE, Severity.SEVERITY_INFO, "idle: all instances have left", "");
+            found.add(PoolCheck.IDLE, Severity.SEVERITY_INFO, "idle: all instances have left", "");
+            missingFor(pool.settings().leaseTtlMillis())
+                    .ifPresent(missing -> found.warn(
+                            PoolCheck.HOSTS_STOPPED, "no installed host runs: " + describe(missing), remedy(missing)));
         }
+    }
+
+    /** The installed hosts that don't run, if none of them has checked in for this time. */
+    private Optional<MissingHosts> missingFor(long millis) {
+        return pool.missingHosts().filter(missing -> missing.silentForMillis() >= millis);
+    }
+
+    private static String describe(MissingHosts missing) {
+        return missing.latest()
+                + (missing.count() == 1 ? " has" : " and " + count(missing.count() - 1, "other host") + " have")
+                + " not checked in for " + DurationText.rough(missing.silentForMillis());
+    }
+
+    private String remedy(MissingHosts missing) {
+        return "start that host, or its unit of coordctl. If it is gone for good, run coordctl uninstall there, or:"
+                + " coordctl cordon " + name + " " + missing.latest() + " --for "
+                + exact(pool.settings().retentionMillis());
+    }
+
+    private void checkFailing() {
+        pool.failing()
+                .ifPresent(failing -> found.problem(
+                        PoolCheck.KEEPS_FAILING,
+                        failing.terms() + " terms in a row have failed"
+                                + failing.lastFailure()
+                                        .map(last -> "; the last one " + ChangeText.ofFailure(last))
+                                        .orElse(""),
+                        "see the logs of the instances, and: coordctl history " + name + " --since 1h"));
     }
 
     private void checkVacancy() {
         String paused = pool.pause().isPresent() ? "; the pool is paused" : "";
         if (pool.instances() == 0) {
-            add(
+            found.add(
                     PoolCheck.NO_PRIMARY,
                     severityWithoutPrimary(),
                     "no primary, and no instances",
                     isRequired ? REQUIRED_REMEDY : "start an instance, or run: coordctl pool delete " + name);
         } else if (pool.live() == 0) {
-            problem(
+            found.problem(
                     PoolCheck.NO_PRIMARY,
                     (pool.instances() == 1
                                     ? "no primary: its only instance is not running"
@@ -191,7 +218,7 @@ public final class PoolFindings {
                             + paused,
                     "start an instance; to see when each last checked in: coordctl instances " + name);
         } else {
-            problem(
+            found.problem(
                     PoolCheck.NO_PRIMARY,
                     "no primary, although " + pool.live() + " of " + count(pool.instances(), "instance") + " check in"
                             + paused,
@@ -201,10 +228,13 @@ public final class PoolFindings {
 
     private void checkHolder(InstanceId primary) {
         if (pool.successors() == 0) {
-            warn(
+            found.warn(
                     PoolCheck.NO_SUCCESSOR,
                     "no successor: if " + primary + " fails, no instance takes over",
                     "start another instance; to see why the others can't: coordctl instances " + name);
+            missingFor(LONG_ABSENCE_MILLIS)
+                    .ifPresent(missing -> found.warn(
+                            PoolCheck.STANDBY_LOST, "the last standby is lost: " + describe(missing), remedy(missing)));
         }
         if (pool.leaseState() instanceof LeaseState.Draining) {
             String successor = pool.target()
@@ -213,9 +243,9 @@ public final class PoolFindings {
             String end = pool.callOffInMillis() > 0
                     ? "; it stays primary if it doesn't within " + DurationText.atMost(pool.callOffInMillis())
                     : "";
-            add(PoolCheck.DRAINING, Severity.SEVERITY_INFO, primary + " is asked to stop" + successor + end, "");
+            found.add(PoolCheck.DRAINING, Severity.SEVERITY_INFO, primary + " is asked to stop" + successor + end, "");
         } else if (overdueMillis(pool) > 0) {
-            warn(
+            found.warn(
                     PoolCheck.RENEWAL_OVERDUE,
                     primary + " is overdue with its check-in; its lease ends in "
                             + DurationText.rough(pool.leaseRemainingMillis()),
@@ -252,7 +282,7 @@ public final class PoolFindings {
             DualClaim latest = pool.dualClaims().get(pool.dualClaims().size() - 1);
             if (latest.wallMillis() > wallMillis - RECENT_MILLIS) {
                 String address = latest.claimant().address();
-                problem(
+                found.problem(
                         PoolCheck.DUAL_CLAIM,
                         latest.instance() + " claimed epoch " + Long.toUnsignedString(latest.epoch())
                                 + " within the last day, which was not granted to it: there may have been two primaries",
@@ -263,7 +293,7 @@ public final class PoolFindings {
         }
         String duplicates = names(each -> each.duplicateId().isPresent());
         if (!duplicates.isEmpty()) {
-            problem(
+            found.problem(
                     PoolCheck.DUPLICATE_ID,
                     "two processes check in as " + duplicates,
                     "stop one of them, or give it another instance id: coordctl instances " + name);
@@ -275,7 +305,7 @@ public final class PoolFindings {
         if (kept >= MANY_INSTANCES) {
             boolean isFull = kept >= MAX_INSTANCES;
             boolean hasDeparted = pool.live() < kept;
-            add(
+            found.add(
                     PoolCheck.MANY_INSTANCES,
                     isFull ? Severity.SEVERITY_PROBLEM : Severity.SEVERITY_WARNING,
                     kept + " of at most " + MAX_INSTANCES + " instances, "
@@ -287,14 +317,14 @@ public final class PoolFindings {
                             : "run fewer instances in this pool, or divide them among several pools");
         }
         if (pool.maxInstanceLosses() >= InstanceView.MIN_FLAPPING_LOSSES) {
-            warn(
+            found.warn(
                     PoolCheck.FLAPPING,
                     "flapping: lost up to " + pool.maxInstanceLosses() + " times in "
                             + DurationText.rough(pool.settings().flapWindowMillis()) + ": "
                             + names(InstanceView::isFlapping),
                     "coordctl history " + name + " --since 1h");
         } else if (isInCrashLoop()) {
-            warn(
+            found.warn(
                     PoolCheck.FLAPPING,
                     "flapping: the primary has failed or restarted again and again since "
                             + ChangeText.time(pool.crashLoopSinceWallMillis()),
@@ -310,21 +340,21 @@ public final class PoolFindings {
 
     private void checkOperations() {
         pool.pause()
-                .ifPresent(pause -> add(
+                .ifPresent(pause -> found.add(
                         PoolCheck.PAUSED,
                         isForgotten(pause) ? Severity.SEVERITY_WARNING : Severity.SEVERITY_INFO,
                         "paused, so no other instance takes over automatically; " + describe(pause),
                         "coordctl resume " + name));
         String cordoned = names(each -> each.cordon().filter(this::isForgotten).isPresent());
         if (!cordoned.isEmpty()) {
-            warn(
+            found.warn(
                     PoolCheck.CORDONED,
                     "cordoned for more than an hour, without an end time: " + cordoned,
                     "coordctl uncordon " + name + " " + cordoned.split(",", 2)[0]);
         }
         pool.scheduledSwitchover()
                 .ifPresent(scheduled ->
-                        add(PoolCheck.SWITCHOVER_SCHEDULED, Severity.SEVERITY_INFO, describe(scheduled), ""));
+                        found.add(PoolCheck.SWITCHOVER_SCHEDULED, Severity.SEVERITY_INFO, describe(scheduled), ""));
     }
 
     private boolean isForgotten(SuspensionView suspension) {
@@ -373,169 +403,29 @@ public final class PoolFindings {
                             + affected.get(0).job().getName();
             switch (trouble) {
                 case OVERDUE ->
-                    problem(
+                    found.problem(
                             PoolCheck.JOB_OVERDUE,
                             text,
+                            affected.size(),
                             "see the log of the primary; if the job was removed: " + clear);
-                case INTERRUPTED -> warn(PoolCheck.JOB_INTERRUPTED, text, seeRuns);
-                case MISSED -> warn(PoolCheck.JOB_MISSED, text, seeLogs);
-                case FAILED, FAILED_RECENTLY -> warn(PoolCheck.JOB_FAILED, text, seeRuns);
+                case INTERRUPTED -> found.warn(PoolCheck.JOB_INTERRUPTED, text, seeRuns);
+                case MISSED -> found.warn(PoolCheck.JOB_MISSED, text, seeLogs);
+                case FAILED, FAILED_RECENTLY -> found.warn(PoolCheck.JOB_FAILED, text, seeRuns);
                 case NOT_RUN ->
-                    warn(
+                    found.warn(
                             PoolCheck.JOB_NOT_RUN,
                             text,
                             "run the same jobs on all instances of a pool, or use one pool for each job;"
                                     + " if the job was removed: " + clear);
-                case DIFFERS -> warn(PoolCheck.JOB_DIFFERS, text, DIFFERS_REMEDY);
+                case DIFFERS -> found.warn(PoolCheck.JOB_DIFFERS, text, DIFFERS_REMEDY);
                 case PAUSE_IGNORED ->
-                    warn(
+                    found.warn(
                             PoolCheck.JOB_PAUSE_IGNORED,
                             text,
                             "upgrade that instance if it is of release 1.0.0, or stop it");
-                case UNREADABLE -> warn(PoolCheck.JOB_UNREADABLE, text, clear);
+                case UNREADABLE -> found.warn(PoolCheck.JOB_UNREADABLE, text, clear);
             }
         }
-    }
-
-    /** One finding for each kind of problem that instances report. */
-    private void checkHosts() {
-        if (pool.jobs().reports().isEmpty()) {
-            return;
-        }
-        hostProblems(ProblemKind.PROCESS_SURVIVES)
-                .ifPresent(text -> problem(
-                        PoolCheck.PROCESS_SURVIVES,
-                        text,
-                        "end it as root; until then its instance doesn't release the lease, which can still expire"));
-        hostProblems(ProblemKind.FILE_UNREADABLE)
-                .ifPresent(text -> problem(
-                        PoolCheck.CRONTAB_UNREADABLE, text, "restore the file; its jobs keep their records meanwhile"));
-        hostProblems(ProblemKind.LINE_REJECTED)
-                .ifPresent(text -> problem(
-                        PoolCheck.CRONTAB_REJECTED,
-                        text,
-                        "correct the line, and test the file: coordctl cron --check FILE"));
-        checkStarts();
-        checkFailedTerms();
-        hostProblems(ProblemKind.PART_DOWN)
-                .ifPresent(text -> problem(
-                        PoolCheck.PART_DOWN,
-                        "not everything works " + text,
-                        pool.successors() == 0
-                                ? "repair it there, or on another host"
-                                : "repair it there, or move the work: coordctl switchover " + name));
-        hostProblems(ProblemKind.RAN_ON_STANDBY)
-                .ifPresent(text -> warn(
-                        PoolCheck.RAN_ON_STANDBY,
-                        "work has run without the lease " + text,
-                        "check its data, and find what has started it; this finding ends after an hour"));
-        hostProblems(ProblemKind.DAEMON_STAYS)
-                .ifPresent(text -> warn(
-                        PoolCheck.DAEMON_STAYS,
-                        text,
-                        "declare whether it must end with the lease: --daemons=stop or --daemons=keep, or the comment"
-                                + " '# daemons: stop' or '# daemons: keep' above the line of a crontab"));
-        hostProblems(ProblemKind.GUARD_STAND_IN)
-                .ifPresent(text -> warn(
-                        PoolCheck.GUARD_STAND_IN,
-                        "a shell stand-in replaces the native guard, so processes that detach or lose their parent can"
-                                + " outlive the lease; " + text,
-                        "if the build has no guard, install a release, or build with a C compiler such as gcc; otherwise"
-                                + " correct what the host reports. Then restart coordctl there"));
-    }
-
-    private void checkGroup() {
-        if (pool.groupHosts().isEmpty()) {
-            return;
-        }
-        pool.primary()
-                .filter(primary -> ReportedWork.isYetToStart(
-                        primary.labels(), primary.epoch().number()))
-                .ifPresent(primary -> add(
-                        PoolCheck.GROUP_STARTING,
-                        wallMillis - primary.sinceWallMillis() < USUAL_START_MILLIS
-                                ? Severity.SEVERITY_INFO
-                                : Severity.SEVERITY_WARNING,
-                        primary.instance() + " is primary, but has not reported that its service runs",
-                        "on its host run: journalctl --unit 'coordctl-service@*'"));
-        GroupDifferences.ofMembers(pool.groupHosts())
-                .ifPresent(
-                        text -> problem(
-                                PoolCheck.MEMBERS_DIFFER,
-                                text,
-                                "run coordctl install with the same members on all hosts; otherwise a failover changes what runs"));
-        GroupDifferences.ofImages(pool.groupHosts())
-                .ifPresent(text -> warn(
-                        PoolCheck.IMAGES_DIFFER,
-                        text,
-                        "pull or load the same images on all hosts; otherwise a failover may change the version"));
-    }
-
-    private void checkStarts() {
-        String repair = "repair the host, and start coordctl there again if it has exited";
-        hostProblems(ProblemKind.START_FAILED).ifPresent(text -> {
-            if (pool.jobs().noInstanceCanStart()) {
-                problem(
-                        PoolCheck.NO_INSTANCE_CAN_START,
-                        "no instance can start the program; " + text,
-                        repair + "; if the program is no longer needed: coordctl pool delete " + name);
-            } else {
-                problem(PoolCheck.START_FAILED, "the program has failed to start " + text, repair);
-            }
-        });
-        hostProblems(ProblemKind.START_REFUSED)
-                .ifPresent(text -> problem(
-                        PoolCheck.START_REFUSED,
-                        "the next start will be refused " + text,
-                        "correct that before the lease moves; the host repeats its check"));
-        hostProblems(ProblemKind.START_DOUBTED)
-                .ifPresent(
-                        text -> warn(
-                                PoolCheck.START_DOUBTED,
-                                "the program may fail to start " + text,
-                                "repair the host before it is needed. If this finding outlasts the repair, restart coordctl there"));
-    }
-
-    private void checkFailedTerms() {
-        hostProblems(ProblemKind.TERM_FAILED).ifPresent(text -> {
-            List<String> hosts = pool.jobs().reports().stream()
-                    .filter(each -> each.live() && each.report().has(ProblemKind.TERM_FAILED))
-                    .map(each -> each.instance().value())
-                    .toList();
-            warn(
-                    PoolCheck.TERM_FAILED,
-                    (pool.settings().failback() ? "failback waits, because " : "") + "the last term has failed " + text,
-                    "repair the host; then restart coordctl there, or run: coordctl switchover " + name + " --to "
-                            + (hosts.size() == 1 ? hosts.get(0) : "INSTANCE"));
-        });
-    }
-
-    /** A host also sends some facts as doubts, for clusters with older rules. */
-    private static boolean repeatsFact(ReportedProblem problem, ReportedJobs report) {
-        return problem.kind() == ProblemKind.START_DOUBTED
-                && Stream.of(ProblemKind.START_REFUSED, ProblemKind.TERM_FAILED)
-                        .anyMatch(fact -> report.problems().contains(new ReportedProblem(fact, problem.text())));
-    }
-
-    private Optional<String> hostProblems(ProblemKind kind) {
-        Map<String, List<String>> instancesByText = new LinkedHashMap<>();
-        pool.jobs()
-                .reports()
-                .forEach(each -> each.standingProblems()
-                        .filter(problem -> problem.kind() == kind && !repeatsFact(problem, each.report()))
-                        .forEach(problem -> instancesByText
-                                .computeIfAbsent(problem.text(), text -> new ArrayList<>())
-                                .add(each.instance().value())));
-        String text = instancesByText.entrySet().stream()
-                .limit(3)
-                .map(each -> "on "
-                        + (each.getValue().size() > 3
-                                ? each.getValue().size() + " hosts"
-                                : String.join(", ", each.getValue()))
-                        + ": " + each.getKey())
-                .collect(Collectors.joining("; "));
-        int more = instancesByText.size() - 3;
-        return text.isEmpty() ? Optional.empty() : Optional.of(more > 0 ? text + "; and " + more + " more" : text);
     }
 
     private void checkSettings() {
@@ -558,7 +448,8 @@ public final class PoolFindings {
                             + exact(settings.leaseTtlMillis())
                             + ": the lease may move back after every short recovery");
         }
-        warnings.forEach((option, text) -> warn(PoolCheck.SETTINGS, text, "coordctl pool set " + name + " " + option));
+        warnings.forEach(
+                (option, text) -> found.warn(PoolCheck.SETTINGS, text, "coordctl pool set " + name + " " + option));
     }
 
     /** Warnings about valid settings with surprising effects, by the option that corrects them. */
@@ -598,78 +489,5 @@ public final class PoolFindings {
 
     private static String count(int number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");
-    }
-
-    private void problem(PoolCheck kind, String text, String remedy) {
-        add(kind, Severity.SEVERITY_PROBLEM, text, remedy);
-    }
-
-    private void warn(PoolCheck kind, String text, String remedy) {
-        add(kind, Severity.SEVERITY_WARNING, text, remedy);
-    }
-
-    private void add(PoolCheck kind, Severity severity, String text, String remedy) {
-        found.add(Finding.newBuilder()
-                .setCheck(kind.check)
-                .setSeverity(severity)
-                .setTitle(kind.title)
-                .setText(text)
-                .setRemedy(remedy)
-                .setRank(kind.rank)
-                .build());
-    }
-
-    /** Kinds of findings, the most urgent first. Users' scripts know the names of the checks. */
-    private enum PoolCheck {
-        NO_PRIMARY(1, "primary", "no primary"),
-        NO_INSTANCE_CAN_START(1, "start-impossible", "no instance can start"),
-        DUAL_CLAIM(2, "dual-claim", "dual claim"),
-        DUPLICATE_ID(3, "duplicate-id", "duplicate id"),
-        PROCESS_SURVIVES(3, "process-survives", "process survives"),
-        RAN_ON_STANDBY(3, "ran-on-standby", "ran on a standby"),
-        PART_DOWN(3, "part-down", "part down"),
-        GRANTS_NOTHING(4, "primary", "no grants"),
-        PRIMARY_AWAITED(5, "primary", "waiting for primary"),
-        BOOTSTRAPPING(6, "primary", "bootstrapping"),
-        RENEWAL_OVERDUE(7, "renewal", "renewal overdue"),
-        START_FAILED(7, "start-failed", "start failed"),
-        START_REFUSED(7, "start-refused", "start refused"),
-        MEMBERS_DIFFER(7, "members-differ", "members differ"),
-        CRONTAB_UNREADABLE(7, "crontab-unreadable", "crontab unreadable"),
-        CRONTAB_REJECTED(7, "crontab-rejected", "crontab line rejected"),
-        JOB_OVERDUE(7, "job-overdue", "job overdue"),
-        JOB_NOT_RUN(7, "job-not-run", "job not run"),
-        JOB_INTERRUPTED(7, "job-interrupted", "job interrupted"),
-        JOB_FAILED(7, "job-failed", "job failed"),
-        NO_SUCCESSOR(8, "successor", "no successor"),
-        START_DOUBTED(8, "start-doubted", "start in doubt"),
-        TERM_FAILED(8, "term-failed", "last term failed"),
-        MANY_INSTANCES(9, "seats", "too many instances"),
-        DRAINING(10, "drain", "draining"),
-        GROUP_STARTING(10, "group-starting", "starting"),
-        PAUSED(11, "pause", "paused"),
-        FLAPPING(12, "flapping", "flapping"),
-        SWITCHOVER_SCHEDULED(13, "schedule", "switchover scheduled"),
-        CORDONED(14, "cordon", ""),
-        SETTINGS(15, "settings", ""),
-        JOB_PAUSE_IGNORED(19, "job-pause-ignored", "job ignores pause"),
-        JOB_MISSED(22, "job-missed", "job missed"),
-        JOB_UNREADABLE(23, "job-record", "job unreadable"),
-        JOB_DIFFERS(24, "job-differs", "job differs"),
-        IMAGES_DIFFER(24, "images-differ", "images differ"),
-        DAEMON_STAYS(25, "daemon-stays", "daemon stays"),
-        GUARD_STAND_IN(26, "guard-stand-in", "no native guard"),
-        /** Above 100, so lists show it after the pools without findings. */
-        IDLE(101, "idle", "idle");
-
-        private final int rank;
-        private final String check;
-        private final String title;
-
-        PoolCheck(int rank, String check, String title) {
-            this.rank = rank;
-            this.check = check;
-            this.title = title;
-        }
     }
 }

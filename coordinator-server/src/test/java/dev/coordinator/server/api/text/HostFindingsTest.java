@@ -246,6 +246,17 @@ final class HostFindingsTest {
     }
 
     @Test
+    void aProblemCountsItsParts() {
+        guarded.node.log.finalizeUpgrade();
+        report("a", HostProblemKind.HOST_PROBLEM_KIND_START_REFUSED);
+        assertThat(finding("start-refused").getParts()).isEqualTo(1);
+
+        report("b", HostProblemKind.HOST_PROBLEM_KIND_START_REFUSED);
+
+        assertThat(finding("start-refused").getParts()).isEqualTo(2);
+    }
+
+    @Test
     void workOnAStandbyIsAWarning() {
         guarded.node.log.finalizeUpgrade();
 

@@ -8,16 +8,19 @@ import dev.coordinator.lease.PoolView;
 import dev.coordinator.server.api.TestNode;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader.ReadCallback;
+import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.CordonRequest;
 import dev.coordinator.v1.DeletePoolRequest;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.GetPoolRequest;
+import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.PauseRequest;
 import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.SwitchOverRequest;
 import dev.coordinator.v1.UpdatePoolSettingsRequest;
+import dev.coordinator.v1.internal.GroupLabels;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +37,7 @@ final class PoolFindingsTest {
     private static final long START = 1_700_000_000_123L;
 
     private TestNode node;
+    private long seq = 1;
 
     @BeforeEach
     void start() throws IOException {
@@ -84,6 +88,115 @@ final class PoolFindingsTest {
                 3_600_000,
                 "WARNING successor: no successor: if a fails, no instance takes over",
                 "WARNING cordon: cordoned for more than an hour, without an end time: b");
+    }
+
+    @Test
+    void threeFailedTermsAreAProblemUntilWorkHasLasted() {
+        failTerm("a", 11, "no database");
+        failTerm("b", 12, "no database");
+        assertThat(checks()).doesNotContain("keeps-failing");
+
+        failTerm("a", 11, "no disk");
+
+        assertThat(findings(0).get(0).getSeverity()).isEqualTo(Severity.SEVERITY_PROBLEM);
+        assertThat(findings(0).get(0).getText())
+                .matches("3 terms in a row have failed; the last one on a at .*: no disk");
+
+        runFor(90_000, checkIn("orders", "b", 12, 0));
+        assertThat(checks()).contains("keeps-failing");
+        runFor(60_000, checkIn("orders", "b", 12, 0));
+        assertThat(checks()).doesNotContain("keeps-failing");
+    }
+
+    @Test
+    void aPoolWhoseInstalledHostsHaveAllStoppedIsAWarningAfterOneLease() {
+        stopInstalled("b", 12);
+        stopInstalled("a", 11);
+        node.log.pass(119_000);
+        assertFindings(0, "INFO idle: idle: all instances have left");
+
+        node.log.pass(1_000);
+
+        assertFindings(
+                0,
+                "WARNING hosts-stopped: no installed host runs: a and 1 other host have not checked in for 2m",
+                "INFO idle: idle: all instances have left");
+    }
+
+    @Test
+    void aDrainedOrUninstalledHostIsNotMissing() {
+        stopInstalled("b", 12);
+        stopInstalled("a", 11);
+        node.operations()
+                .cordon(CordonRequest.newBuilder()
+                        .setPool("orders")
+                        .setInstanceId("b")
+                        .build());
+        node.leases().checkIn(checkIn("orders", "a", 21, 1).setElectable(false).build());
+        leave("a", 21);
+
+        node.log.pass(900_000);
+
+        assertFindings(0, "INFO idle: idle: all instances have left");
+    }
+
+    @Test
+    void theLossOfTheLastInstalledStandbyIsAWarningAfterTenMinutes() {
+        stopInstalled("b", 12);
+        runFor(570_000, checkIn("orders", "a", 11, 0));
+        assertThat(checks()).containsExactly("successor");
+
+        runFor(30_000, checkIn("orders", "a", 11, 0));
+
+        assertFindings(
+                0,
+                "WARNING successor: no successor: if a fails, no instance takes over",
+                "WARNING standby-lost: the last standby is lost: b has not checked in for 10m");
+
+        node.leases().checkIn(checkIn("orders", "c", 13, 1).build());
+        assertFindings(0);
+    }
+
+    /** The instance takes the lease, fails, and is electable again. */
+    private void failTerm(String instance, long incarnation, String reason) {
+        node.log.finalizeUpgrade();
+        node.leases().checkIn(checkIn("orders", instance, incarnation, ++seq).build());
+        node.leases()
+                .checkIn(checkIn("orders", instance, incarnation, ++seq)
+                        .setRelease(true)
+                        .setElectable(false)
+                        .setUnelectableReason(reason)
+                        .build());
+        node.leases().checkIn(checkIn("orders", instance, incarnation, ++seq).build());
+    }
+
+    private void runFor(long millis, CheckInRequest.Builder checkIn) {
+        for (long passed = 0; passed < millis; passed += 30_000) {
+            node.leases().checkIn(checkIn.setSeq(++seq).build());
+            node.log.pass(30_000);
+        }
+    }
+
+    private void stopInstalled(String instance, long incarnation) {
+        node.leases()
+                .checkIn(checkIn("orders", instance, incarnation, ++seq)
+                        .putLabels(GroupLabels.INSTALLED, "true")
+                        .build());
+        leave(instance, incarnation);
+    }
+
+    private void leave(String instance, long incarnation) {
+        node.leases()
+                .leave(LeaveRequest.newBuilder()
+                        .setPool("orders")
+                        .setInstanceId(instance)
+                        .setIncarnation(incarnation)
+                        .setSeq(++seq)
+                        .build());
+    }
+
+    private List<String> checks() {
+        return findings(0).stream().map(Finding::getCheck).toList();
     }
 
     @Test

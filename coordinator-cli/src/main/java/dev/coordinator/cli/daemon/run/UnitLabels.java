@@ -1,0 +1,40 @@
+package dev.coordinator.cli.daemon.run;
+
+import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.client.ConnectionFile;
+import dev.coordinator.client.Member;
+import dev.coordinator.v1.internal.GroupLabels;
+
+/** Labels that an instance gets in a unit of {@code deploy/systemd}. */
+public final class UnitLabels {
+
+    /** {@code install} sets it for a program, whose unit can also be set up by hand. */
+    public static final String INSTALLED_VARIABLE = "COORDCTL_INSTALLED";
+
+    /** With more labels of the user, these could displace those of the site, a group or a job. */
+    private static final int MAX_LABELS_BESIDE_HOST = 10;
+
+    private static final int MAX_LABELS_BESIDE_INSTALLED = 7;
+
+    /** The unit of a group exists only by {@code install}, which has put its connection file here in every release. */
+    private static final String FOLDER_OF_GROUPS = "/etc/coordinator/service/";
+
+    private UnitLabels() {}
+
+    static Member addTo(Member given, CommandContext context) {
+        int labels = given.labels().size();
+        Member member = given;
+        if (labels <= MAX_LABELS_BESIDE_HOST && !given.labels().containsKey(GroupLabels.HOST)) {
+            member = member.label(GroupLabels.HOST, given.instanceId()); // As for a crontab.
+        }
+        if (labels <= MAX_LABELS_BESIDE_INSTALLED && isInstalled(context)) {
+            member = member.label(GroupLabels.INSTALLED, "true");
+        }
+        return member;
+    }
+
+    private static boolean isInstalled(CommandContext context) {
+        return !context.environmentVariable(INSTALLED_VARIABLE).isEmpty()
+                || context.environmentVariable(ConnectionFile.VARIABLE).startsWith(FOLDER_OF_GROUPS);
+    }
+}
