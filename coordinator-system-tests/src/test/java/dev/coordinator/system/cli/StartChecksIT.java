@@ -48,6 +48,20 @@ final class StartChecksIT {
     }
 
     @Test
+    void aProgramThatKeepsExitingWithAnErrorIsAProblem() throws Exception {
+        assertThat(runOnce("exit 0")).isZero();
+        for (int failures = 0; failures < 3; failures++) {
+            assertThat(cluster.run("pool", "crashing", "-o", "json")).isZero();
+            assertThat(cluster.output()).doesNotContain("keeps-failing");
+            assertThat(runOnce("exit 7")).isEqualTo(7);
+        }
+
+        assertThat(cluster.run("doctor", "-o", "json")).isEqualTo(1);
+        assertThat(cluster.output()).contains("keeps-failing", "the program has exited with 7");
+        assertThat(cluster.run("pool", "delete", "crashing", "--yes")).isZero();
+    }
+
+    @Test
     void aDeletedProgramIsFoundOnTheStandbyAndItsFailureOutlastsTheProcess() throws Exception {
         cluster.pool("orders", INTERVAL.toSeconds() + "s", "40s");
         Path onA = program("serve-a", "exec sleep 600");
@@ -173,6 +187,20 @@ final class StartChecksIT {
                 "--state-dir=" + cluster.state(),
                 "--",
                 program.toString());
+    }
+
+    private static int runOnce(String script) throws IOException, InterruptedException {
+        return cluster.start(
+                        "crashing.log",
+                        "run",
+                        "--pool=crashing",
+                        "--id=a",
+                        "--state-dir=" + cluster.state(),
+                        "--",
+                        "sh",
+                        "-c",
+                        script)
+                .waitFor();
     }
 
     private static void awaitOutput(String text, String... command) {

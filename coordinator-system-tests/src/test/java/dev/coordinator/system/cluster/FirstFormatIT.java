@@ -196,6 +196,36 @@ final class FirstFormatIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
+    void failedTermsCountOnceTheUpgradeIsFinalizedAndAlsoAfterARestart(int release) throws Exception {
+        unpack(release);
+        Path configuration = configuration("first-format", "data", URI.create("http://127.0.0.1:1/"));
+        try (CoordinatorNode node = start(configuration)) {
+            assertThat(node.httpPort()).hasValue(ports.get(2));
+            post("/v1/pools/crashing/instances/a:checkIn", "{'incarnation': '1', 'seq': '1', 'priority': 10}");
+            post("/v1/pools/crashing/instances/b:checkIn", "{}");
+            for (int incarnation = 2; incarnation <= 4; incarnation++) {
+                assertThat(restartAfterCrash(incarnation)).contains("ROLE_PRIMARY");
+            }
+            post("/v1/cluster:finalizeUpgrade", "{}");
+            assertThat(restartAfterCrash(5)).contains("ROLE_PRIMARY");
+        }
+        try (CoordinatorNode node = start(configuration)) {
+            assertThat(node.httpPort()).hasValue(ports.get(2));
+            post("/v1/pools/crashing/instances/b:checkIn", "{}");
+            assertThat(restartAfterCrash(6)).contains("ROLE_STANDBY");
+            assertThat(post("/v1/pools/crashing/instances/b:checkIn", "{}")).contains("ROLE_PRIMARY");
+        }
+    }
+
+    private String restartAfterCrash(int incarnation) throws Exception {
+        return post(
+                "/v1/pools/crashing/instances/a:checkIn",
+                "{'incarnation': '%d', 'supersedes': ['%d'], 'seq': '1', 'priority': 10}"
+                        .formatted(incarnation, incarnation - 1));
+    }
+
     /** They appear only as findings, which the comparison of the responses leaves out. */
     @ParameterizedTest
     @MethodSource("releasesWithProblemsOfHosts")
