@@ -1,5 +1,6 @@
 package dev.coordinator.cli.operation;
 
+import com.google.common.collect.Comparators;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
@@ -15,6 +16,7 @@ import io.grpc.StatusRuntimeException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -22,8 +24,8 @@ import java.util.function.Supplier;
 /** Wait until the group of one primary runs. Each command that starts or moves a group takes its verdict from here. */
 public final class ServiceStartWait {
 
-    /** Longer than a host lets a start take by default. */
-    static final Duration LIMIT = Duration.ofMinutes(11);
+    /** Longer than a host lets a start take by default. A host that allows more reports that. */
+    static final Duration USUAL_LIMIT = Duration.ofMinutes(11);
 
     /** A container may crash a few times while its database starts. */
     static final Duration PART_DOWN_LIMIT = Duration.ofSeconds(45);
@@ -48,10 +50,20 @@ public final class ServiceStartWait {
 
     /** Follows what the host reports to the cluster about this epoch. */
     public StartVerdict await(ClusterClient cluster, String pool, long epoch) {
+        return await(cluster, pool, (work, current) -> work.sightingIn(current, epoch));
+    }
+
+    /** The same for an installed program. */
+    public StartVerdict awaitProgram(ClusterClient cluster, String pool, long epoch) {
+        return await(cluster, pool, (work, current) -> work.sightingOfProgramIn(current, epoch));
+    }
+
+    private StartVerdict await(
+            ClusterClient cluster, String pool, BiFunction<ReportedWork, Pool, GroupSighting> reading) {
         return await(() -> {
             Pool current = PoolQueries.fetch(cluster, pool);
             Instance instance = PoolQueries.findInstance(cluster, pool, host).orElse(Instance.getDefaultInstance());
-            return new ReportedWork(instance).sightingIn(current, epoch);
+            return reading.apply(new ReportedWork(instance), current);
         });
     }
 
@@ -61,6 +73,7 @@ public final class ServiceStartWait {
         long seenNanos = start;
         Optional<Long> firstDownNanos = Optional.empty();
         boolean hasNotified = false;
+        Duration limit = USUAL_LIMIT;
         GroupSighting latest = new GroupSighting(SightedState.STARTING, "");
         do {
             try {
@@ -75,13 +88,14 @@ public final class ServiceStartWait {
             if (latest.state() == SightedState.PART_DOWN && firstDownNanos.isEmpty()) {
                 firstDownNanos = Optional.of(seenNanos);
             }
+            limit = Comparators.max(limit, latest.allowedTime());
             boolean isFinal = switch (latest.state()) {
-                case STARTING -> hasPassed(LIMIT, start);
+                case STARTING -> hasPassed(limit, start);
                 case PART_DOWN -> hasPassed(PART_DOWN_LIMIT, firstDownNanos.orElseThrow());
                 case RUNNING, NOT_REPORTED, LEASE_LOST -> true;
             };
             if (isFinal) {
-                return verdictOn(latest);
+                return verdictOn(latest, limit);
             }
             if (!hasNotified && hasPassed(NOTICE_AFTER, start)) {
                 hasNotified = true;
@@ -92,24 +106,21 @@ public final class ServiceStartWait {
         return unknown(latest, ExitStatus.FAILED, "the command was interrupted");
     }
 
-    private StartVerdict verdictOn(GroupSighting last) {
-        SightedState state = last.state();
+    private StartVerdict verdictOn(GroupSighting last, Duration limit) {
         String reason = last.reason().isEmpty() ? "" : ": " + last.reason();
-        return switch (state) {
-            case RUNNING -> new StartVerdict(state, ExitStatus.OK, "The service runs on " + host);
+        return switch (last.state()) {
+            case RUNNING -> new StartVerdict(last, ExitStatus.OK, "The service runs on " + host);
             case NOT_REPORTED -> unknown(last, ExitStatus.OK, "that instance doesn't report it");
             case STARTING ->
-                unknown(last, ExitStatus.FAILED, "it is still starting after " + DurationText.write(LIMIT));
-            case PART_DOWN -> new StartVerdict(state, ExitStatus.FAILED, "Not everything works on " + host + reason);
+                unknown(last, ExitStatus.FAILED, "it is still starting after " + DurationText.write(limit));
+            case PART_DOWN -> new StartVerdict(last, ExitStatus.FAILED, "Not everything works on " + host + reason);
             case LEASE_LOST ->
-                new StartVerdict(
-                        state, ExitStatus.FAILED, host + " has lost the lease before its service ran" + reason);
+                new StartVerdict(last, ExitStatus.FAILED, host + " has lost the lease before its service ran" + reason);
         };
     }
 
     private StartVerdict unknown(GroupSighting last, ExitStatus status, String why) {
-        return new StartVerdict(
-                last.state(), status, "It is unknown whether the service runs on " + host + ", because " + why);
+        return new StartVerdict(last, status, "It is unknown whether the service runs on " + host + ", because " + why);
     }
 
     private boolean hasPassed(Duration limit, long sinceNanos) {

@@ -11,10 +11,12 @@ import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.internal.GroupLabels;
 import dev.coordinator.v1.internal.GroupSighting;
+import dev.coordinator.v1.internal.GroupSighting.SightedState;
 import dev.coordinator.v1.internal.ReportedWork;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,15 +37,42 @@ final class ServiceStartWaitTest {
                 .build();
 
         assertThat(new ReportedWork(instance).sightingIn(POOL, 7))
-                .isEqualTo(new GroupSighting(GroupSighting.SightedState.PART_DOWN, "web is unhealthy"));
+                .isEqualTo(new GroupSighting(SightedState.PART_DOWN, "web is unhealthy"));
     }
 
     @Test
-    void aSlowStartIsAwaited() {
-        GroupSighting slow = reported("3", "db " + ReportedWork.STILL_STARTING);
+    void aSlowStartIsAwaitedByTheWordsOfAHostOfRelease150() {
+        GroupSighting slow = reported("3", "db is still starting after 2m");
 
         assertThat(verdict(second -> second < 300 ? slow : reported("7")).text())
                 .isEqualTo("The service runs on h2");
+    }
+
+    @Test
+    void aSlowStartIsAwaitedAsLongAsItsHostAllowsWhateverItsWords() {
+        GroupSighting slow = allowing("3660");
+
+        assertThat(verdict(second -> second < 3600 ? slow : reported("7")).isSuccess())
+                .isTrue();
+        assertThat(verdict(second -> slow).text()).endsWith("it is still starting after 61m");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"60", "-1"})
+    void aHostThatAllowsLessDoesNotShortenTheWait(String seconds) {
+        assertThat(verdict(second -> allowing(seconds)).text()).endsWith("it is still starting after 11m");
+    }
+
+    @Test
+    void aProgramRunsWhenItHasPassedItsLivenessCheckInThisEpoch() {
+        assertThat(Stream.of("", "6", "7")
+                        .map(epoch -> Instance.newBuilder()
+                                .putLabels("coordinator/passed-epoch", epoch)
+                                .build())
+                        .map(instance -> new ReportedWork(instance)
+                                .sightingOfProgramIn(POOL, 7)
+                                .state()))
+                .containsExactly(SightedState.NOT_REPORTED, SightedState.STARTING, SightedState.RUNNING);
     }
 
     @Test
@@ -99,6 +128,15 @@ final class ServiceStartWaitTest {
             time.advance(Duration.ofSeconds(5));
             return bySecond.apply(time.since(start).toSeconds());
         });
+    }
+
+    private static GroupSighting allowing(String seconds) {
+        Instance instance = Instance.newBuilder()
+                .putLabels(GroupLabels.STARTED_EPOCH, "3")
+                .putLabels(GroupLabels.PART_DOWN, "db takes its time")
+                .putLabels("coordinator/still-starting", seconds)
+                .build();
+        return new ReportedWork(instance).sightingIn(POOL, 7);
     }
 
     private static GroupSighting unreachable() {

@@ -10,6 +10,8 @@ export const RETRY_MS = 1_000;
 /** For the start of a group, and for a part of it that is down. The same as in coordctl. */
 const START_PATIENCE_MS = 660_000;
 const PART_PATIENCE_MS = 45_000;
+/** A host has this label while its start is only slow. The value is how many seconds it may take in all. */
+const STILL_STARTING_LABEL = 'coordinator/still-starting';
 
 /**
  * Repeats a request for a while, so that it outlasts a change of the leader. All requests of a drain allow that, except
@@ -39,16 +41,21 @@ export async function patiently(request) {
  * @param {() => boolean} isStopped
  */
 export async function awaitStart(path, isStopped) {
-  let end = performance.now() + START_PATIENCE_MS;
+  const began = performance.now();
+  let startEnd = began + START_PATIENCE_MS;
+  let partEnd = Infinity;
   let { pool } = await patiently(() => get(path, {}));
   const { primary } = pool;
   while (primary && pool.primary?.epoch === primary.epoch) {
     const trouble = groupTrouble(pool);
-    if (!trouble || isStopped() || performance.now() > end) {
+    const allowedSeconds = Number(pool.primary.labels[STILL_STARTING_LABEL]) || 0;
+    startEnd = Math.max(startEnd, began + allowedSeconds * 1000);
+    if (!trouble || isStopped() || performance.now() > Math.min(startEnd, partEnd)) {
       return trouble?.text ?? '';
     }
-    if (trouble.check === 'part-down' && !trouble.text.includes('is still starting')) {
-      end = Math.min(end, performance.now() + PART_PATIENCE_MS);
+    // Hosts up to release 1.5.0 report a slow start only by these words.
+    if (trouble.check === 'part-down' && !allowedSeconds && !trouble.text.includes('is still starting')) {
+      partEnd = Math.min(partEnd, performance.now() + PART_PATIENCE_MS);
     }
     await delay(RETRY_MS);
     ({ pool } = await patiently(() => get(path, {})));

@@ -3,8 +3,14 @@ package dev.coordinator.v1.internal;
 /** Labels that the host of an installed group reports; see {@code docs/reference/pools.md}. */
 public final class GroupLabels {
 
-    /** The latest epoch in which all members have started on this host; 0: none yet. */
+    /** The latest epoch in which all members have started on this host, and passed the liveness check; 0: none yet. */
     public static final String STARTED_EPOCH = "coordinator/started-epoch";
+
+    /** In its place for an installed program with a liveness check: the latest epoch in which that has passed. */
+    public static final String PASSED_EPOCH = "coordinator/passed-epoch";
+
+    /** Present while a start is slow, and nothing has failed. Its value is how many seconds the start may take in all. */
+    public static final String STILL_STARTING = "coordinator/still-starting";
 
     /** What doesn't work in its group. It repeats the problems, which nodes ignore before version 8 of the rules. */
     public static final String PART_DOWN = "coordinator/part-down";

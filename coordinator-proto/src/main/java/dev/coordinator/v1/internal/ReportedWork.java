@@ -6,6 +6,7 @@ import dev.coordinator.v1.HostProblemKind;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.internal.GroupSighting.SightedState;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,8 +14,13 @@ import java.util.Optional;
 /** Reader of what an instance reports about its work. Commands and findings share it, so that their verdicts agree. */
 public final class ReportedWork {
 
-    /** Words by which a host tells a slow start from a part that has failed. It reports both as parts that are down. */
+    /**
+     * Words in a part that is down, by which releases up to 1.5.0 tell a slow start from a failure. Their hosts report nothing
+     * else, and their commands and consoles read nothing else. So never change them.
+     */
     public static final String STILL_STARTING = "is still starting";
+
+    private static final long MAX_START_SECONDS = Duration.ofDays(365).toSeconds();
 
     private final Instance instance;
 
@@ -33,23 +39,42 @@ public final class ReportedWork {
     }
 
     private static Optional<Long> startedEpoch(Map<String, String> labels) {
-        return Optional.ofNullable(Longs.tryParse(labels.getOrDefault(GroupLabels.STARTED_EPOCH, "")));
+        return number(labels, GroupLabels.STARTED_EPOCH);
+    }
+
+    private static Optional<Long> number(Map<String, String> labels, String key) {
+        return Optional.ofNullable(Longs.tryParse(labels.getOrDefault(key, "")));
     }
 
     /** The state of its group in an epoch that was granted to it. Read the pool before the instance, which has the reason. */
     public GroupSighting sightingIn(Pool pool, long epoch) {
+        return sighting(pool, epoch, GroupLabels.STARTED_EPOCH);
+    }
+
+    /** The same for an installed program, which reports its start only if it has a liveness check. */
+    public GroupSighting sightingOfProgramIn(Pool pool, long epoch) {
+        return sighting(pool, epoch, GroupLabels.PASSED_EPOCH);
+    }
+
+    private GroupSighting sighting(Pool pool, long epoch, String epochLabel) {
         if (pool.getPrimary().getEpoch() != epoch) {
             return new GroupSighting(SightedState.LEASE_LOST, doubt().orElse(instance.getUnelectableReason()));
         }
-        if (!isGroup(instance.getLabelsMap())) {
+        Optional<Long> started = number(instance.getLabelsMap(), epochLabel);
+        if (started.isEmpty()) {
             return new GroupSighting(SightedState.NOT_REPORTED, "");
         }
         List<String> parts = partsDown();
-        if (parts.isEmpty() && !isYetToStart(instance.getLabelsMap(), epoch)) {
+        if (parts.isEmpty() && started.get() >= epoch) {
             return new GroupSighting(SightedState.RUNNING, "");
         }
-        boolean isOnlySlow = parts.stream().allMatch(part -> part.contains(STILL_STARTING));
-        return new GroupSighting(isOnlySlow ? SightedState.STARTING : SightedState.PART_DOWN, String.join("; ", parts));
+        Optional<Duration> slowStart = number(instance.getLabelsMap(), GroupLabels.STILL_STARTING)
+                .map(seconds -> Duration.ofSeconds(Longs.constrainToRange(seconds, 0, MAX_START_SECONDS)));
+        boolean isOnlySlow = slowStart.isPresent() || parts.stream().allMatch(part -> part.contains(STILL_STARTING));
+        return new GroupSighting(
+                isOnlySlow ? SightedState.STARTING : SightedState.PART_DOWN,
+                String.join("; ", parts),
+                slowStart.orElse(Duration.ZERO));
     }
 
     private List<String> partsDown() {

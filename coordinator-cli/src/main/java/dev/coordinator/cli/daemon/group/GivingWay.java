@@ -13,7 +13,7 @@ import java.util.Optional;
  * Rule by which a host with a {@link HostHandicap} gives way to a better one, and only to that. It does so by being unelectable.
  *
  * <p>A standby gives way at once, and a primary only when the handicap has lasted. So if all hosts have the same fault, the
- * primary finds no successor, and nothing moves.
+ * primary finds no successor, and nothing moves. See decision 0118.
  */
 final class GivingWay {
 

@@ -1,19 +1,26 @@
 package dev.coordinator.cli.daemon.group;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Action that the {@link GroupStateMachine} requests. The first four run commands, and their results go back to it. */
+/** Action that the {@link GroupStateMachine} requests. The first six have results, which go back to it as events. */
 sealed interface GroupEffect {
 
     /** Checks whether the group could start. */
     record InspectGroup() implements GroupEffect {}
 
-    /** Starts all members behind the open gate. */
-    record StartGroup(long attempt) implements GroupEffect {}
+    /** Inspects the group again, as the first command of a start. */
+    record PrepareStart() implements GroupEffect {}
+
+    /** Starts the member with this index behind the open gate. */
+    record StartMember(int member) implements GroupEffect {}
 
     /** Asks systemd or the engine about the member with this index. */
-    record AskMember(long attempt, int member) implements GroupEffect {}
+    record AskMember(int member) implements GroupEffect {}
+
+    /** Runs the liveness check, if there is one, until the guard stops. */
+    record WatchLiveness(long attempt) implements GroupEffect {}
 
     /** Runs the backstop. */
     record StopStrayWork() implements GroupEffect {}
@@ -27,7 +34,8 @@ sealed interface GroupEffect {
     /**
      * Replaces what this host reports to the cluster. Commands, {@code doctor} and the console judge the group by this.
      *
-     * @param startedEpoch the latest in which all members were seen running; 0: none yet
+     * @param startedEpoch the latest in which the group has run; 0: none yet
+     * @param slowStart how long the start may take in all, while it is only slow
      * @param veto makes the host unelectable
      * @param partsDown what doesn't work although this host is primary
      * @param refusal why it would refuse a start
@@ -37,6 +45,7 @@ sealed interface GroupEffect {
      */
     record PublishReport(
             long startedEpoch,
+            Optional<Duration> slowStart,
             Optional<String> veto,
             List<String> partsDown,
             Optional<String> refusal,

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.group;
 
+import dev.coordinator.cli.daemon.service.StartLimits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -9,12 +10,14 @@ import java.util.Optional;
  * What a host knows about its group without running a command.
  *
  * @param members in the order of their start
+ * @param startLimits by the latest inspection
  * @param wallClock only for messages
  */
 record GroupFacts(
         PoolFacts pool,
         boolean isGateOpen,
         List<MemberFacts> members,
+        StartLimits startLimits,
         List<HostHandicap> handicaps,
         Instant wallClock) {
 

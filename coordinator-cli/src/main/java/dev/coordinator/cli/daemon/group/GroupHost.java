@@ -1,114 +1,27 @@
 package dev.coordinator.cli.daemon.group;
 
-import dev.coordinator.cli.daemon.group.GroupFacts.HandicapKind;
-import dev.coordinator.cli.daemon.group.GroupFacts.HostHandicap;
-import dev.coordinator.cli.daemon.group.GroupFacts.MemberFacts;
 import dev.coordinator.cli.daemon.group.GroupFacts.PoolFacts;
-import dev.coordinator.cli.daemon.group.GroupStateMachine.StartObstacle;
-import dev.coordinator.cli.daemon.guard.GuardedService;
-import dev.coordinator.cli.daemon.liveness.HealthChecker;
-import dev.coordinator.cli.daemon.service.FloatingAddress;
-import dev.coordinator.cli.daemon.service.GatedUnit;
-import dev.coordinator.cli.daemon.service.MemberPlan;
-import dev.coordinator.cli.daemon.service.ServicePlan;
 import dev.coordinator.cli.daemon.service.ServiceState;
-import dev.coordinator.cli.daemon.service.UnsafeServiceException;
-import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
-/** The real host of a group: reads its facts, and runs the commands of the effects. Safe for use by any thread. */
-final class GroupHost {
+/** Host of a group: its facts, and the commands of the effects. Safe for use by any thread. Each command may hang for ever. */
+interface GroupHost {
 
-    private final GuardedService guarded;
-    private final Optional<HealthChecker> preference;
-    private final Consumer<String> reporter;
+    /** It is no command, and never hangs. */
+    GroupFacts facts(PoolFacts pool, Instant wallClock);
 
-    GroupHost(GuardedService guarded, Optional<HealthChecker> preference, Consumer<String> reporter) {
-        this.guarded = guarded;
-        this.preference = preference;
-        this.reporter = reporter;
-    }
+    Optional<StartObstacle> inspect();
 
-    /** It reads only files of the kernel and in {@code /run}, so it can't hang. */
-    GroupFacts facts(PoolFacts pool, Instant wallClock) {
-        ServicePlan plan = guarded.plan();
-        List<MemberFacts> members =
-                plan.members().stream().map(GroupHost::factsOf).toList();
-        return new GroupFacts(pool, plan.gate().isOpen(), members, handicaps(), wallClock);
-    }
+    /** Inspects the group again, just before its start. Returns the error. */
+    Optional<String> prepareStart();
 
-    private static MemberFacts factsOf(MemberPlan member) {
-        Optional<String> processes = member.processIds();
-        boolean hasProcess = processes.isPresent() || member.units().stream().anyMatch(GatedUnit::hasProcess);
-        return new MemberFacts(
-                hasProcess || member.member().runsOutsideGate(), hasProcess || member.needsNoProcess(), processes);
-    }
+    /** Starts the member with this index, as it was prepared. Returns the error. */
+    Optional<String> startMember(int member);
 
-    private List<HostHandicap> handicaps() {
-        List<HostHandicap> handicaps = new ArrayList<>();
-        for (FloatingAddress address : guarded.service().members(FloatingAddress.class)) {
-            if (address.isLinkDown()) {
-                handicaps.add(linkOf(address, "is down"));
-            } else if (address.isWaiting(guarded.service())) {
-                handicaps.add(linkOf(address, "has lost its network configuration"));
-            }
-        }
-        preference
-                .flatMap(HealthChecker::failure)
-                .ifPresent(failure -> handicaps.add(new HostHandicap(
-                        failure.isUnhealthy() ? HandicapKind.CHECK_FAILED : HandicapKind.CHECK_IN_DOUBT,
-                        "the health command " + failure.result())));
-        return handicaps;
-    }
-
-    private static HostHandicap linkOf(FloatingAddress address, String fault) {
-        return new HostHandicap(
-                HandicapKind.LINK, "the link " + address.device() + " of " + address.subject() + " " + fault);
-    }
-
-    Optional<StartObstacle> inspect() {
-        try {
-            guarded.inspect();
-            return guarded.service().doubts().stream().findFirst().map(doubt -> new StartObstacle(doubt, false));
-        } catch (IOException | RuntimeException | OutOfMemoryError e) { // Java reports a lack of threads as this error.
-            return Optional.of(new StartObstacle(String.valueOf(e.getMessage()), e instanceof UnsafeServiceException));
-        }
-    }
-
-    /** Returns the error. */
-    Optional<String> start() {
-        try {
-            ServicePlan plan = guarded.requireGuarded();
-            reporter.accept("Starting " + guarded.subject() + ".");
-            plan.start();
-            return Optional.empty();
-        } catch (IOException | RuntimeException | OutOfMemoryError e) {
-            return Optional.of(String.valueOf(e.getMessage()));
-        }
-    }
-
-    Optional<ServiceState> stateOf(int member) {
-        try {
-            return Optional.of(guarded.service().members().get(member).state());
-        } catch (IOException | RuntimeException | OutOfMemoryError daemonDoesNotRespond) {
-            return Optional.empty();
-        }
-    }
+    /** Returns empty if the daemon has not responded. */
+    Optional<ServiceState> stateOf(int member);
 
     /** Returns why the end is not proven. */
-    Optional<String> stopStrayWork() {
-        boolean hasEnded = guarded.runBackstop();
-        for (MemberPlan each : guarded.plan().members()) {
-            try {
-                each.member().stopOutsideGate();
-            } catch (IOException | RuntimeException | OutOfMemoryError e) {
-                return Optional.of(each.member().subject() + " can't be stopped: " + e.getMessage());
-            }
-        }
-        return hasEnded ? Optional.empty() : Optional.of(guarded.whyNotEnded());
-    }
+    Optional<String> stopStrayWork();
 }

@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import dev.coordinator.cli.daemon.group.GroupEffect.PublishReport;
 import dev.coordinator.cli.daemon.group.GroupFacts.LeaseOwner;
 import dev.coordinator.cli.daemon.group.GroupFacts.PoolFacts;
+import dev.coordinator.cli.daemon.guard.OwnLabels;
 import dev.coordinator.cli.daemon.service.FloatingAddress;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.startcheck.StartReadiness;
@@ -18,10 +19,8 @@ import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.v1.HostProblemKind;
 import dev.coordinator.v1.internal.GroupLabels;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,15 +34,14 @@ final class GroupMembership {
     private final JobChannel channel;
     private final ElectionVeto veto;
     private final StartReadiness readiness;
-    private final Consumer<String> alerts;
-    private final Set<String> droppedLabels = new HashSet<>();
+    private final OwnLabels labels;
 
     GroupMembership(Membership membership, StartReadiness readiness, Consumer<String> alerts) {
         this.membership = membership;
         this.channel = JobChannel.of(membership);
         this.veto = ElectionVeto.of(membership);
         this.readiness = readiness;
-        this.alerts = alerts;
+        this.labels = new OwnLabels(membership, alerts);
     }
 
     PoolFacts facts() {
@@ -78,10 +76,11 @@ final class GroupMembership {
         setProblems(HostProblemKind.HOST_PROBLEM_KIND_RAN_ON_STANDBY, report.strayWork().stream());
         readiness.setDoubtsOfGroup(
                 report.doubts().stream().map(SanitizedText::of).toList());
-        setLabel(
+        labels.setStillStarting(report.slowStart());
+        labels.set(
                 GroupLabels.PART_DOWN,
                 Ascii.truncate(SanitizedText.of(String.join("; ", report.partsDown())), MAX_LABEL_LENGTH, "..."));
-        setLabel(GroupLabels.STARTED_EPOCH, Long.toString(report.startedEpoch()));
+        labels.set(GroupLabels.STARTED_EPOCH, Long.toString(report.startedEpoch()));
     }
 
     private void setProblems(HostProblemKind kind, Stream<String> texts) {
@@ -90,13 +89,13 @@ final class GroupMembership {
 
     /** Reports what the hosts of a pool should have in common. */
     void describe(ManagedService group) {
-        setLabel(GroupLabels.MEMBERS, group.subject());
-        setLabel(
+        labels.set(GroupLabels.MEMBERS, group.subject());
+        labels.set(
                 GroupLabels.ADDRESSES,
                 group.members(FloatingAddress.class).stream()
                         .map(FloatingAddress::subject)
                         .collect(Collectors.joining(" ")));
-        setLabel(
+        labels.set(
                 GroupLabels.IMAGES,
                 imagesLabel(group.members().stream().flatMap(member -> member.images().entrySet().stream())));
     }
@@ -108,19 +107,5 @@ final class GroupMembership {
                 .reduce((label, next) ->
                         label.length() + 1 + next.length() > MAX_LABEL_LENGTH ? label : label + " " + next)
                 .orElse("");
-    }
-
-    /** The user's labels come first. */
-    private void setLabel(String key, String value) {
-        try {
-            if (!value.equals(membership.member().labels().getOrDefault(key, ""))) {
-                membership.update(membership.member().label(key, value));
-            }
-        } catch (IllegalArgumentException noRoom) {
-            if (droppedLabels.add(key)) {
-                alerts.accept("Warning: the label " + key + " isn't reported, so commands know less about this host: "
-                        + noRoom.getMessage() + ".");
-            }
-        }
     }
 }

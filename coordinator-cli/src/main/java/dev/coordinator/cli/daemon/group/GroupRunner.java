@@ -1,13 +1,28 @@
 package dev.coordinator.cli.daemon.group;
 
+import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.cli.daemon.group.GroupEffect.AskMember;
 import dev.coordinator.cli.daemon.group.GroupEffect.FailTerm;
 import dev.coordinator.cli.daemon.group.GroupEffect.InspectGroup;
 import dev.coordinator.cli.daemon.group.GroupEffect.LogAlert;
+import dev.coordinator.cli.daemon.group.GroupEffect.PrepareStart;
 import dev.coordinator.cli.daemon.group.GroupEffect.PublishReport;
-import dev.coordinator.cli.daemon.group.GroupEffect.StartGroup;
+import dev.coordinator.cli.daemon.group.GroupEffect.StartMember;
 import dev.coordinator.cli.daemon.group.GroupEffect.StopStrayWork;
+import dev.coordinator.cli.daemon.group.GroupEffect.WatchLiveness;
+import dev.coordinator.cli.daemon.group.GroupEvent.BackstopEnded;
+import dev.coordinator.cli.daemon.group.GroupEvent.GuardStarts;
+import dev.coordinator.cli.daemon.group.GroupEvent.GuardStops;
+import dev.coordinator.cli.daemon.group.GroupEvent.Inspected;
+import dev.coordinator.cli.daemon.group.GroupEvent.LivenessFailed;
+import dev.coordinator.cli.daemon.group.GroupEvent.LivenessPassed;
+import dev.coordinator.cli.daemon.group.GroupEvent.LookDue;
+import dev.coordinator.cli.daemon.group.GroupEvent.MemberResponded;
+import dev.coordinator.cli.daemon.group.GroupEvent.StartCommandReturned;
+import dev.coordinator.cli.daemon.group.GroupEvent.TermEnded;
+import dev.coordinator.cli.daemon.group.GroupEvent.TermOffered;
+import dev.coordinator.cli.daemon.group.GroupStateMachine.GroupPhase;
 import dev.coordinator.cli.daemon.guard.GuardedService;
 import dev.coordinator.cli.daemon.guard.SupervisedWork;
 import dev.coordinator.cli.daemon.liveness.HangDetector;
@@ -21,20 +36,24 @@ import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
 import dev.coordinator.time.Time;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Future;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Loop that runs the {@link GroupStateMachine}. Each command has a thread beside the loop, because it may hang. Nothing blocks
  * under the monitor of this object, so the supervisor may call it at any time.
+ *
+ * <p>An exception in one of its threads must end coordctl. Otherwise the lease would be renewed for a group that nothing watches.
  */
 public final class GroupRunner implements SupervisedWork {
 
@@ -43,18 +62,22 @@ public final class GroupRunner implements SupervisedWork {
     /** For one interval after a report: a handover may be waiting for the response. */
     private static final Duration REPORT_INTERVAL = Duration.ofMillis(20);
 
+    /** The loop, the report of a failure, an inspection, a command of the start, and the backstop. */
+    private static final int THREADS_BESIDE_QUESTIONS = 5;
+
     private final ManagedService group;
     private final GroupHost host;
     private final GroupStateMachine machine;
-    private final Optional<HealthChecker> preference;
-    private final HangDetector liveness;
-    private final StartReadiness readiness;
+    private final GroupChecks checks;
     private final Consumer<String> alerts;
     private final Time time;
     private final long startNanos;
 
-    /** A thread for each command that can run at once, and two for the loop and a failure. So an idle host starts none. */
+    /** A thread for each command that can run at once. So an idle host starts none. */
     private final ThreadPoolExecutor threads;
+
+    /** Results that wait for the loop. The thread of a command may be interrupted, and then can't read the facts. */
+    private final Queue<GroupEvent> results = new ArrayDeque<>();
 
     private Optional<GroupMembership> joined = Optional.empty();
     private Optional<GuardedStart> current = Optional.empty();
@@ -64,29 +87,44 @@ public final class GroupRunner implements SupervisedWork {
     private record GuardedStart(Epoch epoch, Consumer<String> onFailure, List<Registration> endsWithStop) {}
 
     /** @param preference a health check whose failure only prefers another host */
-    public GroupRunner(
+    public record GroupChecks(Optional<HealthChecker> preference, HangDetector liveness, StartReadiness readiness) {}
+
+    /** @param onCrash ends coordctl, whose guard and backstop then stop the group */
+    public static GroupRunner of(
             GuardedService guarded,
-            Optional<HealthChecker> preference,
-            HangDetector liveness,
-            StartReadiness readiness,
+            GroupChecks checks,
             Consumer<String> reporter,
             Consumer<String> alerts,
+            Consumer<Throwable> onCrash,
             Time time) {
-        this.group = guarded.service();
-        this.host = new GroupHost(guarded, preference, reporter);
-        boolean hasContainers =
-                group.members().stream().anyMatch(member -> member.slice().isPresent());
-        this.machine = new GroupStateMachine(group.subject(), group.subjects(), hasContainers);
-        this.preference = preference;
-        this.liveness = liveness;
-        this.readiness = readiness;
+        GroupHost host = new SystemdGroupHost(guarded, checks.preference(), reporter);
+        return new GroupRunner(guarded.service(), host, checks, alerts, onCrash, time);
+    }
+
+    GroupRunner(
+            ManagedService group,
+            GroupHost host,
+            GroupChecks checks,
+            Consumer<String> alerts,
+            Consumer<Throwable> onCrash,
+            Time time) {
+        this.group = group;
+        this.host = host;
+        this.machine = new GroupStateMachine(new GroupOutline(
+                group.subject(),
+                group.subjects(),
+                group.members().stream().anyMatch(member -> member.slice().isPresent()),
+                !group.members(ComposeProject.class).isEmpty(),
+                checks.liveness().timeToPass()));
+        this.checks = checks;
         this.alerts = alerts;
         this.time = time;
         this.startNanos = time.nanoTime();
-        int count = group.members().size() + 4;
+        int count = group.members().size() + THREADS_BESIDE_QUESTIONS;
         ThreadFactory factory = new ThreadFactoryBuilder()
                 .setNameFormat("coordctl-group")
                 .setDaemon(true)
+                .setUncaughtExceptionHandler((thread, error) -> onCrash.accept(error))
                 .build();
         this.threads = new ThreadPoolExecutor(count, count, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
     }
@@ -94,23 +132,27 @@ public final class GroupRunner implements SupervisedWork {
     @Override
     public synchronized Registration reportTo(Membership membership) {
         threads.prestartAllCoreThreads();
-        joined = Optional.of(new GroupMembership(membership, readiness, alerts));
-        step();
+        joined = Optional.of(new GroupMembership(membership, checks.readiness(), alerts));
+        step(new LookDue());
         joined.get().describe(group);
-        preference.ifPresent(check -> check.start(this::wake));
+        checks.preference().ifPresent(check -> check.start(this::wake));
         Registration changes = membership.onPrimaryChange(primary -> wake());
         threads.execute(this::loop);
         return () -> {
             changes.close();
-            note(() -> joined = Optional.empty());
-            threads.shutdownNow();
+            close();
         };
+    }
+
+    private synchronized void close() {
+        joined = Optional.empty();
+        threads.shutdownNow();
     }
 
     private synchronized void loop() {
         try {
             while (joined.isPresent()) {
-                step();
+                step(new LookDue());
                 time.waitOn(this, Elapsed.atLeast(INTERVAL, reportedAt, now()) ? INTERVAL : REPORT_INTERVAL);
             }
         } catch (InterruptedException closed) {
@@ -118,24 +160,36 @@ public final class GroupRunner implements SupervisedWork {
         }
     }
 
-    private void step() {
-        joined.ifPresent(membership -> machine.step(now(), host.facts(membership.facts(), time.instant()))
-                .forEach(effect -> perform(effect, membership)));
+    /** Gives the machine the results that wait, and then this event. */
+    private void step(GroupEvent event) {
+        results.add(event);
+        while (!results.isEmpty()) {
+            GroupEvent next = results.remove();
+            joined.ifPresent(membership -> step(next, membership));
+        }
+    }
+
+    private void step(GroupEvent event, GroupMembership membership) {
+        machine.step(now(), host.facts(membership.facts(), time.instant()), event)
+                .forEach(effect -> perform(effect, membership));
+        if (event instanceof Inspected) {
+            membership.describe(group);
+        }
     }
 
     private void perform(GroupEffect effect, GroupMembership membership) {
         if (effect instanceof InspectGroup) {
-            threads.execute(command(host::inspect, found -> {
-                machine.inspected(now(), found);
-                membership.describe(group);
-            }));
-        } else if (effect instanceof StartGroup start) {
-            start(start, current.orElseThrow());
+            threads.execute(() -> post(new Inspected(host.inspect())));
+        } else if (effect instanceof PrepareStart) {
+            runUntilStop(host::prepareStart);
+        } else if (effect instanceof StartMember start) {
+            runUntilStop(() -> host.startMember(start.member()));
         } else if (effect instanceof AskMember question) {
-            threads.execute(
-                    command(() -> host.stateOf(question.member()), state -> machine.memberResponded(question, state)));
+            threads.execute(() -> post(new MemberResponded(question.member(), host.stateOf(question.member()))));
+        } else if (effect instanceof WatchLiveness watch) {
+            watchLiveness(watch.attempt(), current.orElseThrow());
         } else if (effect instanceof StopStrayWork) {
-            threads.execute(command(host::stopStrayWork, remains -> machine.backstopEnded(now(), remains)));
+            threads.execute(() -> post(new BackstopEnded(host.stopStrayWork())));
         } else if (effect instanceof FailTerm failure) {
             Consumer<String> supervisor = current.orElseThrow().onFailure();
             threads.execute(() -> supervisor.accept(failure.reason())); // It may be waiting for this monitor.
@@ -149,31 +203,28 @@ public final class GroupRunner implements SupervisedWork {
         }
     }
 
-    /** A project has its own time to start, in which its database may recover. The liveness check must not cut that short. */
-    private void start(StartGroup effect, GuardedStart start) {
-        Runnable watch = () -> start.endsWithStop().add(liveness.watch(start.epoch(), start.onFailure()));
-        boolean hasProject = !group.members(ComposeProject.class).isEmpty();
-        Future<?> commands = threads.submit(command(host::start, error -> {
-            machine.startReturned(now(), effect, error);
-            if (hasProject && current.equals(Optional.of(start))) {
-                watch.run();
-            }
-        }));
-        start.endsWithStop().add(() -> commands.cancel(true));
-        if (!hasProject) {
-            watch.run();
-        }
+    /** The stop interrupts the command. Its result is posted only when it has returned, because it may ignore that. */
+    private void runUntilStop(Callable<Optional<String>> command) {
+        FutureTask<Optional<String>> task = new FutureTask<>(command);
+        current.orElseThrow().endsWithStop().add(() -> task.cancel(true));
+        threads.execute(() -> {
+            task.run();
+            post(new StartCommandReturned(
+                    task.isCancelled() ? Optional.of("it was interrupted") : Futures.getUnchecked(task)));
+        });
     }
 
-    private <R> Runnable command(Supplier<R> command, Consumer<R> receiver) {
-        return () -> {
-            R result = command.get();
-            note(() -> receiver.accept(result));
-        };
+    private void watchLiveness(long attempt, GuardedStart start) {
+        Registration watch = checks.liveness()
+                .watch(
+                        start.epoch(),
+                        () -> post(new LivenessPassed(attempt)),
+                        reason -> post(new LivenessFailed(attempt, reason)));
+        start.endsWithStop().add(watch);
     }
 
-    private synchronized void note(Runnable input) {
-        input.run();
+    private synchronized void post(GroupEvent result) {
+        results.add(result);
         wake();
     }
 
@@ -184,26 +235,27 @@ public final class GroupRunner implements SupervisedWork {
 
     @Override
     public synchronized boolean beginTerm() {
-        step();
-        return machine.beginTerm();
+        step(new TermOffered());
+        return machine.phase() == GroupPhase.PREPARING;
     }
 
     @Override
     public synchronized Registration run(Epoch epoch, Consumer<String> onFailure) {
         current = Optional.of(new GuardedStart(epoch, onFailure, new ArrayList<>()));
-        machine.guardStarts(epoch.number());
-        return () -> note(() -> {
-            machine.guardStops();
-            current.ifPresent(start -> start.endsWithStop().forEach(Registration::close));
-            current = Optional.empty();
-        });
+        step(new GuardStarts(epoch.number()));
+        return this::noteStop;
+    }
+
+    private synchronized void noteStop() {
+        step(new GuardStops());
+        current.ifPresent(start -> start.endsWithStop().forEach(Registration::close));
+        current = Optional.empty();
     }
 
     /** The report of a failure leaves before the release of the lease. */
     @Override
     public synchronized void endTerm(Optional<String> failure) {
-        machine.endTerm(failure);
-        step();
+        step(new TermEnded(failure));
     }
 
     private Duration now() {

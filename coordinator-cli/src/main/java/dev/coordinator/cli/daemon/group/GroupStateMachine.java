@@ -1,17 +1,23 @@
 package dev.coordinator.cli.daemon.group;
 
-import dev.coordinator.cli.daemon.group.GroupEffect.AskMember;
 import dev.coordinator.cli.daemon.group.GroupEffect.FailTerm;
 import dev.coordinator.cli.daemon.group.GroupEffect.InspectGroup;
 import dev.coordinator.cli.daemon.group.GroupEffect.LogAlert;
 import dev.coordinator.cli.daemon.group.GroupEffect.PublishReport;
-import dev.coordinator.cli.daemon.group.GroupEffect.StartGroup;
 import dev.coordinator.cli.daemon.group.GroupEffect.StopStrayWork;
+import dev.coordinator.cli.daemon.group.GroupEvent.BackstopEnded;
+import dev.coordinator.cli.daemon.group.GroupEvent.GuardStarts;
+import dev.coordinator.cli.daemon.group.GroupEvent.GuardStops;
+import dev.coordinator.cli.daemon.group.GroupEvent.Inspected;
+import dev.coordinator.cli.daemon.group.GroupEvent.LivenessFailed;
+import dev.coordinator.cli.daemon.group.GroupEvent.LivenessPassed;
+import dev.coordinator.cli.daemon.group.GroupEvent.LookDue;
+import dev.coordinator.cli.daemon.group.GroupEvent.MemberResponded;
+import dev.coordinator.cli.daemon.group.GroupEvent.StartCommandReturned;
+import dev.coordinator.cli.daemon.group.GroupEvent.TermEnded;
+import dev.coordinator.cli.daemon.group.GroupEvent.TermOffered;
 import dev.coordinator.cli.daemon.group.GroupFacts.LeaseOwner;
 import dev.coordinator.cli.daemon.group.GroupFacts.MemberFacts;
-import dev.coordinator.cli.daemon.service.ServiceState;
-import dev.coordinator.common.text.DurationText;
-import dev.coordinator.v1.internal.ReportedWork;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -22,8 +28,8 @@ import java.util.OptionalLong;
 /**
  * State machine of one group on one host, without clock, threads or commands. Used by one thread at a time.
  *
- * <p>Only {@link #step} decides. The other methods note what the supervisor does, or the result of an effect; call {@code step}
- * after each, and at least once a second. No decision waits for the result of a command that another one has requested.
+ * <p>{@link #step} is its only input; call it at least once a second. Only the methods {@code become…} change the phase. No
+ * decision waits for the result of a command that another one has requested.
  */
 final class GroupStateMachine {
 
@@ -51,34 +57,21 @@ final class GroupStateMachine {
         /** A term has begun, and the guard is yet to open the gate. */
         PREPARING,
         STARTING,
-        /** Each member was seen running. */
+        /** Each member was seen running, and the liveness check has passed. */
         RUNNING,
         /** The guard stops it, until it has proven the end. */
         STOPPING
     }
 
-    /** @param isCertain whether the start would be refused for it */
-    record StartObstacle(String text, boolean isCertain) {}
-
     private record TimedText(String text, Duration at) {}
 
-    private final String subject;
-    private final List<String> memberSubjects;
-    private final boolean hasContainers;
-    private final GivingWay givingWay = new GivingWay();
+    private final GroupOutline group;
     private final List<GroupEffect> effects = new ArrayList<>();
+    private final GivingWay givingWay = new GivingWay();
+    private final GroupStart start;
 
     private GroupPhase phase = GroupPhase.STANDBY;
-
-    /** Counts the starts, so that a late result of an earlier one is ignored. */
-    private long attempt;
-
     private OptionalLong guardedEpoch = OptionalLong.empty();
-    private Duration startingSince = Duration.ZERO;
-    private Optional<String> startError = Optional.empty();
-
-    /** Empty until the commands of the start have returned. */
-    private List<WatchedMember> members = List.of();
 
     private boolean wasCutOff;
     private long startedEpoch;
@@ -95,20 +88,24 @@ final class GroupStateMachine {
 
     private Optional<PublishReport> published = Optional.empty();
 
-    GroupStateMachine(String subject, List<String> memberSubjects, boolean hasContainers) {
-        this.subject = subject;
-        this.memberSubjects = List.copyOf(memberSubjects);
-        this.hasContainers = hasContainers;
+    GroupStateMachine(GroupOutline group) {
+        this.group = group;
+        this.start = new GroupStart(group, effects::add);
     }
 
     /** Returns the effects, in order. */
-    List<GroupEffect> step(Duration now, GroupFacts facts) {
-        phase = switch (phase) {
+    List<GroupEffect> step(Duration now, GroupFacts facts, GroupEvent event) {
+        receive(now, event);
+        switch (phase) {
             case STANDBY, FORCED -> watchForStrayWork(now, facts);
             case PREPARING -> startIfGateIsOpen(now, facts);
-            case STARTING, RUNNING -> watchMembers(now, facts);
-            case CLEARING, STOPPING -> phase;
-        };
+            case STARTING, RUNNING -> watchGroup(now, facts);
+            case CLEARING, STOPPING -> {}
+        }
+        // The backstop would stop the new start too.
+        if (event instanceof TermOffered && phase != GroupPhase.CLEARING) {
+            becomePreparing(OptionalLong.empty());
+        }
         givingWay
                 .update(now, facts.pool(), facts.handicaps(), failedTerm.isPresent())
                 .ifPresent(this::alert);
@@ -116,7 +113,7 @@ final class GroupStateMachine {
             inspectingSince = Optional.of(now);
             effects.add(new InspectGroup());
         }
-        publish(report(now));
+        publish(report(now, facts));
         List<GroupEffect> taken = List.copyOf(effects);
         effects.clear();
         return taken;
@@ -126,80 +123,153 @@ final class GroupStateMachine {
         return phase;
     }
 
-    private GroupPhase watchForStrayWork(Duration now, GroupFacts facts) {
-        populatedSince = Elapsed.since(facts.members().stream().anyMatch(MemberFacts::hasProcess), populatedSince, now);
-        if (!facts.isGateOpen() && !Elapsed.atLeast(LONGEST_GATE_CHECK, populatedSince, now)) {
-            return GroupPhase.STANDBY;
+    private void receive(Duration now, GroupEvent event) {
+        if (event instanceof GuardStarts guard) {
+            becomePreparing(OptionalLong.of(guard.epoch()));
+        } else if (event instanceof GuardStops) {
+            becomeStopping();
+        } else if (event instanceof TermEnded end) {
+            endTerm(end.failure());
+        } else if (event instanceof Inspected result) {
+            noteInspection(now, result.obstacle());
+        } else if (event instanceof StartCommandReturned result) {
+            start.commandReturned(result.error());
+        } else if (event instanceof MemberResponded response) {
+            start.memberResponded(response.member(), response.state());
+        } else if (event instanceof LivenessPassed check) {
+            start.livenessPassed(check.attempt());
+        } else if (event instanceof LivenessFailed check) {
+            start.livenessFailed(check.attempt(), check.reason());
+        } else if (event instanceof BackstopEnded end) {
+            end.remains().ifPresent(reason -> alert("Warning: " + reason + "."));
+            clearedAt = now;
+            becomeStandby();
+        } else if (!(event instanceof LookDue || event instanceof TermOffered)) {
+            throw new IllegalStateException("unknown event " + event);
         }
+    }
+
+    private void watchForStrayWork(Duration now, GroupFacts facts) {
+        boolean hasProcess = facts.members().stream().anyMatch(MemberFacts::hasProcess);
+        populatedSince = Elapsed.since(hasProcess, populatedSince, now);
         LeaseOwner owner = facts.pool().owner();
         boolean hasPrimary = owner == LeaseOwner.THIS_HOST || owner == LeaseOwner.ANOTHER_HOST;
-        if (!hasPrimary || !Elapsed.atLeast(BACKSTOP_PAUSE, clearedAt, now)) {
-            return GroupPhase.FORCED;
+        if (!facts.isGateOpen() && !Elapsed.atLeast(LONGEST_GATE_CHECK, populatedSince, now)) {
+            becomeStandby();
+        } else if (hasPrimary && Elapsed.atLeast(BACKSTOP_PAUSE, clearedAt, now)) {
+            becomeClearing(now, facts);
+        } else {
+            becomeForced();
         }
-        alert("Stopping " + subject + ", which was started without a lease.");
-        if (owner == LeaseOwner.ANOTHER_HOST) {
-            String text = subject + " had to be stopped at " + facts.wallClock().truncatedTo(ChronoUnit.SECONDS)
-                    + ", while " + facts.pool().primary() + " was primary";
-            strayWork = Optional.of(new TimedText(text, now));
-        }
-        effects.add(new StopStrayWork());
-        return GroupPhase.CLEARING;
     }
 
-    private GroupPhase startIfGateIsOpen(Duration now, GroupFacts facts) {
-        if (guardedEpoch.isEmpty() || !facts.isGateOpen()) {
-            return GroupPhase.PREPARING;
+    private void startIfGateIsOpen(Duration now, GroupFacts facts) {
+        if (guardedEpoch.isPresent() && facts.isGateOpen()) {
+            becomeStarting(now);
+            watchGroup(now, facts);
         }
-        startingSince = now;
-        startError = Optional.empty();
-        members = List.of();
-        effects.add(new StartGroup(++attempt));
-        return GroupPhase.STARTING;
     }
 
-    private GroupPhase watchMembers(Duration now, GroupFacts facts) {
-        if (startError.isPresent()) {
-            return fail(now, facts, subject + " can't be started: " + startError.get());
+    private void watchGroup(Duration now, GroupFacts facts) {
+        Optional<String> failure = start.advance(now, facts);
+        if (failure.isPresent()) {
+            failTerm(now, facts, failure.get());
+        } else if (phase == GroupPhase.STARTING && start.isComplete()) {
+            becomeRunning();
         }
-        for (int i = 0; i < members.size(); i++) {
-            Optional<String> failure = members.get(i).judge(now, facts.members().get(i));
-            if (failure.isPresent()) {
-                return fail(now, facts, failure.get());
-            }
-            if (members.get(i).beginQuestion(now, facts.members().get(i))) {
-                effects.add(new AskMember(attempt, i));
-            }
-        }
-        if (members.isEmpty() || !members.stream().allMatch(WatchedMember::hasStarted)) {
-            return GroupPhase.STARTING;
-        }
-        startedEpoch = guardedEpoch.orElseThrow();
-        failedTerm = Optional.empty();
-        failedStart = Optional.empty();
-        return GroupPhase.RUNNING;
     }
 
-    private GroupPhase fail(Duration now, GroupFacts facts, String reason) {
+    private void failTerm(Duration now, GroupFacts facts, String reason) {
         // What the end of the lease has cut off says nothing about this host.
         wasCutOff = !facts.isGateOpen();
         if (phase == GroupPhase.STARTING && !wasCutOff) {
             failedStart = Optional.of(new TimedText("at its last start, " + reason, now));
         }
         effects.add(new FailTerm(reason));
-        return GroupPhase.STOPPING;
+        becomeStopping();
     }
 
+    private void endTerm(Optional<String> failure) {
+        if (failure.isPresent() && !wasCutOff) {
+            failedTerm = failedStart.map(TimedText::text).or(() -> failure);
+        }
+        wasCutOff = false;
+        becomeStandby();
+    }
+
+    private void noteInspection(Duration now, Optional<StartObstacle> found) {
+        if (!found.equals(obstacle)) {
+            alert(found.map(each -> "The program may fail to start on this host: " + each.text() + ".")
+                    .orElse("Nothing stands in the way of starting the program any more."));
+        }
+        obstacle = found;
+        inspectingSince = Optional.empty();
+        nextInspection =
+                now.plus(group.hasContainers() || found.isPresent() ? INSPECTION_INTERVAL : IDLE_INSPECTION_INTERVAL);
+    }
+
+    // The changes of phase.
+
+    private void becomeStandby() {
+        phase = GroupPhase.STANDBY;
+    }
+
+    private void becomeForced() {
+        phase = GroupPhase.FORCED;
+    }
+
+    private void becomeClearing(Duration now, GroupFacts facts) {
+        phase = GroupPhase.CLEARING;
+        populatedSince = Optional.empty();
+        alert("Stopping " + group.subject() + ", which was started without a lease.");
+        if (facts.pool().owner() == LeaseOwner.ANOTHER_HOST) {
+            String text = group.subject() + " had to be stopped at "
+                    + facts.wallClock().truncatedTo(ChronoUnit.SECONDS) + ", while "
+                    + facts.pool().primary() + " was primary";
+            strayWork = Optional.of(new TimedText(text, now));
+        }
+        effects.add(new StopStrayWork());
+    }
+
+    /** @param epoch empty until a guard starts */
+    private void becomePreparing(OptionalLong epoch) {
+        phase = GroupPhase.PREPARING;
+        populatedSince = Optional.empty();
+        guardedEpoch = epoch;
+    }
+
+    private void becomeStarting(Duration now) {
+        phase = GroupPhase.STARTING;
+        start.begin(now);
+    }
+
+    private void becomeRunning() {
+        phase = GroupPhase.RUNNING;
+        startedEpoch = guardedEpoch.orElseThrow();
+        failedTerm = Optional.empty();
+        failedStart = Optional.empty();
+    }
+
+    private void becomeStopping() {
+        phase = GroupPhase.STOPPING;
+        guardedEpoch = OptionalLong.empty();
+    }
+
+    // The report.
+
     /** Nodes ignore a refusal and a failed term before version 8 of the rules. So the doubts repeat them. */
-    private PublishReport report(Duration now) {
+    private PublishReport report(Duration now, GroupFacts facts) {
         List<String> doubts = new ArrayList<>(givingWay.lasting());
         obstacle.ifPresent(found -> doubts.add(found.text()));
         boolean inspectionHangs = Elapsed.atLeast(LONGEST_INSPECTION, inspectingSince, now);
         if (inspectionHangs) {
-            doubts.add("the check of " + subject + " hangs; a disk or a server may not respond");
+            doubts.add("the check of " + group.subject() + " hangs; a disk or a server may not respond");
         }
         recent(failedStart, now).ifPresent(doubts::add);
+        boolean isOnlySlow = phase == GroupPhase.STARTING && givingWay.lasting().isEmpty() && start.isOnlySlow(now);
         return new PublishReport(
                 startedEpoch,
+                isOnlySlow ? Optional.of(start.allowedTime(facts.startLimits())) : Optional.empty(),
                 givingWay.veto(),
                 partsDown(now),
                 obstacle.filter(StartObstacle::isCertain).map(StartObstacle::text),
@@ -213,11 +283,7 @@ final class GroupStateMachine {
             return List.of();
         }
         List<String> parts = new ArrayList<>(givingWay.lasting());
-        members.forEach(member -> parts.addAll(member.partsDown(now)));
-        if (members.isEmpty() && Elapsed.atLeast(WatchedMember.USUAL_START, startingSince, now)) {
-            parts.add(subject + " " + ReportedWork.STILL_STARTING + " after "
-                    + DurationText.write(WatchedMember.USUAL_START));
-        }
+        parts.addAll(start.partsDown(now));
         return parts;
     }
 
@@ -239,71 +305,5 @@ final class GroupStateMachine {
 
     private void alert(String text) {
         effects.add(new LogAlert(text));
-    }
-
-    // What the supervisor does.
-
-    /** Call it right after a step. Returns false while the backstop runs, because that would stop the new start too. */
-    boolean beginTerm() {
-        if (phase == GroupPhase.CLEARING) {
-            return false;
-        }
-        phase = GroupPhase.PREPARING;
-        wasCutOff = false;
-        return true;
-    }
-
-    void guardStarts(long epoch) {
-        phase = GroupPhase.PREPARING;
-        guardedEpoch = OptionalLong.of(epoch);
-    }
-
-    void guardStops() {
-        phase = GroupPhase.STOPPING;
-        guardedEpoch = OptionalLong.empty();
-    }
-
-    void endTerm(Optional<String> failure) {
-        phase = GroupPhase.STANDBY;
-        populatedSince = Optional.empty();
-        if (failure.isPresent() && !wasCutOff) {
-            failedTerm = failedStart.map(TimedText::text).or(() -> failure);
-        }
-    }
-
-    // The results of effects.
-
-    void inspected(Duration now, Optional<StartObstacle> found) {
-        if (!found.equals(obstacle)) {
-            alert(found.map(each -> "The program may fail to start on this host: " + each.text() + ".")
-                    .orElse("Nothing stands in the way of starting the program any more."));
-        }
-        obstacle = found;
-        inspectingSince = Optional.empty();
-        nextInspection = now.plus(hasContainers || found.isPresent() ? INSPECTION_INTERVAL : IDLE_INSPECTION_INTERVAL);
-    }
-
-    void startReturned(Duration now, StartGroup start, Optional<String> error) {
-        if (start.attempt() == attempt) {
-            startError = error;
-            members = memberSubjects.stream()
-                    .map(each -> new WatchedMember(each, now))
-                    .toList();
-        }
-    }
-
-    /** @param state empty if the daemon has not responded */
-    void memberResponded(AskMember question, Optional<ServiceState> state) {
-        if (question.attempt() == attempt) {
-            members.get(question.member()).responded(state);
-        }
-    }
-
-    /** @param remains why the end is not proven */
-    void backstopEnded(Duration now, Optional<String> remains) {
-        remains.ifPresent(reason -> alert("Warning: " + reason + "."));
-        phase = GroupPhase.STANDBY;
-        populatedSince = Optional.empty();
-        clearedAt = now;
     }
 }

@@ -25,7 +25,6 @@ final class WatchedMember {
     private final Duration start;
     private final ServiceVerdict verdict = new ServiceVerdict();
 
-    private boolean isAsking;
     private Duration askedAt;
     private Optional<String> askedProcesses = Optional.empty();
     private Optional<ServiceState> latest = Optional.empty();
@@ -43,10 +42,9 @@ final class WatchedMember {
 
     /** Returns whether to ask for its state now. */
     boolean beginQuestion(Duration now, MemberFacts facts) {
-        if (isAsking || !Elapsed.atLeast(interval(now, facts), askedAt, now)) {
+        if (!Elapsed.atLeast(interval(now, facts), askedAt, now)) {
             return false;
         }
-        isAsking = true;
         askedAt = now;
         askedProcesses = facts.processes();
         return true;
@@ -66,7 +64,6 @@ final class WatchedMember {
 
     /** @param state empty if the daemon has not responded */
     void responded(Optional<ServiceState> state) {
-        isAsking = false;
         latest = state;
         hasNewResponse = true;
     }
@@ -101,6 +98,11 @@ final class WatchedMember {
 
     boolean hasStarted() {
         return readyLooks >= LOOKS_UNTIL_STARTED;
+    }
+
+    /** Whether a part is down for another reason than a slow start. */
+    boolean hasFault(Duration now) {
+        return !partsDown.isEmpty() || (hasStarted() && Elapsed.atLeast(USUAL_START, unreadySince, now));
     }
 
     List<String> partsDown(Duration now) {

@@ -47,7 +47,9 @@ final class ForcedStartLook implements Supplier<GroupSighting> {
         }
         lastUnreadyNanos = time.nanoTime();
         return new GroupSighting(
-                down.isEmpty() ? SightedState.STARTING : SightedState.PART_DOWN, String.join("; ", down));
+                down.isEmpty() ? SightedState.STARTING : SightedState.PART_DOWN,
+                String.join("; ", down),
+                plan.startLimits().whole());
     }
 
     private static ServiceState stateOf(MemberPlan plan) {

@@ -65,26 +65,37 @@ final class JoinWait {
 
     JoinOutcome await() throws IOException, InterruptedException {
         try (ClusterClient cluster = context.clusterClient()) {
-            for (int primaries = 0; primaries < MAX_PRIMARIES; primaries++) {
+            for (int primaries = 1; ; primaries++) {
                 JoinOutcome joined = awaitRole(cluster);
-                if (installed.service().isEmpty() || joined.term().isEmpty()) {
+                if (joined.term().isEmpty()) {
                     return joined;
                 }
                 PoolMember member = installed.member().orElseThrow();
                 SeenTerm term = joined.term().get();
-                StartVerdict verdict = new ServiceStartWait(
-                                term.primary(), context.time(), () -> false, context::printNotice)
-                        .await(cluster, member.pool(), term.epoch());
-                if (verdict.state() != SightedState.LEASE_LOST || term.primary().equals(member.id())) {
+                boolean isPrimary = term.primary().equals(member.id());
+                ServiceStartWait wait =
+                        new ServiceStartWait(term.primary(), context.time(), () -> false, context::printNotice);
+                if (installed.service().isEmpty()) {
+                    return isPrimary
+                            ? ofProgram(joined, wait.awaitProgram(cluster, member.pool(), term.epoch()))
+                            : joined;
+                }
+                StartVerdict verdict = wait.await(cluster, member.pool(), term.epoch());
+                if (verdict.state() != SightedState.LEASE_LOST || isPrimary || primaries == MAX_PRIMARIES) {
                     return ofGroup(joined, term.primary(), verdict);
                 }
             }
         }
-        return pending("has joined a pool whose primary keeps changing");
+    }
+
+    /** A program may end before its first liveness check, and that is no failure. */
+    private JoinOutcome ofProgram(JoinOutcome joined, StartVerdict verdict) {
+        boolean hasOnlyEnded = verdict.state() == SightedState.LEASE_LOST
+                && verdict.last().reason().isEmpty();
+        return verdict.isSuccess() || hasOnlyEnded ? joined : ofOwnStart(joined, verdict);
     }
 
     private JoinOutcome ofGroup(JoinOutcome joined, String primary, StartVerdict verdict) {
-        String unit = installed.unit().unit();
         boolean isPrimary = joined.role().equals("primary");
         String place = isPrimary ? "here" : "on " + primary;
         if (verdict.state() == SightedState.RUNNING) {
@@ -92,16 +103,22 @@ final class JoinWait {
             return new JoinOutcome(
                     joined.role(), true, describeRole(primary) + ": " + subject + " runs " + place + ".");
         }
-        String text = verdict.text() + ". See " + place + ": journalctl --unit " + unit;
-        if (verdict.state() == SightedState.LEASE_LOST) {
-            return new JoinOutcome("", false, unit + " is installed, but " + text);
-        }
         if (isPrimary) {
-            return new JoinOutcome(joined.role(), verdict.isSuccess(), joined.text() + " " + text);
+            return ofOwnStart(joined, verdict);
         }
         // A repair begins with the standbys, so the fault of another host must not fail it.
-        primaryWarning = Optional.of(text);
+        primaryWarning = Optional.of(verdict.text() + ". See " + place + ": journalctl --unit "
+                + installed.unit().unit());
         return joined;
+    }
+
+    /** For a primary whose work was not seen to run. */
+    private JoinOutcome ofOwnStart(JoinOutcome joined, StartVerdict verdict) {
+        String unit = installed.unit().unit();
+        String text = verdict.text() + ". See here: journalctl --unit " + unit;
+        return verdict.state() == SightedState.LEASE_LOST
+                ? new JoinOutcome("", false, unit + " is installed, but " + text)
+                : new JoinOutcome(joined.role(), verdict.isSuccess(), joined.text() + " " + text);
     }
 
     private JoinOutcome awaitRole(ClusterClient cluster) throws IOException, InterruptedException {
@@ -183,7 +200,7 @@ final class JoinWait {
             return pending("waits until the lease of its earlier process has ended");
         }
         ownWarning = isPrimary ? Optional.empty() : new ReportedWork(instance.get()).warning();
-        // No program reports whether it works.
+        // A program reports whether it works only if it has a liveness check.
         String hint = installed.service().isPresent()
                 ? ""
                 : " For the output of the program, run on " + id + ": journalctl --unit "

@@ -1,9 +1,12 @@
 package dev.coordinator.cli.daemon.liveness;
 
+import com.google.common.collect.MoreCollectors;
 import dev.coordinator.cli.daemon.startcheck.StartNeed;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Registration;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Detector of a program that runs but no longer works. */
@@ -13,20 +16,38 @@ public interface HangDetector {
     /**
      * Watches a program that is starting now, until the registration is closed. Neither call blocks.
      *
-     * @param onHang receives the reason, on another thread. A call may still arrive just after the close
+     * @param onPass runs once, when the program has passed the check, if there is a {@link #timeToPass}
+     * @param onHang receives the reason. Both are called on another thread, and maybe just after the close
      */
-    Registration watch(Epoch epoch, Consumer<String> onHang);
+    Registration watch(Epoch epoch, Runnable onPass, Consumer<String> onHang);
+
+    /** How long a program may take to pass the check for the first time; empty if there is nothing to pass. */
+    default Optional<Duration> timeToPass() {
+        return Optional.empty();
+    }
 
     /** What it needs in order to work, so that the start check reports a lack of it. */
     default List<StartNeed> needs() {
         return List.of();
     }
 
+    /** At most one of them may have a {@link #timeToPass}. */
     static HangDetector allOf(List<HangDetector> detectors) {
-        return (epoch, onHang) -> {
-            List<Registration> watches =
-                    detectors.stream().map(each -> each.watch(epoch, onHang)).toList();
-            return () -> watches.forEach(Registration::close);
+        return new HangDetector() {
+            @Override
+            public Registration watch(Epoch epoch, Runnable onPass, Consumer<String> onHang) {
+                List<Registration> watches = detectors.stream()
+                        .map(each -> each.watch(epoch, onPass, onHang))
+                        .toList();
+                return () -> watches.forEach(Registration::close);
+            }
+
+            @Override
+            public Optional<Duration> timeToPass() {
+                return detectors.stream()
+                        .flatMap(each -> each.timeToPass().stream())
+                        .collect(MoreCollectors.toOptional());
+            }
         };
     }
 

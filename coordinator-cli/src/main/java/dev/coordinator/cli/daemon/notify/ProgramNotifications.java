@@ -36,7 +36,7 @@ final class ProgramNotifications implements HangDetector {
     }
 
     @Override
-    public Registration watch(Epoch epoch, Consumer<String> listener) {
+    public Registration watch(Epoch epoch, Runnable onPass, Consumer<String> listener) {
         begin(Optional.of(listener));
         return () -> begin(Optional.empty());
     }

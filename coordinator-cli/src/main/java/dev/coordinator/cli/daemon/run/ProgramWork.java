@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.run;
 
+import dev.coordinator.cli.daemon.guard.OwnLabels;
 import dev.coordinator.cli.daemon.guard.SupervisedWork;
 import dev.coordinator.cli.daemon.liveness.HangDetector;
 import dev.coordinator.cli.text.SanitizedText;
@@ -8,49 +9,85 @@ import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.v1.HostProblemKind;
+import dev.coordinator.v1.internal.GroupLabels;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The work of a program, which its guard starts. This watches it for hangs, and keeps a failback away after a failed term. */
+/**
+ * The work of a program, which its guard starts. This watches it for hangs, and keeps a failback away after a failed term. If
+ * the program has a liveness check, only a pass shows that the failure is over.
+ */
 final class ProgramWork implements SupervisedWork {
 
     private final HangDetector detector;
-    private final Optional<String> earlierFailure;
+    private final Optional<UnitRestarts> unit;
+    private final Consumer<String> alerts;
 
     private JobChannel channel = new JobChannel(report -> {});
 
-    /** @param earlierFailure present if systemd has restarted coordctl because the program had failed */
-    ProgramWork(HangDetector detector, Optional<String> earlierFailure) {
+    /** Present for an installed program with a liveness check, because {@code install} waits for that. */
+    private Optional<OwnLabels> labels = Optional.empty();
+
+    /** The epoch whose liveness check is yet to pass. */
+    private Optional<Epoch> awaited = Optional.empty();
+
+    /** @param unit present in a unit that {@code install} has created */
+    ProgramWork(HangDetector detector, Optional<UnitRestarts> unit, Consumer<String> alerts) {
         this.detector = detector;
-        this.earlierFailure = earlierFailure;
+        this.unit = unit;
+        this.alerts = alerts;
     }
 
     static ProgramWork unwatched() {
-        return new ProgramWork(HangDetector.allOf(List.of()), Optional.empty());
+        return new ProgramWork(HangDetector.allOf(List.of()), Optional.empty(), text -> {});
     }
 
     @Override
-    public Registration reportTo(Membership membership) {
+    public synchronized Registration reportTo(Membership membership) {
         channel = JobChannel.of(membership);
-        report(earlierFailure);
+        report(unit.flatMap(UnitRestarts::earlierFailure));
+        if (unit.isPresent() && detector.timeToPass().isPresent()) {
+            labels = Optional.of(new OwnLabels(membership, alerts));
+            labels.get().set(GroupLabels.PASSED_EPOCH, "0");
+        }
         return () -> {};
     }
 
     @Override
-    public boolean beginTerm() {
-        report(Optional.empty());
+    public synchronized boolean beginTerm() {
+        if (detector.timeToPass().isEmpty()) {
+            report(Optional.empty());
+        }
         return true;
     }
 
     @Override
-    public Registration run(Epoch epoch, Consumer<String> onFailure) {
-        return detector.watch(epoch, onFailure);
+    public synchronized Registration run(Epoch epoch, Consumer<String> onFailure) {
+        awaited = Optional.of(epoch);
+        labels.ifPresent(own -> own.setStillStarting(detector.timeToPass()));
+        return detector.watch(epoch, () -> notePass(epoch), onFailure);
+    }
+
+    private synchronized void notePass(Epoch epoch) {
+        if (awaited.equals(Optional.of(epoch))) {
+            stopWaiting();
+            report(Optional.empty());
+            labels.ifPresent(own -> own.set(GroupLabels.PASSED_EPOCH, Long.toString(epoch.number())));
+        }
     }
 
     @Override
-    public void endTerm(Optional<String> failure) {
-        report(failure);
+    public synchronized void endTerm(Optional<String> failure) {
+        stopWaiting();
+        if (failure.isPresent()) {
+            report(failure);
+        }
+    }
+
+    private void stopWaiting() {
+        awaited = Optional.empty();
+        labels.ifPresent(own -> own.setStillStarting(Optional.empty()));
     }
 
     private void report(Optional<String> failure) {

@@ -1,10 +1,13 @@
 package dev.coordinator.cli.daemon.run;
 
 import com.google.common.base.Suppliers;
+import com.google.common.base.Throwables;
 import dev.coordinator.cli.command.CliCommand;
+import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.TzVariable;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.group.GroupRunner;
+import dev.coordinator.cli.daemon.group.GroupRunner.GroupChecks;
 import dev.coordinator.cli.daemon.guard.DelegatedWork;
 import dev.coordinator.cli.daemon.guard.GuardedService;
 import dev.coordinator.cli.daemon.guard.ProcessSpec;
@@ -346,11 +349,28 @@ public final class RunCommand extends CliCommand implements UnitCommand {
 
     private SupervisedWork work(HangDetector liveness, Optional<HealthChecker> health, StartReadiness readiness) {
         if (service.isEmpty()) {
-            return new ProgramWork(liveness, restarts.flatMap(UnitRestarts::earlierFailure));
+            return new ProgramWork(liveness, restarts, log.get()::alert);
         }
         Optional<HealthChecker> preference = health.filter(check -> !check.isRequired());
-        return new GroupRunner(
-                service.get(), preference, liveness, readiness, this::report, log.get()::alert, context.time());
+        return GroupRunner.of(
+                service.get(),
+                new GroupChecks(preference, liveness, readiness),
+                this::report,
+                log.get()::alert,
+                this::crash,
+                context.time());
+    }
+
+    /** Ends this process as a kill would: the guard stops the group, and systemd starts coordctl again. */
+    private void crash(Throwable error) {
+        try {
+            log.get()
+                    .alert("Exiting, because the group can't be watched any more: "
+                            + Throwables.getStackTraceAsString(error));
+            log.get().close();
+        } finally {
+            Runtime.getRuntime().halt(ExitStatus.FAILED.code());
+        }
     }
 
     private List<HangDetector> hangDetectors(Map<String, String> environment, Supplier<ProgramGuard> guard) {

@@ -92,6 +92,7 @@ public final class ComposeProject implements GroupMember {
                         GatedUnit.provided(unit(), subject(), definition(), cgroups)),
                 List.of(),
                 List.of(),
+                UnitControl.startTimeout(UnitProperties.of(commands, unit(), "TimeoutStartUSec")),
                 Optional.of(slowStop.orElse(STOP_TIMEOUT)),
                 slowStop.isPresent());
     }
@@ -268,7 +269,7 @@ public final class ComposeProject implements GroupMember {
         if (inspected.orElseThrow().fault().isPresent()) {
             updateOverride();
         }
-        new ProjectStart(unit(), compose, config(), commands).run();
+        new ProjectStart(unit(), compose, config(), commands).run(plan.startTimeout());
         health = new ProjectHealth(slice, commands);
     }
 

@@ -79,6 +79,7 @@ public final class EngineContainer implements GroupMember {
                 List.of(GatedUnit.slice(ContainerEngine.sliceOf(name), subject(), cgroups)),
                 List.of(),
                 stop,
+                START_TIMEOUT,
                 Optional.of(Duration.ofSeconds(seconds)).filter(time -> !time.isNegative()),
                 seconds != USUAL_STOP_SECONDS);
     }

@@ -10,6 +10,7 @@ import java.util.Optional;
  * @param units in the order of their start
  * @param sockets that would start it
  * @param engineStop asks its engine to stop a container; otherwise empty
+ * @param startTimeout how long systemd or coordctl lets it take to start
  * @param stopTimeout how long systemd or the engine lets it take to stop; empty: without a limit
  * @param hasOwnStopTimeout whether that time was set for this member
  */
@@ -18,6 +19,7 @@ public record MemberPlan(
         List<GatedUnit> units,
         List<String> sockets,
         List<String> engineStop,
+        Duration startTimeout,
         Optional<Duration> stopTimeout,
         boolean hasOwnStopTimeout) {
 
@@ -27,8 +29,9 @@ public record MemberPlan(
         engineStop = List.copyOf(engineStop);
     }
 
+    /** For a member that starts at once. */
     MemberPlan(GroupMember member, List<GatedUnit> units, Duration stopTimeout) {
-        this(member, units, List.of(), List.of(), Optional.of(stopTimeout), false);
+        this(member, units, List.of(), List.of(), Duration.ZERO, Optional.of(stopTimeout), false);
     }
 
     /** Whether it has a process, or needs none. */

@@ -14,6 +14,8 @@ import java.util.regex.Pattern;
 /**
  * One start of a project. Compose gives up on a dependency whose health check fails, but leaves it running. A database may
  * then be recovering from a crash, and the next host would have to begin again. So this waits, and repeats {@code up}.
+ *
+ * <p>At the {@code --start-timeout} it gives up in order. If it hangs instead, the state machine of the group ends the term.
  */
 final class ProjectStart {
 
@@ -42,10 +44,7 @@ final class ProjectStart {
         this.time = commands.time();
     }
 
-    void run() throws IOException {
-        Duration limit = UnitProperties.of(commands, unit, "TimeoutStartUSec")
-                .time("TimeoutStartUSec")
-                .orElse(UnitControl.START_LIMIT);
+    void run(Duration limit) throws IOException {
         long startNanos = time.nanoTime();
         Optional<String> failure = attempt(limit);
         long patientSinceNanos = time.nanoTime();

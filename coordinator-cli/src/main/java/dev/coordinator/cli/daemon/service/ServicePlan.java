@@ -1,6 +1,5 @@
 package dev.coordinator.cli.daemon.service;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -75,10 +74,20 @@ public record ServicePlan(ServiceGate gate, List<MemberPlan> members) {
         return units().stream().anyMatch(GatedUnit::hasProcess);
     }
 
+    public StartLimits startLimits() {
+        return StartLimits.of(members);
+    }
+
     /** Starts the members behind the open gate, each when the one before it is ready. */
     public void start() throws IOException {
-        for (MemberPlan each : members) {
-            each.member().start(each, each.equals(Iterables.getLast(members)));
+        for (int index = 0; index < members.size(); index++) {
+            start(index);
         }
+    }
+
+    /** Starts one member. Unless it is the last, it is ready afterwards. */
+    public void start(int index) throws IOException {
+        MemberPlan plan = members.get(index);
+        plan.member().start(plan, index == members.size() - 1);
     }
 }

@@ -65,7 +65,7 @@ final class SystemdUnit implements GroupMember {
                 commands,
                 unit,
                 "Id,LoadState,Type,ConsistsOf,PAMName,ExecStart,RefuseManualStart,RefuseManualStop",
-                "Slice,ControlGroup,TriggeredBy,Triggers,Accept,TimeoutStopUSec");
+                "Slice,ControlGroup,TriggeredBy,Triggers,Accept,TimeoutStartUSec,TimeoutStopUSec");
         requireLoaded(loaded);
         return loaded;
     }
@@ -109,6 +109,7 @@ final class SystemdUnit implements GroupMember {
                 units,
                 sockets,
                 List.of(),
+                UnitControl.startTimeout(service),
                 service.time("TimeoutStopUSec"),
                 !service.is("TimeoutStopUSec", usualTimeout));
     }

@@ -26,6 +26,11 @@ final class UnitControl {
         this.commands = commands;
     }
 
+    /** Returns the {@code TimeoutStartUSec} among these properties, or else our own limit. */
+    static Duration startTimeout(UnitProperties unit) {
+        return unit.time("TimeoutStartUSec").orElse(START_LIMIT);
+    }
+
     void start() throws IOException {
         start(START_LIMIT);
     }

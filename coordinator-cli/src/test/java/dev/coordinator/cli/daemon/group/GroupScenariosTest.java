@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.cli.daemon.group.SimulatedGroupHost.GroupFault;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ final class GroupScenariosTest {
 
     private static final Duration LONG = Duration.ofMinutes(10);
 
-    private final SimulatedPool pool = new SimulatedPool(1, Duration.ofSeconds(10), true);
+    private final SimulatedPool pool = new SimulatedPool(new Random(1), PoolSetup.of(Duration.ofSeconds(10), true));
     private final SimulatedGroupHost h1 = pool.hosts.get(0);
     private final SimulatedGroupHost h2 = pool.hosts.get(1);
     private final SimulatedGroupHost h3 = pool.hosts.get(2);
@@ -105,12 +106,9 @@ final class GroupScenariosTest {
 
     @Test
     void ifAllChecksFailAHostWhoseTermHasFailedLetsTheOthersGoFirst() {
-        SimulatedPool slow = new SimulatedPool(1, Duration.ofMinutes(2), false);
+        SimulatedPool slow = new SimulatedPool(new Random(1), PoolSetup.of(Duration.ofMinutes(2), false));
         slow.pass(Duration.ofMinutes(1));
-        SimulatedGroupHost broken = slow.hosts.stream()
-                .filter(SimulatedGroupHost::hasTerm)
-                .findAny()
-                .orElseThrow();
+        SimulatedGroupHost broken = slow.primary().orElseThrow();
         slow.hosts.forEach(host -> host.faults.add(GroupFault.CHECK_FAILS));
         slow.pass(Duration.ofMinutes(5));
         assertThat(broken.hasTerm()).isTrue();
@@ -180,6 +178,15 @@ final class GroupScenariosTest {
 
         requireTermsAfterALongTime(3);
         requireService(h2, 0);
+        assertThat(h2.lateErrors).isEqualTo(1);
+    }
+
+    @Test
+    void theEndOfTheFirstMemberMovesTheGroupToo() {
+        inject(GroupFault.DATABASE_DIES, 0, h1);
+
+        requireService(h2, 4);
+        assertThat(h1.client.delivered().failedTerm()).hasValue("db has ended: status 1");
     }
 
     @Test
@@ -210,7 +217,7 @@ final class GroupScenariosTest {
     void anIdleServiceIsAskedOnceAMinuteAndItsCrashesAreStillSeen() {
         h1.questions = 0;
         pool.pass(LONG);
-        assertThat(h1.questions).isEqualTo(10);
+        assertThat(h1.questions).as("for two members").isEqualTo(20);
 
         for (int crash = 0; crash < 3; crash++) {
             h1.crashService();

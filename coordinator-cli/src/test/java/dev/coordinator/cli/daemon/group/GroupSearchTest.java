@@ -6,6 +6,7 @@ import dev.coordinator.testing.SearchDepth;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,8 +18,8 @@ final class GroupSearchTest {
 
     private static final int ROUNDS = 8;
 
-    /** Two hosts may each need a hanging start, and a host that had found no better one stays for up to 10 minutes. */
-    private static final Duration RECOVERY = Duration.ofMinutes(20);
+    /** Two starts may each hang for 11 minutes, and a host that had found no better one stays for up to 10 minutes. */
+    private static final Duration RECOVERY = Duration.ofMinutes(40);
 
     private static final Duration QUIET = Duration.ofMinutes(4);
 
@@ -34,8 +35,9 @@ final class GroupSearchTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aHealthyHostServesAndStaysOrElseTheOutageIsReported(int seed) {
-        SimulatedPool pool =
-                new SimulatedPool(seed, Duration.ofSeconds(List.of(5, 10, 120).get(seed % 3)), seed % 2 == 0);
+        PoolSetup setup = PoolSetup.of(Duration.ofSeconds(List.of(5, 10, 120).get(seed % 3)), seed % 2 == 0);
+        SimulatedPool pool = new SimulatedPool(
+                new Random(seed), seed % 4 < 2 ? setup : setup.withLivenessCheck(Duration.ofMinutes(1)));
         pool.pass(Duration.ofMinutes(1));
         for (int round = 0; round < ROUNDS; round++) {
             for (int count = pool.random.nextInt(5); count >= 0; count--) {
@@ -48,6 +50,9 @@ final class GroupSearchTest {
 
     private static void disturb(SimulatedPool pool, SimulatedGroupHost host) {
         GroupFault fault = FAULTS.get(pool.random.nextInt(FAULTS.size()));
+        if (fault == GroupFault.RESPONDS_WITH_ERRORS && pool.setup.startPeriod().isEmpty()) {
+            return; // Nothing could notice it.
+        }
         switch (pool.random.nextInt(13)) {
             case 0 -> host.forceStart();
             case 1 -> host.restartCoordctl();
@@ -73,8 +78,7 @@ final class GroupSearchTest {
 
     private static void judge(SimulatedPool pool) {
         boolean hasSettled = awaitQuiet(pool);
-        Optional<SimulatedGroupHost> primary =
-                pool.hosts.stream().filter(SimulatedGroupHost::hasTerm).findAny();
+        Optional<SimulatedGroupHost> primary = pool.primary();
         if (pool.hosts.stream().anyMatch(host -> host.faults.isEmpty())) {
             pool.require(hasSettled, "a healthy host serves, and the lease stays");
         }
@@ -113,12 +117,11 @@ final class GroupSearchTest {
             return;
         }
         PublishReport report = primary.client.delivered();
-        boolean claimsToRun = report.startedEpoch() == primary.client.epoch
-                && report.partsDown().isEmpty();
-        if (primary.has(GroupFault.QUESTIONS_HANG)) {
+        boolean claimsToRun = primary.claimsToRun();
+        if (primary.has(GroupFault.QUESTIONS_HANG) || primary.has(GroupFault.MOUNT_HANGS)) {
             pool.require(
                     pool.passUntil(
-                            SimulatedGroupHost.HANG,
+                            Duration.ofMinutes(2),
                             () -> !primary.client.delivered().doubts().isEmpty()),
                     "a host that can't see says so");
         } else if (primary.serves()) {

@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import dev.coordinator.cli.daemon.group.GroupEffect.PublishReport;
 import dev.coordinator.cli.daemon.group.GroupFacts.LeaseOwner;
 import dev.coordinator.cli.daemon.group.GroupFacts.PoolFacts;
+import dev.coordinator.cli.daemon.group.PoolSetup.HostRank;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.IncarnationId;
@@ -15,9 +16,11 @@ import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.ReportedJobs.ProblemKind;
 import dev.coordinator.lease.ReportedJobs.ReportedProblem;
 import dev.coordinator.lease.Role;
+import dev.coordinator.v1.internal.GroupLabels;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -31,7 +34,7 @@ final class SimulatedCheckIns {
 
     private final SimulatedPool pool;
     private final String id;
-    private final int priority;
+    private final HostRank rank;
     private final int incarnation;
 
     private Optional<PublishReport> report = Optional.empty();
@@ -41,19 +44,20 @@ final class SimulatedCheckIns {
     private Duration leaseEnd = Duration.ZERO;
     private Duration restEnd = Duration.ZERO;
     private Duration nextRest = Duration.ofSeconds(1);
+    private String restReason = "";
     private long seq;
     private long highestEpoch;
     private boolean releases;
 
-    SimulatedCheckIns(SimulatedPool pool, String id, int priority, int incarnation) {
+    SimulatedCheckIns(SimulatedPool pool, String id, HostRank rank, int incarnation) {
         this.pool = pool;
         this.id = id;
-        this.priority = priority;
+        this.rank = rank;
         this.incarnation = incarnation;
     }
 
     SimulatedCheckIns restarted() {
-        return new SimulatedCheckIns(pool, id, priority, incarnation + 1);
+        return new SimulatedCheckIns(pool, id, rank, incarnation + 1);
     }
 
     void publish(PublishReport latest) {
@@ -83,10 +87,11 @@ final class SimulatedCheckIns {
         return report.flatMap(PublishReport::veto).isEmpty() && pool.now.compareTo(restEnd) >= 0;
     }
 
-    void workHasStopped(boolean hasFailed) {
+    void workHasStopped(Optional<String> failure) {
         epoch = 0;
-        releases = hasFailed;
-        if (hasFailed) {
+        releases = failure.isPresent();
+        if (failure.isPresent()) {
+            restReason = failure.get();
             restEnd = pool.now.plus(nextRest);
             nextRest = Comparators.min(LONGEST_REST, nextRest.multipliedBy(2));
         }
@@ -134,11 +139,19 @@ final class SimulatedCheckIns {
                         incarnation > 1 ? List.of(new IncarnationId(incarnation - 1)) : List.of(),
                         response.map(CommandResult.CheckInResult::nonce).orElse(0L),
                         ++seq,
-                        new InstanceAttributes(isElectable(), "", priority, "", new TreeMap<>(), Info.NONE, 0),
+                        attributes(),
                         Command.ReportedEpoch.of(epoch),
                         releases,
                         true)
                 .withJobs(new ReportedJobs(List.of(), List.of(), problems));
+    }
+
+    private InstanceAttributes attributes() {
+        String reason = isElectable() ? "" : report.flatMap(PublishReport::veto).orElse(restReason);
+        long startedEpoch = report.map(PublishReport::startedEpoch).orElse(0L);
+        Map<String, String> labels =
+                Map.of("site", rank.site(), GroupLabels.STARTED_EPOCH, Long.toString(startedEpoch));
+        return new InstanceAttributes(isElectable(), reason, rank.priority(), "", new TreeMap<>(labels), Info.NONE, 0);
     }
 
     PoolFacts facts() {

@@ -4,32 +4,53 @@ import dev.coordinator.cli.daemon.group.GroupEffect.AskMember;
 import dev.coordinator.cli.daemon.group.GroupEffect.FailTerm;
 import dev.coordinator.cli.daemon.group.GroupEffect.InspectGroup;
 import dev.coordinator.cli.daemon.group.GroupEffect.LogAlert;
+import dev.coordinator.cli.daemon.group.GroupEffect.PrepareStart;
 import dev.coordinator.cli.daemon.group.GroupEffect.PublishReport;
-import dev.coordinator.cli.daemon.group.GroupEffect.StartGroup;
+import dev.coordinator.cli.daemon.group.GroupEffect.StartMember;
 import dev.coordinator.cli.daemon.group.GroupEffect.StopStrayWork;
+import dev.coordinator.cli.daemon.group.GroupEffect.WatchLiveness;
+import dev.coordinator.cli.daemon.group.GroupEvent.BackstopEnded;
+import dev.coordinator.cli.daemon.group.GroupEvent.GuardStarts;
+import dev.coordinator.cli.daemon.group.GroupEvent.GuardStops;
+import dev.coordinator.cli.daemon.group.GroupEvent.Inspected;
+import dev.coordinator.cli.daemon.group.GroupEvent.LookDue;
+import dev.coordinator.cli.daemon.group.GroupEvent.MemberResponded;
+import dev.coordinator.cli.daemon.group.GroupEvent.StartCommandReturned;
+import dev.coordinator.cli.daemon.group.GroupEvent.TermEnded;
+import dev.coordinator.cli.daemon.group.GroupEvent.TermOffered;
 import dev.coordinator.cli.daemon.group.GroupFacts.HandicapKind;
 import dev.coordinator.cli.daemon.group.GroupFacts.HostHandicap;
 import dev.coordinator.cli.daemon.group.GroupFacts.MemberFacts;
-import dev.coordinator.cli.daemon.group.GroupStateMachine.StartObstacle;
+import dev.coordinator.cli.daemon.group.GroupStateMachine.GroupPhase;
+import dev.coordinator.cli.daemon.group.PoolSetup.HostRank;
 import dev.coordinator.cli.daemon.service.ServiceState;
+import dev.coordinator.cli.daemon.service.StartLimits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
-/** Host with the real {@link GroupStateMachine}. Its supervisor, its guard and its one service are simulated. */
+/**
+ * Host with the real {@link GroupStateMachine}. Its supervisor, its guard and its two members are simulated: the unit "db", and
+ * then the project "web".
+ */
 final class SimulatedGroupHost {
 
-    /** Longer than any decision may take. */
-    static final Duration HANG = Duration.ofSeconds(150);
+    static final Duration START_TIMEOUT = Duration.ofMinutes(10);
 
-    private static final Duration USUAL_COMMAND = Duration.ofMillis(500);
+    private static final List<String> MEMBERS = List.of("db", "web");
+    private static final int DB = 0;
+    private static final int WEB = 1;
 
+    private static final Duration USUAL_COMMAND = Duration.ofMillis(250);
+
+    /** A command that hangs ignores the stop, and returns only when its fault is repaired. */
     enum GroupFault {
         ETH0_DOWN,
         ETH1_DOWN,
@@ -38,46 +59,76 @@ final class SimulatedGroupHost {
         CHECK_FAILS,
         START_FAILS,
         START_IS_REFUSED,
+        /** The command that starts "web" hangs. */
         START_HANGS,
+        /** All inspections hang, also that before a start. */
+        MOUNT_HANGS,
+        DATABASE_DIES,
         SERVICE_DIES,
+        /** Only a liveness check can know it. */
+        RESPONDS_WITH_ERRORS,
         CONTAINER_CRASHES,
         QUESTIONS_HANG,
         NO_CLUSTER
     }
 
-    private record PendingResult(Duration at, Runnable delivery) {}
+    /** @param result is computed when the command returns */
+    private record RunningCommand(Duration end, BooleanSupplier hangs, Supplier<GroupEvent> result) {}
 
     final String id;
     final Set<GroupFault> faults = EnumSet.noneOf(GroupFault.class);
 
     SimulatedCheckIns client;
+
+    /** How long the command takes that starts each member. */
+    Duration databaseStart = USUAL_COMMAND;
+
+    Duration projectStart = USUAL_COMMAND;
+    Duration startTimeout = START_TIMEOUT;
     int questions;
     int inspections;
+    int lateErrors;
 
     private final SimulatedPool pool;
-    private final PriorityQueue<PendingResult> pending = new PriorityQueue<>(Comparator.comparing(PendingResult::at));
+    private final List<RunningCommand> commands = new ArrayList<>();
+    private final boolean[] hasProcess = new boolean[MEMBERS.size()];
 
-    private GroupStateMachine machine = newMachine();
+    private GroupStateMachine machine;
+    private Optional<SimulatedLiveness> liveness = Optional.empty();
+    private Optional<String> failure = Optional.empty();
     private Optional<Duration> checkFailsSince = Optional.empty();
     private Duration steppedAt = Duration.ZERO;
     private boolean hasTerm;
     private boolean isGateOpen;
-    private boolean hasProcess;
     private int restarts;
 
-    SimulatedGroupHost(SimulatedPool pool, String id, int priority) {
+    SimulatedGroupHost(SimulatedPool pool, String id, HostRank rank) {
         this.pool = pool;
         this.id = id;
-        this.client = new SimulatedCheckIns(pool, id, priority, 1);
+        this.client = new SimulatedCheckIns(pool, id, rank, 1);
+        this.machine = newMachine();
     }
 
-    private static GroupStateMachine newMachine() {
-        return new GroupStateMachine("web", List.of("web"), false);
+    private GroupStateMachine newMachine() {
+        Optional<Duration> timeToPass = pool.setup.startPeriod().map(SimulatedLiveness::timeToPass);
+        return new GroupStateMachine(new GroupOutline("the group", MEMBERS, false, true, timeToPass));
     }
 
     /** Whether it has the lease, and a visitor gets the page. */
     boolean serves() {
-        return hasTerm && hasProcess && handicaps().isEmpty() && !has(GroupFault.CONTAINER_CRASHES);
+        return hasTerm && responds() && handicaps().isEmpty() && !has(GroupFault.CONTAINER_CRASHES);
+    }
+
+    private boolean responds() {
+        return hasProcess[DB] && hasProcess[WEB] && !has(GroupFault.RESPONDS_WITH_ERRORS);
+    }
+
+    /** Whether the cluster has its report that the group runs in this term. */
+    boolean claimsToRun() {
+        PublishReport report = client.delivered();
+        return hasTerm
+                && report.startedEpoch() == client.epoch
+                && report.partsDown().isEmpty();
     }
 
     boolean hasTerm() {
@@ -85,7 +136,11 @@ final class SimulatedGroupHost {
     }
 
     boolean runsWithoutLease() {
-        return hasProcess && !hasTerm;
+        return hasAnyProcess() && !hasTerm;
+    }
+
+    private boolean hasAnyProcess() {
+        return hasProcess[DB] || hasProcess[WEB];
     }
 
     boolean has(GroupFault fault) {
@@ -95,7 +150,7 @@ final class SimulatedGroupHost {
     void forceStart() {
         if (!hasTerm) {
             isGateOpen = true;
-            hasProcess = true;
+            Arrays.fill(hasProcess, true);
         }
     }
 
@@ -104,73 +159,91 @@ final class SimulatedGroupHost {
         restarts++;
     }
 
+    /** It is killed, and systemd starts it again. */
     void restartCoordctl() {
         stopGroup();
         hasTerm = false;
-        pending.clear();
+        commands.clear();
         machine = newMachine();
         client = client.restarted();
     }
 
     void tick() {
-        boolean hasNews = false;
-        while (!pending.isEmpty() && pending.element().at().compareTo(pool.now) <= 0) {
-            pending.remove().delivery().run();
-            hasNews = true;
-        }
-        hasProcess &= !has(GroupFault.SERVICE_DIES);
+        hasProcess[DB] &= !has(GroupFault.DATABASE_DIES);
+        hasProcess[WEB] &= !has(GroupFault.SERVICE_DIES);
         checkFailsSince = Elapsed.since(has(GroupFault.CHECK_FAILS), checkFailsSince, pool.now);
-        hasNews |= client.tick(!has(GroupFault.NO_CLUSTER));
-        if (hasNews || Elapsed.atLeast(Duration.ofSeconds(1), steppedAt, pool.now)) {
-            step();
+        for (RunningCommand command : List.copyOf(commands)) {
+            if (command.end().compareTo(pool.now) <= 0 && !command.hangs().getAsBoolean()) {
+                commands.remove(command);
+                step(command.result().get());
+            }
+        }
+        liveness.flatMap(check -> check.tick(pool.now, responds())).ifPresent(this::step);
+        if (failure.isPresent()) {
+            endTerm(failure);
+        }
+        if (client.tick(!has(GroupFault.NO_CLUSTER)) || Elapsed.atLeast(Duration.ofSeconds(1), steppedAt, pool.now)) {
+            step(new LookDue());
         }
         supervise();
     }
 
     private void supervise() {
         if (!hasTerm && client.mayWork() && beginTerm()) {
-            pool.require(!hasProcess, "forced work stops before a term begins");
+            pool.require(!hasAnyProcess(), "forced work stops before a term begins");
             pool.note(id + " begins epoch " + client.epoch);
             pool.terms++;
             hasTerm = true;
-            machine.guardStarts(client.epoch);
-            step();
+            step(new GuardStarts(client.epoch));
             isGateOpen = true;
-            step();
+            step(new LookDue());
         } else if (client.epoch != 0 && !client.mayWork()) {
             endTerm(Optional.empty());
         }
     }
 
     private boolean beginTerm() {
-        step();
-        return machine.beginTerm();
+        step(new TermOffered());
+        return machine.phase() == GroupPhase.PREPARING;
     }
 
-    private void endTerm(Optional<String> failure) {
+    private void endTerm(Optional<String> reason) {
         if (hasTerm) {
-            pool.note(id + " ends its term " + failure.orElse(""));
+            pool.note(id + " ends its term " + reason.orElse(""));
             hasTerm = false;
-            machine.guardStops();
+            step(new GuardStops());
             stopGroup();
-            machine.endTerm(failure);
-            step();
+            step(new TermEnded(reason));
         }
-        client.workHasStopped(failure.isPresent());
+        client.workHasStopped(reason);
     }
 
     private void stopGroup() {
         faults.remove(GroupFault.OWN_ADDRESS_LOST);
         isGateOpen = false;
-        hasProcess = false;
+        Arrays.fill(hasProcess, false);
+        liveness = Optional.empty();
+        failure = Optional.empty();
     }
 
-    private void step() {
+    private void step(GroupEvent event) {
         steppedAt = pool.now;
-        MemberFacts service =
-                new MemberFacts(hasProcess, hasProcess, hasProcess ? Optional.of("id " + restarts) : Optional.empty());
-        machine.step(pool.now, new GroupFacts(client.facts(), isGateOpen, List.of(service), handicaps(), Instant.EPOCH))
+        StartLimits limits = new StartLimits(startTimeout, List.of(Duration.ofDays(1), startTimeout), startTimeout);
+        List<MemberFacts> members = List.of(factsOf(DB), factsOf(WEB));
+        machine.step(
+                        pool.now,
+                        new GroupFacts(client.facts(), isGateOpen, members, limits, handicaps(), Instant.EPOCH),
+                        event)
                 .forEach(this::perform);
+    }
+
+    private MemberFacts factsOf(int member) {
+        boolean runs = hasProcess[member];
+        return new MemberFacts(runs, runs, runs ? Optional.of("id " + restartsOf(member)) : Optional.empty());
+    }
+
+    private int restartsOf(int member) {
+        return member == WEB ? restarts : 0;
     }
 
     private List<HostHandicap> handicaps() {
@@ -181,7 +254,7 @@ final class SimulatedGroupHost {
         if (has(GroupFault.ETH1_DOWN)) {
             handicaps.add(new HostHandicap(HandicapKind.LINK, "eth1 is down"));
         }
-        if (has(GroupFault.OWN_ADDRESS_LOST) && hasProcess) {
+        if (has(GroupFault.OWN_ADDRESS_LOST) && hasAnyProcess()) {
             handicaps.add(new HostHandicap(HandicapKind.LINK, "eth0 has lost its network configuration"));
         }
         if (has(GroupFault.CHECK_FAILS)) {
@@ -193,28 +266,29 @@ final class SimulatedGroupHost {
     }
 
     private void perform(GroupEffect effect) {
-        boolean hangs = has(GroupFault.QUESTIONS_HANG);
         if (effect instanceof InspectGroup) {
             inspections++;
-            Optional<StartObstacle> found = has(GroupFault.START_IS_REFUSED)
-                    ? Optional.of(new StartObstacle("no gate", true))
-                    : Optional.empty();
-            later(hangs, () -> machine.inspected(pool.now, found));
-        } else if (effect instanceof StartGroup start) {
-            start(start);
+            run(
+                    USUAL_COMMAND,
+                    () -> has(GroupFault.QUESTIONS_HANG) || has(GroupFault.MOUNT_HANGS),
+                    () -> new Inspected(refusal().map(text -> new StartObstacle(text, true))));
+        } else if (effect instanceof PrepareStart) {
+            runUntilStop(USUAL_COMMAND, () -> has(GroupFault.MOUNT_HANGS), this::refusal);
+        } else if (effect instanceof StartMember start) {
+            startMember(start.member());
         } else if (effect instanceof AskMember question) {
             questions++;
-            List<String> partsDown = has(GroupFault.CONTAINER_CRASHES) ? List.of("a container crashes") : List.of();
-            ServiceState state = new ServiceState(!hasProcess, hasProcess, restarts, "status 1", partsDown);
-            later(hangs, () -> machine.memberResponded(question, hangs ? Optional.empty() : Optional.of(state)));
+            int member = question.member();
+            run(
+                    USUAL_COMMAND,
+                    () -> has(GroupFault.QUESTIONS_HANG),
+                    () -> new MemberResponded(member, Optional.of(stateOf(member))));
+        } else if (effect instanceof WatchLiveness watch) {
+            liveness = pool.setup.startPeriod().map(period -> new SimulatedLiveness(watch.attempt(), pool.now, period));
         } else if (effect instanceof StopStrayWork) {
-            later(false, () -> {
-                pool.require(!hasTerm, "the backstop never runs beside a guard");
-                stopGroup();
-                machine.backstopEnded(pool.now, Optional.empty());
-            });
-        } else if (effect instanceof FailTerm failure) {
-            pending.add(new PendingResult(pool.now, () -> endTerm(Optional.of(failure.reason()))));
+            run(USUAL_COMMAND, () -> false, this::runBackstop);
+        } else if (effect instanceof FailTerm failed) {
+            failure = Optional.of(failed.reason());
         } else if (effect instanceof PublishReport report) {
             client.publish(report);
         } else {
@@ -222,15 +296,50 @@ final class SimulatedGroupHost {
         }
     }
 
-    private void start(StartGroup start) {
-        pool.require(hasTerm && isGateOpen, "a start comes only behind the guard's open gate");
-        hasProcess = !has(GroupFault.START_FAILS) && !has(GroupFault.START_IS_REFUSED) && !has(GroupFault.START_HANGS);
-        Optional<String> error = hasProcess ? Optional.empty() : Optional.of("status 1");
-        later(has(GroupFault.START_HANGS), () -> machine.startReturned(pool.now, start, error));
+    private Optional<String> refusal() {
+        return has(GroupFault.START_IS_REFUSED) ? Optional.of("no gate") : Optional.empty();
     }
 
-    private void later(boolean hangs, Runnable delivery) {
-        pending.add(new PendingResult(pool.now.plus(hangs ? HANG : USUAL_COMMAND), delivery));
+    private ServiceState stateOf(int member) {
+        boolean crashes = member == WEB && has(GroupFault.CONTAINER_CRASHES);
+        List<String> partsDown = crashes ? List.of("a container crashes") : List.of();
+        return new ServiceState(!hasProcess[member], hasProcess[member], restartsOf(member), "status 1", partsDown);
+    }
+
+    private GroupEvent runBackstop() {
+        pool.require(!hasTerm, "the backstop never runs beside a guard");
+        stopGroup();
+        return new BackstopEnded(Optional.empty());
+    }
+
+    private void startMember(int member) {
+        runUntilStop(
+                member == DB ? databaseStart : projectStart, () -> member == WEB && has(GroupFault.START_HANGS), () -> {
+                    if (member == WEB && has(GroupFault.START_FAILS)) {
+                        return Optional.of("status 1");
+                    }
+                    hasProcess[member] = true;
+                    return Optional.empty();
+                });
+    }
+
+    /** A command of the start. It has no effect if its term has ended meanwhile. */
+    private void runUntilStop(Duration duration, BooleanSupplier hangs, Supplier<Optional<String>> action) {
+        pool.require(hasTerm && isGateOpen, "a start comes only behind the guard's open gate");
+        int term = pool.terms;
+        Duration end = pool.now.plus(duration);
+        BooleanSupplier isStopped = () -> !hasTerm || pool.terms != term;
+        BooleanSupplier waits =
+                () -> hangs.getAsBoolean() || (!isStopped.getAsBoolean() && pool.now.compareTo(end) < 0);
+        run(USUAL_COMMAND, waits, () -> {
+            lateErrors += isStopped.getAsBoolean() ? 1 : 0;
+            return new StartCommandReturned(isStopped.getAsBoolean() ? Optional.of("interrupted") : action.get());
+        });
+    }
+
+    private void run(Duration duration, BooleanSupplier hangs, Supplier<GroupEvent> result) {
+        commands.add(new RunningCommand(pool.now.plus(duration), hangs, result));
+        pool.require(commands.size() <= MEMBERS.size() + 3, "commands that hang don't use up the threads");
     }
 
     @Override

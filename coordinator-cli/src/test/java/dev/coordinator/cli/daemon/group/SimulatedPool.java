@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.cli.daemon.group.PoolSetup.HostRank;
 import dev.coordinator.lease.Change;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.ClusterTime;
@@ -10,6 +11,7 @@ import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.Operation;
+import dev.coordinator.lease.PolicyChange;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolSetting;
 import dev.coordinator.lease.Requester;
@@ -21,7 +23,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 
-/** Three hosts of a group on the real lease rules, in simulated time. The pool prefers them in the order h1, h2, h3. */
+/** The hosts h1, h2, … of a group on the real lease rules, in simulated time. */
 final class SimulatedPool {
 
     static final PoolName NAME = new PoolName("shop");
@@ -29,7 +31,7 @@ final class SimulatedPool {
     private static final Duration TICK = Duration.ofMillis(250);
 
     final Random random;
-    final Duration ttl;
+    final PoolSetup setup;
     final List<SimulatedGroupHost> hosts = new ArrayList<>();
     final List<String> log = new ArrayList<>();
 
@@ -40,18 +42,25 @@ final class SimulatedPool {
 
     private final LeaseStateMachine rules = new LeaseStateMachine();
 
-    SimulatedPool(long seed, Duration ttl, boolean hasFailback) {
-        this.random = new Random(seed);
-        this.ttl = ttl;
-        rules.initialCommand().ifPresent(this::decide);
-        SettingsOverrides settings = SettingsOverrides.ofTiming(ttl.toMillis() / 4, ttl.toMillis())
-                .with(PoolSetting.FAILBACK, hasFailback ? 1 : 0)
+    SimulatedPool(Random random, PoolSetup setup) {
+        this.random = random;
+        this.setup = setup;
+        decide(new Command.RaiseRules(setup.rules()));
+        decide(new Command.ChangePolicy(new PolicyChange.PreferSite("", "a"), Requester.NONE));
+        assertThat(rules.preferredSite()).hasValue("a");
+        long ttlMillis = setup.ttl().toMillis();
+        SettingsOverrides settings = SettingsOverrides.ofTiming(ttlMillis / 4, ttlMillis)
+                .with(PoolSetting.FAILBACK, setup.hasFailback() ? 1 : 0)
                 .with(PoolSetting.HOLD_DOWN, HOLD_DOWN.toMillis());
         assertThat(decide(new Command.SetPoolSettings(NAME, settings, Requester.NONE)))
                 .isNotInstanceOf(CommandResult.Rejected.class);
-        for (int i = 1; i <= 3; i++) {
-            hosts.add(new SimulatedGroupHost(this, "h" + i, 3 - i));
+        for (HostRank rank : setup.hosts()) {
+            hosts.add(new SimulatedGroupHost(this, "h" + (hosts.size() + 1), rank));
         }
+    }
+
+    Optional<SimulatedGroupHost> primary() {
+        return hosts.stream().filter(SimulatedGroupHost::hasTerm).findAny();
     }
 
     void pass(Duration duration) {
@@ -99,7 +108,7 @@ final class SimulatedPool {
 
     void require(boolean holds, String rule) {
         if (!holds) {
-            throw new AssertionError("At " + now.toSeconds() + " s, with a lease of " + ttl + ", this is broken: "
+            throw new AssertionError("At " + now.toSeconds() + " s, with " + setup + ", this is broken: "
                     + rule + "\n" + hosts + "\n"
                     + String.join("\n", log.subList(Math.max(0, log.size() - 40), log.size())));
         }

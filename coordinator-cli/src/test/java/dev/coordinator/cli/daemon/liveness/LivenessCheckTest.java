@@ -9,23 +9,30 @@ import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Registration;
 import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When the liveness check gives up. It probes every 10 s, has a start period of 45 s, and allows 3 failures. */
 class LivenessCheckTest {
 
     private static final Duration INTERVAL = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final ManualTime time = new ManualTime();
     private final AtomicInteger attempts = new AtomicInteger();
+    private final List<Integer> passedAt = new CopyOnWriteArrayList<>();
     private final CompletableFuture<String> hang = new CompletableFuture<>();
 
     @Test
     void failuresInTheStartPeriodDoNotCount() {
         assertHangsAtTheLastOf("-------");
+        assertThat(passedAt).isEmpty();
     }
 
     @Test
@@ -41,6 +48,37 @@ class LivenessCheckTest {
     @Test
     void onlyFailuresInARowCount() {
         assertHangsAtTheLastOf("+--+--+---");
+    }
+
+    @Test
+    void onlyTheFirstPassIsReported() {
+        assertHangsAtTheLastOf("--+-+---");
+        assertThat(passedAt).containsExactly(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"?", "!"})
+    void aCheckWithoutEffectDoesNotHoldUpTheStart(String noVerdict) {
+        assertHangsAtTheLastOf(noVerdict + "------");
+        assertThat(passedAt).containsExactly(1);
+    }
+
+    @Test
+    void aLongIntervalHasFurtherProbesThatOnlyLookForTheFirstPass() {
+        Registration check = watch("--+-", new LivenessTiming(Duration.ZERO, Duration.ofHours(1), TIMEOUT, 1));
+        try (check) {
+            for (int i = 0; i < 3; i++) {
+                time.awaitTimer(INTERVAL);
+                time.advance(INTERVAL);
+            }
+            Duration rest = Duration.ofHours(1).minusSeconds(30);
+            time.awaitTimer(rest);
+            assertThat(passedAt).containsExactly(3);
+
+            time.advance(rest);
+
+            assertThat(hang).succeedsWithin(PATIENCE);
+        }
     }
 
     @Test
@@ -70,15 +108,19 @@ class LivenessCheckTest {
         }
     }
 
-    /** @param results a + for each success, a - for each failure, and a ? for each probe without a verdict */
     private Registration watch(String results) {
+        return watch(results, new LivenessTiming(Duration.ofSeconds(45), INTERVAL, TIMEOUT, 3));
+    }
+
+    /** @param results a + for each success, a - for each failure, a ? for each probe without a verdict, and a ! for an exception */
+    private Registration watch(String results, LivenessTiming timing) {
         Probe probe = timeout -> switch (results.charAt(attempts.getAndIncrement())) {
             case '+' -> Optional.empty();
             case '-' -> Optional.of("exited with 1");
+            case '!' -> throw new IllegalStateException();
             default -> throw new NoVerdictException("can't be run");
         };
-        LivenessTiming timing = new LivenessTiming(Duration.ofSeconds(45), INTERVAL, Duration.ofSeconds(5), 3);
         return new LivenessCheck("the command", epoch -> probe, timing, line -> {}, time)
-                .watch(new Epoch(7), hang::complete);
+                .watch(new Epoch(7), () -> passedAt.add(attempts.get()), hang::complete);
     }
 }

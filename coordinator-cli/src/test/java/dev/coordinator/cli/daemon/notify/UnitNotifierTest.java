@@ -92,7 +92,7 @@ class UnitNotifierTest {
     void onlyTheStatusOfTheProgramReachesSystemd() throws IOException {
         try (UnitNotifier unit = open(Map.of("NOTIFY_SOCKET", address)).orElseThrow()) {
             unit.start(() -> "Primary");
-            Registration watch = unit.programWatchdog().watch(new Epoch(1), hangs::add);
+            Registration watch = unit.programWatchdog().watch(new Epoch(1), () -> {}, hangs::add);
             String ofProgram = Objects.requireNonNull(unit.programEnvironment().get("NOTIFY_SOCKET"));
 
             socket.send(ofProgram, "MAINPID=7\nSTOPPING=1\nSTATUS=3 clients\nWATCHDOG=trigger");
@@ -110,7 +110,7 @@ class UnitNotifierTest {
     @Test
     void theWatchdogOfTheProgramBeginsWithItsFirstSignOfLife() {
         ProgramNotifications program = new ProgramNotifications(Optional.of(Duration.ofSeconds(30)), time);
-        Registration watch = program.watch(new Epoch(1), hangs::add);
+        Registration watch = program.watch(new Epoch(1), () -> {}, hangs::add);
         try (watch) {
             time.advance(Duration.ofHours(1));
             program.checkWatchdog();

@@ -1,0 +1,36 @@
+package dev.coordinator.cli.daemon.group;
+
+import dev.coordinator.cli.daemon.service.ServiceState;
+import java.util.Optional;
+
+/** Input of the {@link GroupStateMachine}: what the supervisor does, or the result of an effect. */
+sealed interface GroupEvent {
+
+    /** Only the time or the facts have changed. */
+    record LookDue() implements GroupEvent {}
+
+    /** The supervisor has a lease. Its term has begun if the phase is then {@code PREPARING}; otherwise it asks again. */
+    record TermOffered() implements GroupEvent {}
+
+    record GuardStarts(long epoch) implements GroupEvent {}
+
+    record GuardStops() implements GroupEvent {}
+
+    /** @param failure present if the term has ended because the work has failed */
+    record TermEnded(Optional<String> failure) implements GroupEvent {}
+
+    record Inspected(Optional<StartObstacle> obstacle) implements GroupEvent {}
+
+    /** The result of {@code PrepareStart} or {@code StartMember}. It also comes if the command was interrupted. */
+    record StartCommandReturned(Optional<String> error) implements GroupEvent {}
+
+    /** @param state empty if the daemon has not responded */
+    record MemberResponded(int member, Optional<ServiceState> state) implements GroupEvent {}
+
+    record LivenessPassed(long attempt) implements GroupEvent {}
+
+    record LivenessFailed(long attempt, String reason) implements GroupEvent {}
+
+    /** @param remains why the end is not proven */
+    record BackstopEnded(Optional<String> remains) implements GroupEvent {}
+}

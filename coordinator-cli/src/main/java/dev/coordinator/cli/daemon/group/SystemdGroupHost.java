@@ -1,0 +1,135 @@
+package dev.coordinator.cli.daemon.group;
+
+import dev.coordinator.cli.daemon.group.GroupFacts.HandicapKind;
+import dev.coordinator.cli.daemon.group.GroupFacts.HostHandicap;
+import dev.coordinator.cli.daemon.group.GroupFacts.MemberFacts;
+import dev.coordinator.cli.daemon.group.GroupFacts.PoolFacts;
+import dev.coordinator.cli.daemon.guard.GuardedService;
+import dev.coordinator.cli.daemon.liveness.HealthChecker;
+import dev.coordinator.cli.daemon.service.FloatingAddress;
+import dev.coordinator.cli.daemon.service.GatedUnit;
+import dev.coordinator.cli.daemon.service.MemberPlan;
+import dev.coordinator.cli.daemon.service.ServicePlan;
+import dev.coordinator.cli.daemon.service.ServiceState;
+import dev.coordinator.cli.daemon.service.UnsafeServiceException;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The real host of a group, with systemd and the engines of containers. */
+final class SystemdGroupHost implements GroupHost {
+
+    private final GuardedService guarded;
+    private final Optional<HealthChecker> preference;
+    private final Consumer<String> reporter;
+
+    /** A periodic inspection during the start may find cgroups that the guard doesn't know. */
+    private volatile ServicePlan prepared;
+
+    SystemdGroupHost(GuardedService guarded, Optional<HealthChecker> preference, Consumer<String> reporter) {
+        this.guarded = guarded;
+        this.preference = preference;
+        this.reporter = reporter;
+        this.prepared = guarded.plan();
+    }
+
+    /** It reads only files of the kernel and in {@code /run}, so it can't hang. */
+    @Override
+    public GroupFacts facts(PoolFacts pool, Instant wallClock) {
+        ServicePlan plan = guarded.plan();
+        List<MemberFacts> members =
+                plan.members().stream().map(SystemdGroupHost::factsOf).toList();
+        return new GroupFacts(pool, plan.gate().isOpen(), members, plan.startLimits(), handicaps(), wallClock);
+    }
+
+    private static MemberFacts factsOf(MemberPlan member) {
+        Optional<String> processes = member.processIds();
+        boolean hasProcess = processes.isPresent() || member.units().stream().anyMatch(GatedUnit::hasProcess);
+        return new MemberFacts(
+                hasProcess || member.member().runsOutsideGate(), hasProcess || member.needsNoProcess(), processes);
+    }
+
+    private List<HostHandicap> handicaps() {
+        List<HostHandicap> handicaps = new ArrayList<>();
+        for (FloatingAddress address : guarded.service().members(FloatingAddress.class)) {
+            if (address.isLinkDown()) {
+                handicaps.add(linkOf(address, "is down"));
+            } else if (address.isWaiting(guarded.service())) {
+                handicaps.add(linkOf(address, "has lost its network configuration"));
+            }
+        }
+        preference
+                .flatMap(HealthChecker::failure)
+                .ifPresent(failure -> handicaps.add(new HostHandicap(
+                        failure.isUnhealthy() ? HandicapKind.CHECK_FAILED : HandicapKind.CHECK_IN_DOUBT,
+                        "the health command " + failure.result())));
+        return handicaps;
+    }
+
+    private static HostHandicap linkOf(FloatingAddress address, String fault) {
+        return new HostHandicap(
+                HandicapKind.LINK, "the link " + address.device() + " of " + address.subject() + " " + fault);
+    }
+
+    @Override
+    public Optional<StartObstacle> inspect() {
+        try {
+            guarded.inspect();
+            return guarded.service().doubts().stream().findFirst().map(doubt -> new StartObstacle(doubt, false));
+        } catch (IOException | RuntimeException | OutOfMemoryError e) { // Java reports a lack of threads as this error.
+            return Optional.of(new StartObstacle(String.valueOf(e.getMessage()), e instanceof UnsafeServiceException));
+        }
+    }
+
+    @Override
+    public Optional<String> prepareStart() {
+        return errorOf(() -> {
+            prepared = guarded.requireGuarded();
+            reporter.accept("Starting " + guarded.subject() + ".");
+        });
+    }
+
+    @Override
+    public Optional<String> startMember(int member) {
+        return errorOf(() -> prepared.start(member));
+    }
+
+    private static Optional<String> errorOf(StartCommand command) {
+        try {
+            command.run();
+            return Optional.empty();
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    @FunctionalInterface
+    private interface StartCommand {
+        void run() throws IOException;
+    }
+
+    @Override
+    public Optional<ServiceState> stateOf(int member) {
+        try {
+            return Optional.of(guarded.service().members().get(member).state());
+        } catch (IOException | RuntimeException | OutOfMemoryError daemonDoesNotRespond) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public Optional<String> stopStrayWork() {
+        boolean hasEnded = guarded.runBackstop();
+        for (MemberPlan each : guarded.plan().members()) {
+            try {
+                each.member().stopOutsideGate();
+            } catch (IOException | RuntimeException | OutOfMemoryError e) {
+                return Optional.of(each.member().subject() + " can't be stopped: " + e.getMessage());
+            }
+        }
+        return hasEnded ? Optional.empty() : Optional.of(guarded.whyNotEnded());
+    }
+}

@@ -1,0 +1,50 @@
+package dev.coordinator.cli.daemon.guard;
+
+import dev.coordinator.client.Member;
+import dev.coordinator.client.Membership;
+import dev.coordinator.v1.internal.GroupLabels;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** The labels by which {@link SupervisedWork} reports its state. The user's labels come first. For one thread at a time. */
+public final class OwnLabels {
+
+    private final Membership membership;
+    private final Consumer<String> alerts;
+    private final Set<String> dropped = new HashSet<>();
+
+    public OwnLabels(Membership membership, Consumer<String> alerts) {
+        this.membership = membership;
+        this.alerts = alerts;
+    }
+
+    public void set(String key, String value) {
+        try {
+            if (!value.equals(membership.member().labels().getOrDefault(key, ""))) {
+                membership.update(membership.member().label(key, value));
+            }
+        } catch (IllegalArgumentException noRoom) {
+            if (dropped.add(key)) {
+                alerts.accept("Warning: the label " + key + " isn't reported, so commands know less about this host: "
+                        + noRoom.getMessage() + ".");
+            }
+        }
+    }
+
+    /** @param allowed how long the start may take in all; empty removes the label, so that it leaves room for others */
+    public void setStillStarting(Optional<Duration> allowed) {
+        Member member = membership.member();
+        if (allowed.isPresent()) {
+            set(GroupLabels.STILL_STARTING, Long.toString(allowed.get().toSeconds()));
+        } else if (member.labels().containsKey(GroupLabels.STILL_STARTING)) {
+            Map<String, String> others = new TreeMap<>(member.labels());
+            others.remove(GroupLabels.STILL_STARTING);
+            membership.update(member.labels(others));
+        }
+    }
+}

@@ -1,0 +1,169 @@
+package dev.coordinator.cli.daemon.group;
+
+import static dev.coordinator.testing.Timeouts.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.THROWABLE;
+import static org.awaitility.Awaitility.await;
+
+import dev.coordinator.cli.daemon.group.GroupFacts.MemberFacts;
+import dev.coordinator.cli.daemon.group.GroupFacts.PoolFacts;
+import dev.coordinator.cli.daemon.group.GroupRunner.GroupChecks;
+import dev.coordinator.cli.daemon.guard.FakeMembership;
+import dev.coordinator.cli.daemon.guard.TestGuards;
+import dev.coordinator.cli.daemon.liveness.HangDetector;
+import dev.coordinator.cli.daemon.service.FakeHost;
+import dev.coordinator.cli.daemon.service.ServiceState;
+import dev.coordinator.cli.daemon.service.StartLimits;
+import dev.coordinator.cli.daemon.startcheck.ProcessNeed;
+import dev.coordinator.cli.daemon.startcheck.StartChecker;
+import dev.coordinator.cli.daemon.startcheck.StartReadiness;
+import dev.coordinator.client.Epoch;
+import dev.coordinator.client.Registration;
+import dev.coordinator.testing.ManualTime;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The threads around the state machine, on a host whose commands hang or throw. */
+final class GroupRunnerTest {
+
+    private static final Duration LIMIT = Duration.ofMinutes(10);
+
+    @TempDir
+    private Path root;
+
+    @AutoClose
+    private final StartChecker checker = new StartChecker(new ManualTime());
+
+    private final ManualTime time = new ManualTime();
+    private final CompletableFuture<Throwable> crash = new CompletableFuture<>();
+    private final CompletableFuture<Void> mount = new CompletableFuture<>();
+    private final AtomicInteger preparations = new AtomicInteger();
+
+    private volatile boolean isGateOpen;
+    private volatile Runnable memberStart = () -> {};
+    private Registration reports = () -> {};
+
+    @AfterEach
+    void close() {
+        reports.close();
+        mount.complete(null);
+    }
+
+    @Test
+    void eachTermOnAHungMountFailsAlthoughTheFirstStartNeverReturns() throws IOException {
+        GroupRunner runner = join(HangDetector.allOf(List.of()));
+
+        // More terms than the runner has threads.
+        for (int epoch = 1; epoch <= 10; epoch++) {
+            CompletableFuture<String> failure = new CompletableFuture<>();
+            Registration guard = beginTerm(runner, epoch, failure);
+            await().until(() -> preparations.get() > 0);
+            time.advance(LIMIT.plus(GroupStart.GRACE));
+            runner.wake();
+
+            assertThat(failure).succeedsWithin(PATIENCE).asString().contains("its check has not ended within 10m");
+            guard.close();
+            isGateOpen = false;
+            runner.endTerm(Optional.of(failure.join()));
+        }
+        assertThat(preparations).hasValue(1);
+        assertThat(crash).isNotDone();
+    }
+
+    @Test
+    void anExceptionInTheLoopEndsCoordctl() throws IOException {
+        Error noThread = new OutOfMemoryError("unable to create native thread");
+        GroupRunner runner = join((epoch, onPass, onHang) -> {
+            throw noThread;
+        });
+
+        Registration unused = beginTerm(runner, 1, new CompletableFuture<>());
+
+        assertThat(crash).succeedsWithin(PATIENCE).isSameAs(noThread);
+    }
+
+    @Test
+    void aCommandThatEndsWithoutAResultEndsCoordctl() throws IOException {
+        Error missingClass = new NoClassDefFoundError();
+        memberStart = () -> {
+            throw missingClass;
+        };
+        mount.complete(null);
+
+        Registration unused = beginTerm(join(HangDetector.allOf(List.of())), 1, new CompletableFuture<>());
+
+        assertThat(crash).succeedsWithin(PATIENCE, THROWABLE).hasCause(missingClass);
+    }
+
+    private GroupRunner join(HangDetector liveness) throws IOException {
+        StartReadiness readiness =
+                new StartReadiness(checker, new ProcessNeed(TestGuards::standIn), List.of(), false, text -> {}, time);
+        GroupRunner runner = new GroupRunner(
+                new FakeHost(root).service("--unit=web"),
+                new HostWithMount(),
+                new GroupChecks(Optional.empty(), liveness, readiness),
+                text -> {},
+                crash::complete,
+                time);
+        reports = runner.reportTo(new FakeMembership().membership());
+        return runner;
+    }
+
+    private Registration beginTerm(GroupRunner runner, long epoch, CompletableFuture<String> failure) {
+        assertThat(runner.beginTerm()).isTrue();
+        Registration guard = runner.run(new Epoch(epoch), failure::complete);
+        isGateOpen = true;
+        runner.wake();
+        return guard;
+    }
+
+    /** Its inspections wait for the mount, and ignore interrupts. */
+    private final class HostWithMount implements GroupHost {
+
+        @Override
+        public GroupFacts facts(PoolFacts pool, Instant wallClock) {
+            List<MemberFacts> members = List.of(new MemberFacts(false, false, Optional.empty()));
+            StartLimits limits = new StartLimits(LIMIT, List.of(LIMIT), LIMIT);
+            return new GroupFacts(pool, isGateOpen, members, limits, List.of(), wallClock);
+        }
+
+        @Override
+        public Optional<StartObstacle> inspect() {
+            mount.join();
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> prepareStart() {
+            preparations.incrementAndGet();
+            mount.join();
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> startMember(int member) {
+            memberStart.run();
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<ServiceState> stateOf(int member) {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> stopStrayWork() {
+            return Optional.empty();
+        }
+    }
+}
