@@ -107,20 +107,21 @@ public final class ServiceStartWait {
     }
 
     private StartVerdict verdictOn(GroupSighting last, Duration limit) {
+        SightedState state = last.state();
         String reason = last.reason().isEmpty() ? "" : ": " + last.reason();
-        return switch (last.state()) {
-            case RUNNING -> new StartVerdict(last, ExitStatus.OK, "The service runs on " + host);
+        return switch (state) {
+            case RUNNING -> new StartVerdict(state, ExitStatus.OK, "The service runs on " + host);
             case NOT_REPORTED -> unknown(last, ExitStatus.OK, "that instance doesn't report it");
             case STARTING ->
                 unknown(last, ExitStatus.FAILED, "it is still starting after " + DurationText.write(limit));
-            case PART_DOWN -> new StartVerdict(last, ExitStatus.FAILED, "Not everything works on " + host + reason);
+            case PART_DOWN -> new StartVerdict(state, ExitStatus.FAILED, "Not everything works on " + host + reason);
             case LEASE_LOST ->
-                new StartVerdict(last, ExitStatus.FAILED, host + " has lost the lease before its service ran" + reason);
+                new StartVerdict(state, ExitStatus.FAILED, host + " has lost the lease before its service ran" + reason);
         };
     }
 
     private StartVerdict unknown(GroupSighting last, ExitStatus status, String why) {
-        return new StartVerdict(last, status, "It is unknown whether the service runs on " + host + ", because " + why);
+        return new StartVerdict(last.state(), status, "It is unknown whether the service runs on " + host + ", because " + why);
     }
 
     private boolean hasPassed(Duration limit, long sinceNanos) {

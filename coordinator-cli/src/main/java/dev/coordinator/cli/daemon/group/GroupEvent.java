@@ -16,7 +16,7 @@ sealed interface GroupEvent {
 
     record GuardStops() implements GroupEvent {}
 
-    /** @param failure present if the term has ended because the work has failed */
+    /** It has a failure if the term has ended because the work has failed. */
     record TermEnded(Optional<String> failure) implements GroupEvent {}
 
     record Inspected(Optional<StartObstacle> obstacle) implements GroupEvent {}
@@ -24,13 +24,13 @@ sealed interface GroupEvent {
     /** The result of {@code PrepareStart} or {@code StartMember}. It also comes if the command was interrupted. */
     record StartCommandReturned(Optional<String> error) implements GroupEvent {}
 
-    /** @param state empty if the daemon has not responded */
+    /** The state is empty if the daemon has not responded. */
     record MemberResponded(int member, Optional<ServiceState> state) implements GroupEvent {}
 
     record LivenessPassed(long attempt) implements GroupEvent {}
 
     record LivenessFailed(long attempt, String reason) implements GroupEvent {}
 
-    /** @param remains why the end is not proven */
+    /** It says what remains if the end is not proven. */
     record BackstopEnded(Optional<String> remains) implements GroupEvent {}
 }

@@ -86,10 +86,10 @@ public final class GroupRunner implements SupervisedWork {
     /** @param endsWithStop the commands of the start, and the liveness check */
     private record GuardedStart(Epoch epoch, Consumer<String> onFailure, List<Registration> endsWithStop) {}
 
-    /** @param preference a health check whose failure only prefers another host */
+    /** The checks of a group. The preference is a health check whose failure only prefers another host. */
     public record GroupChecks(Optional<HealthChecker> preference, HangDetector liveness, StartReadiness readiness) {}
 
-    /** @param onCrash ends coordctl, whose guard and backstop then stop the group */
+    /** The callback {@code onCrash} must end coordctl. Its guard and the backstop then stop the group. */
     public static GroupRunner of(
             GuardedService guarded,
             GroupChecks checks,

@@ -36,7 +36,7 @@ public final class OwnLabels {
         }
     }
 
-    /** @param allowed how long the start may take in all; empty removes the label, so that it leaves room for others */
+    /** Reports how long a start may take in all. Without a time, the label is removed, and leaves room for others. */
     public void setStillStarting(Optional<Duration> allowed) {
         Member member = membership.member();
         if (allowed.isPresent()) {

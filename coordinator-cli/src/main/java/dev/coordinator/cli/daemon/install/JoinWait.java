@@ -88,11 +88,8 @@ final class JoinWait {
         }
     }
 
-    /** A program may end before its first liveness check, and that is no failure. */
     private JoinOutcome ofProgram(JoinOutcome joined, StartVerdict verdict) {
-        boolean hasOnlyEnded = verdict.state() == SightedState.LEASE_LOST
-                && verdict.last().reason().isEmpty();
-        return verdict.isSuccess() || hasOnlyEnded ? joined : ofOwnStart(joined, verdict);
+        return verdict.isSuccess() ? joined : ofOwnStart(joined, verdict);
     }
 
     private JoinOutcome ofGroup(JoinOutcome joined, String primary, StartVerdict verdict) {
