@@ -116,12 +116,14 @@ public final class ServiceStartWait {
                 unknown(last, ExitStatus.FAILED, "it is still starting after " + DurationText.write(limit));
             case PART_DOWN -> new StartVerdict(state, ExitStatus.FAILED, "Not everything works on " + host + reason);
             case LEASE_LOST ->
-                new StartVerdict(state, ExitStatus.FAILED, host + " has lost the lease before its service ran" + reason);
+                new StartVerdict(
+                        state, ExitStatus.FAILED, host + " has lost the lease before its service ran" + reason);
         };
     }
 
     private StartVerdict unknown(GroupSighting last, ExitStatus status, String why) {
-        return new StartVerdict(last.state(), status, "It is unknown whether the service runs on " + host + ", because " + why);
+        return new StartVerdict(
+                last.state(), status, "It is unknown whether the service runs on " + host + ", because " + why);
     }
 
     private boolean hasPassed(Duration limit, long sinceNanos) {

@@ -1,5 +1,7 @@
 package dev.coordinator.cli.daemon.group;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.cli.daemon.group.GroupEffect.AskMember;
@@ -210,7 +212,9 @@ public final class GroupRunner implements SupervisedWork {
         threads.execute(() -> {
             task.run();
             post(new StartCommandReturned(
-                    task.isCancelled() ? Optional.of("it was interrupted") : Futures.getUnchecked(task)));
+                    task.isCancelled()
+                            ? Optional.of("it was interrupted")
+                            : requireNonNull(Futures.getUnchecked(task))));
         });
     }
 

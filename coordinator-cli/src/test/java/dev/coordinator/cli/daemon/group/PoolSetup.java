@@ -28,12 +28,4 @@ record PoolSetup(
     PoolSetup withLivenessCheck(Duration newStartPeriod) {
         return new PoolSetup(rules, ttl, hasFailback, Optional.of(newStartPeriod), hosts);
     }
-
-    PoolSetup withRules(RulesVersion newRules) {
-        return new PoolSetup(newRules, ttl, hasFailback, startPeriod, hosts);
-    }
-
-    PoolSetup withHosts(List<HostRank> newHosts) {
-        return new PoolSetup(rules, ttl, hasFailback, startPeriod, newHosts);
-    }
 }

@@ -159,8 +159,17 @@ final class SimulatedGroupHost {
         restarts++;
     }
 
+    /** All members end, as when a bad change restarts them. */
+    void crashGroup() {
+        Arrays.fill(hasProcess, false);
+    }
+
     /** It is killed, and systemd starts it again. */
     void restartCoordctl() {
+        if (hasTerm) {
+            pool.note(id + " crashes");
+            pool.failedTerms++;
+        }
         stopGroup();
         hasTerm = false;
         commands.clear();
@@ -210,6 +219,7 @@ final class SimulatedGroupHost {
     private void endTerm(Optional<String> reason) {
         if (hasTerm) {
             pool.note(id + " ends its term " + reason.orElse(""));
+            pool.failedTerms += reason.isPresent() || has(GroupFault.NO_CLUSTER) ? 1 : 0;
             hasTerm = false;
             step(new GuardStops());
             stopGroup();

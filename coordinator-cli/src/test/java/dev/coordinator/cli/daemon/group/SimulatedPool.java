@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.daemon.group.PoolSetup.HostRank;
 import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Command;
@@ -40,6 +41,11 @@ final class SimulatedPool {
     /** Counts the terms of all hosts. */
     int terms;
 
+    /** Counts those that have ended by a failure, a crash or silence. */
+    int failedTerms;
+
+    int failbacks;
+
     private final LeaseStateMachine rules = new LeaseStateMachine();
 
     SimulatedPool(Random random, PoolSetup setup) {
@@ -70,13 +76,17 @@ final class SimulatedPool {
     /** Returns whether the condition was met in time. */
     boolean passUntil(Duration limit, BooleanSupplier condition) {
         for (Duration end = now.plus(limit); now.compareTo(end) < 0 && !condition.getAsBoolean(); ) {
-            now = now.plus(TICK);
-            if (rules.nextDue().filter(due -> due.millis() <= now.toMillis()).isPresent()) {
-                apply(List.of());
-            }
-            hosts.forEach(SimulatedGroupHost::tick);
+            tick();
         }
         return condition.getAsBoolean();
+    }
+
+    void tick() {
+        now = now.plus(TICK);
+        if (rules.nextDue().filter(due -> due.millis() <= now.toMillis()).isPresent()) {
+            apply(List.of());
+        }
+        hosts.forEach(SimulatedGroupHost::tick);
     }
 
     void switchOver(SimulatedGroupHost target) {
@@ -92,10 +102,14 @@ final class SimulatedPool {
         return rules.apply(
                 new LeaseStateMachine.EntryTimestamp(new ClusterTime(now.toMillis()), now.toMillis()),
                 commands,
-                this::nudge);
+                this::observe);
     }
 
-    private void nudge(Change change) {
+    private void observe(Change change) {
+        if (change.kind() == ChangeKind.DRAINING && change.cause() == ChangeCause.FAILBACK) {
+            note("a failback begins");
+            failbacks++;
+        }
         Optional<InstanceId> concerned = change.kind() == ChangeKind.DRAINING ? change.from() : change.to();
         hosts.stream()
                 .filter(host -> change.needsImmediateCheckIn() && concerned.equals(Optional.of(InstanceId.of(host.id))))

@@ -20,7 +20,10 @@ public final class FakeMembership {
 
     public Membership membership() {
         return Reflection.newProxy(Membership.class, (proxy, method, arguments) -> switch (method.getName()) {
-            case "update" -> member = (Member) arguments[0];
+            case "update" -> {
+                member = (Member) arguments[0];
+                yield member;
+            }
             case "member" -> member;
             case "status" -> STATUS;
             case "lease" -> Optional.empty();
