@@ -2,7 +2,9 @@ package dev.coordinator.cli.daemon.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.cli.daemon.group.PoolSetup.HostRank;
 import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Command;
@@ -10,6 +12,7 @@ import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.Operation;
+import dev.coordinator.lease.PolicyChange;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolSetting;
 import dev.coordinator.lease.Requester;
@@ -21,7 +24,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 
-/** Three hosts of a group on the real lease rules, in simulated time. The pool prefers them in the order h1, h2, h3. */
+/** The hosts h1, h2, … of a group on the real lease rules, in simulated time. */
 final class SimulatedPool {
 
     static final PoolName NAME = new PoolName("shop");
@@ -29,7 +32,7 @@ final class SimulatedPool {
     private static final Duration TICK = Duration.ofMillis(250);
 
     final Random random;
-    final Duration ttl;
+    final PoolSetup setup;
     final List<SimulatedGroupHost> hosts = new ArrayList<>();
     final List<String> log = new ArrayList<>();
 
@@ -38,20 +41,32 @@ final class SimulatedPool {
     /** Counts the terms of all hosts. */
     int terms;
 
+    /** Counts those that have ended by a failure, a crash or silence. */
+    int failedTerms;
+
+    int failbacks;
+
     private final LeaseStateMachine rules = new LeaseStateMachine();
 
-    SimulatedPool(long seed, Duration ttl, boolean hasFailback) {
-        this.random = new Random(seed);
-        this.ttl = ttl;
-        rules.initialCommand().ifPresent(this::decide);
-        SettingsOverrides settings = SettingsOverrides.ofTiming(ttl.toMillis() / 4, ttl.toMillis())
-                .with(PoolSetting.FAILBACK, hasFailback ? 1 : 0)
+    SimulatedPool(Random random, PoolSetup setup) {
+        this.random = random;
+        this.setup = setup;
+        decide(new Command.RaiseRules(setup.rules()));
+        decide(new Command.ChangePolicy(new PolicyChange.PreferSite("", "a"), Requester.NONE));
+        assertThat(rules.preferredSite()).hasValue("a");
+        long ttlMillis = setup.ttl().toMillis();
+        SettingsOverrides settings = SettingsOverrides.ofTiming(ttlMillis / 4, ttlMillis)
+                .with(PoolSetting.FAILBACK, setup.hasFailback() ? 1 : 0)
                 .with(PoolSetting.HOLD_DOWN, HOLD_DOWN.toMillis());
         assertThat(decide(new Command.SetPoolSettings(NAME, settings, Requester.NONE)))
                 .isNotInstanceOf(CommandResult.Rejected.class);
-        for (int i = 1; i <= 3; i++) {
-            hosts.add(new SimulatedGroupHost(this, "h" + i, 3 - i));
+        for (HostRank rank : setup.hosts()) {
+            hosts.add(new SimulatedGroupHost(this, "h" + (hosts.size() + 1), rank));
         }
+    }
+
+    Optional<SimulatedGroupHost> primary() {
+        return hosts.stream().filter(SimulatedGroupHost::hasTerm).findAny();
     }
 
     void pass(Duration duration) {
@@ -61,13 +76,17 @@ final class SimulatedPool {
     /** Returns whether the condition was met in time. */
     boolean passUntil(Duration limit, BooleanSupplier condition) {
         for (Duration end = now.plus(limit); now.compareTo(end) < 0 && !condition.getAsBoolean(); ) {
-            now = now.plus(TICK);
-            if (rules.nextDue().filter(due -> due.millis() <= now.toMillis()).isPresent()) {
-                apply(List.of());
-            }
-            hosts.forEach(SimulatedGroupHost::tick);
+            tick();
         }
         return condition.getAsBoolean();
+    }
+
+    void tick() {
+        now = now.plus(TICK);
+        if (rules.nextDue().filter(due -> due.millis() <= now.toMillis()).isPresent()) {
+            apply(List.of());
+        }
+        hosts.forEach(SimulatedGroupHost::tick);
     }
 
     void switchOver(SimulatedGroupHost target) {
@@ -83,10 +102,14 @@ final class SimulatedPool {
         return rules.apply(
                 new LeaseStateMachine.EntryTimestamp(new ClusterTime(now.toMillis()), now.toMillis()),
                 commands,
-                this::nudge);
+                this::observe);
     }
 
-    private void nudge(Change change) {
+    private void observe(Change change) {
+        if (change.kind() == ChangeKind.DRAINING && change.cause() == ChangeCause.FAILBACK) {
+            note("a failback begins");
+            failbacks++;
+        }
         Optional<InstanceId> concerned = change.kind() == ChangeKind.DRAINING ? change.from() : change.to();
         hosts.stream()
                 .filter(host -> change.needsImmediateCheckIn() && concerned.equals(Optional.of(InstanceId.of(host.id))))
@@ -99,7 +122,7 @@ final class SimulatedPool {
 
     void require(boolean holds, String rule) {
         if (!holds) {
-            throw new AssertionError("At " + now.toSeconds() + " s, with a lease of " + ttl + ", this is broken: "
+            throw new AssertionError("At " + now.toSeconds() + " s, with " + setup + ", this is broken: "
                     + rule + "\n" + hosts + "\n"
                     + String.join("\n", log.subList(Math.max(0, log.size() - 40), log.size())));
         }
