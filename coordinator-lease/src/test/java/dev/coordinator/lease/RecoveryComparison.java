@@ -19,14 +19,14 @@ import java.util.stream.Collectors;
  * Comparison of a recovered state with the stored one. They are equal except for what the contract changes: nothing is
  * granted for the longest possible lease; epochs, handles and nonces continue above the wall clock's microseconds; the
  * epochs that may be lost are noted; handles are void; the history records the recovery; scheduled switchovers, and
- * holds and stops of jobs, are dropped; evicted processes have ended; deleted names are unknown.
+ * holds and stops of jobs, are dropped; no work runs; evicted processes have ended; deleted names are unknown.
  */
 public final class RecoveryComparison {
 
     private static final String OWN =
             "(newestWallMillis|quietUntil|lastEpoch|lastHandle|lastNonce|possiblyGrantedEpochs)(\\..*)?";
     private static final String OF_A_POOL =
-            "pools\\.POOL\\.(leaseState.*|primaryLastCheckIn.*|scheduledSwitchover.*|jobState.*|history\\.\\d+)";
+            "pools\\.POOL\\.(leaseState.*|primaryLastCheckIn.*|scheduledSwitchover.*|jobState.*|failedTerms.*|history\\.\\d+)";
     private static final String OF_AN_INSTANCE =
             "pools\\.POOL\\.instances\\.INSTANCE\\.(renewalHandle(\\..*)?|liveness)";
 
@@ -110,6 +110,7 @@ public final class RecoveryComparison {
             assertThat(after.jobState())
                     .isEqualTo(new PoolJobState(
                             before.jobState().reporters(), ClusterTime.ZERO, List.of(), ClusterTime.ZERO));
+            assertThat(after.failedTerms()).isEqualTo(before.failedTerms().withoutWork());
             assertThat(history.remove(history.size() - 1)).satisfies(last -> recordsTheRecovery(before, last));
             assertThat(history).isEqualTo(before.history());
             assertThat(after.instances()).hasSameSizeAs(before.instances());
