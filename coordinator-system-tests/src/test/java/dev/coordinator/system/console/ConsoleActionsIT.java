@@ -202,25 +202,52 @@ final class ConsoleActionsIT {
     }
 
     @Test
-    void drainDoesNotCordonIfTheGroupNeverRunsOnTheNewPrimary() throws Exception {
-        checkIn("a", "{\"labels\": {\"host\": \"h5\"}}");
-        checkIn("b", hostOfGroup("h6", "0"));
-        open("/#/hosts");
-        browser.run(COUNTS_READS_OF_STARTS);
-        browser.click("[data-action='drain host=h5']");
-        browser.type("dialog input[name=reason]", "new kernel");
-        confirm();
+    void drainWaitsAsLongAsTheHostAllowsItsStart() throws Exception {
+        drainToGroup("h7", "h8");
+        checkIn("b", "{\"labels\": {\"coordinator/started-epoch\": \"0\", \"coordinator/still-starting\": \"3600\"}}");
+        awaitFurtherReadsOfStarts();
+
+        browser.run("const now = performance.now.bind(performance); performance.now = () => now() + 20 * 60_000;");
+        awaitFurtherReadsOfStarts();
+        checkIn("b", hostOfGroup("h8", String.valueOf(epoch())));
+
         await().atMost(Browser.PATIENCE)
-                .until(() -> node.rest().read("/v1/pools/" + pool).toString().contains("POOL_STATE_DRAINING"));
-        checkIn("a", "{\"labels\": {\"host\": \"h5\"}, \"release\": true}");
-        checkIn("b", hostOfGroup("h6", "0"));
-        browser.awaitThat("window.readsOfStarts >= 3");
+                .until(() -> node.rest()
+                        .read("/v1/pools/" + pool + "/instances/a")
+                        .toString()
+                        .contains("cordon"));
+    }
+
+    @Test
+    void drainDoesNotCordonIfTheGroupNeverRunsOnTheNewPrimary() throws Exception {
+        drainToGroup("h5", "h6");
+        awaitFurtherReadsOfStarts();
 
         checkIn("b", "{\"electable\": false, \"release\": true}");
 
         browser.awaitText(".notice", "b has lost the lease before its service ran");
         assertThat(node.rest().read("/v1/pools/" + pool + "/instances/a").toString())
                 .doesNotContain("cordon");
+    }
+
+    /** Drains the host of a, until b is primary and its group is yet to start. */
+    private void drainToGroup(String hostOfA, String hostOfB) throws Exception {
+        checkIn("a", "{\"labels\": {\"host\": \"" + hostOfA + "\"}}");
+        checkIn("b", hostOfGroup(hostOfB, "0"));
+        open("/#/hosts");
+        browser.run(COUNTS_READS_OF_STARTS);
+        browser.click("[data-action='drain host=" + hostOfA + "']");
+        browser.type("dialog input[name=reason]", "new kernel");
+        confirm();
+        await().atMost(Browser.PATIENCE)
+                .until(() -> node.rest().read("/v1/pools/" + pool).toString().contains("POOL_STATE_DRAINING"));
+        checkIn("a", "{\"labels\": {\"host\": \"" + hostOfA + "\"}, \"release\": true}");
+        checkIn("b", hostOfGroup(hostOfB, "0"));
+    }
+
+    private void awaitFurtherReadsOfStarts() throws Exception {
+        browser.run("window.readsOfStarts = 0;");
+        browser.awaitThat("window.readsOfStarts >= 3");
     }
 
     private static String hostOfGroup(String host, String startedEpoch) {
