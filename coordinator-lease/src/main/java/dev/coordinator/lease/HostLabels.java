@@ -1,5 +1,7 @@
 package dev.coordinator.lease;
 
+import java.util.Map;
+
 /** Labels by which {@code coordctl} describes its host; see {@code docs/reference/pools.md}. */
 final class HostLabels {
 
@@ -9,11 +11,25 @@ final class HostLabels {
     /** Marks an instance that should run until it is uninstalled. Only for reports. */
     static final String INSTALLED = "coordinator/installed";
 
+    private static final String PART_DOWN = "coordinator/part-down";
+    private static final String STILL_STARTING = "coordinator/still-starting";
+
+    /** A host of release 1.5.0 reports a slow start as a part that is down, with these words. */
+    private static final String WORDS_OF_A_SLOW_START = "is still starting";
+
     private HostLabels() {}
 
-    /** Whether the instance has a group, and has not reported that it runs in this epoch. */
+    /**
+     * Whether the instance has a group that is still starting in this epoch. The start ends when the group runs, or runs
+     * without one of its parts: a side container may never become healthy.
+     */
     static boolean isYetToStart(Instance instance, LeaseEpoch epoch) {
-        String started = instance.attributes().labels().get(STARTED_EPOCH);
-        return started != null && !started.equals(Long.toString(epoch.number()));
+        Map<String, String> labels = instance.attributes().labels();
+        String started = labels.get(STARTED_EPOCH);
+        if (started == null || started.equals(Long.toString(epoch.number()))) {
+            return false;
+        }
+        String partDown = labels.getOrDefault(PART_DOWN, "");
+        return partDown.isEmpty() || labels.containsKey(STILL_STARTING) || partDown.contains(WORDS_OF_A_SLOW_START);
     }
 }

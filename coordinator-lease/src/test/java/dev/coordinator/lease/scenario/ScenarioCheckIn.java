@@ -76,6 +76,10 @@ final class ScenarioCheckIn {
         } else if (clause.accept("started")) {
             sender.instanceAttributes = sender.instanceAttributes.withLabels(
                     new TreeMap<>(Map.of("coordinator/started-epoch", Long.toString(clause.number("an epoch")))));
+        } else if (clause.accept("down")) {
+            SortedMap<String, String> labels = new TreeMap<>(sender.instanceAttributes.labels());
+            labels.put("coordinator/part-down", clause.rest());
+            sender.instanceAttributes = sender.instanceAttributes.withLabels(labels);
         } else if (clause.accept("address")) {
             sender.instanceAttributes = sender.instanceAttributes.withAddress(clause.take("an address"));
         } else if (clause.accept("superseding")) {
