@@ -69,8 +69,10 @@ final class FailedTermRules {
     /** A lease that is not renewed during a drain can expire although its holder checks in. That is no silence. */
     private static boolean hasFailed(ApplyContext context, Pool pool, ChangeCause cause) {
         Optional<Instance> holder = pool.primaryOrDesignated().filter(pool::isHeldBy);
-        boolean hasReportedFailure =
-                holder.filter(instance -> !instance.attributes().electable()).isPresent();
+        boolean hasReportedFailure = holder.filter(
+                        instance -> !instance.attributes().electable()
+                                || HostLabels.failureOf(instance).isPresent())
+                .isPresent();
         boolean isDrainingOnTime = pool.leaseState() instanceof LeaseState.Draining
                 && holder.filter(instance -> instance.isFresh(context.now())).isPresent();
         return switch (cause) {

@@ -1,6 +1,7 @@
 package dev.coordinator.lease;
 
 import java.util.Map;
+import java.util.Optional;
 
 /** Labels by which {@code coordctl} describes its host; see {@code docs/reference/pools.md}. */
 final class HostLabels {
@@ -11,6 +12,7 @@ final class HostLabels {
     /** Marks an instance that should run until it is uninstalled. Only for reports. */
     static final String INSTALLED = "coordinator/installed";
 
+    private static final String FAILURE = "coordinator/failure";
     private static final String PART_DOWN = "coordinator/part-down";
     private static final String STILL_STARTING = "coordinator/still-starting";
 
@@ -18,6 +20,11 @@ final class HostLabels {
     private static final String WORDS_OF_A_SLOW_START = "is still starting";
 
     private HostLabels() {}
+
+    /** Why the program of an instance has failed, if it is about to leave for that reason. */
+    static Optional<String> failureOf(Instance instance) {
+        return Optional.ofNullable(instance.attributes().labels().get(FAILURE));
+    }
 
     /**
      * Whether the instance has a group that is still starting in this epoch. The start ends when the group runs, or runs

@@ -88,7 +88,7 @@ final class LeaveProcessor {
         Optional<LeaseEpoch> ended = Optional.empty();
         if (pool.isHeldBy(instance)) {
             ended = pool.held().map(held -> held.grant().epoch());
-            transitions.endLease(trigger(leave));
+            transitions.endLease(withReportedFailure(trigger(leave), instance));
         }
         transitions.revalidate();
         transitions.fillVacancy();
@@ -98,6 +98,13 @@ final class LeaveProcessor {
 
     private Trigger trigger(Command.Leave leave) {
         return Trigger.of(isDeath(leave) ? ChangeCause.PROCESS_DIED : ChangeCause.LEFT);
+    }
+
+    private Trigger withReportedFailure(Trigger trigger, Instance holder) {
+        return HostLabels.failureOf(holder)
+                .filter(failure -> context.usesRules(RulesVersion.V9))
+                .map(failure -> Trigger.withComment(trigger.cause(), failure))
+                .orElse(trigger);
     }
 
     private boolean isDeath(Command.Leave leave) {

@@ -74,12 +74,11 @@ final class ScenarioCheckIn {
             sender.instanceAttributes = sender.instanceAttributes.withLabels(
                     new TreeMap<>(Map.of(SitePreference.LABEL, clause.take("a site"))));
         } else if (clause.accept("started")) {
-            sender.instanceAttributes = sender.instanceAttributes.withLabels(
-                    new TreeMap<>(Map.of("coordinator/started-epoch", Long.toString(clause.number("an epoch")))));
+            addLabel("coordinator/started-epoch", Long.toString(clause.number("an epoch")));
         } else if (clause.accept("down")) {
-            SortedMap<String, String> labels = new TreeMap<>(sender.instanceAttributes.labels());
-            labels.put("coordinator/part-down", clause.rest());
-            sender.instanceAttributes = sender.instanceAttributes.withLabels(labels);
+            addLabel("coordinator/part-down", clause.rest());
+        } else if (clause.accept("failed", "because")) {
+            addLabel("coordinator/failure", clause.rest());
         } else if (clause.accept("address")) {
             sender.instanceAttributes = sender.instanceAttributes.withAddress(clause.take("an address"));
         } else if (clause.accept("superseding")) {
@@ -100,6 +99,12 @@ final class ScenarioCheckIn {
             return jobs.parse(clause);
         }
         return true;
+    }
+
+    private void addLabel(String key, String value) {
+        SortedMap<String, String> labels = new TreeMap<>(sender.instanceAttributes.labels());
+        labels.put(key, value);
+        sender.instanceAttributes = sender.instanceAttributes.withLabels(labels);
     }
 
     /** Parses the rest of a clause: {@code name=value} each, where {@code x*9} stands for nine times x. */

@@ -27,6 +27,9 @@ public final class GroupLabels {
     /** Set by a unit that {@code install} has written, also for a program. {@code uninstall} takes it back. */
     public static final String INSTALLED = "coordinator/installed";
 
+    /** Why the program has failed. It is set just before the instance leaves, because that request carries no reason. */
+    public static final String FAILURE = "coordinator/failure";
+
     /** The label by which a drain and the console find a host. */
     public static final String HOST = "host";
 

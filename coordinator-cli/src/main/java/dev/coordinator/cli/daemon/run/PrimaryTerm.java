@@ -3,6 +3,7 @@ package dev.coordinator.cli.daemon.run;
 import dev.coordinator.cli.daemon.guard.DaemonReport;
 import dev.coordinator.cli.daemon.guard.DisguisedWork;
 import dev.coordinator.cli.daemon.guard.GuardedProcess;
+import dev.coordinator.cli.daemon.guard.OwnLabels;
 import dev.coordinator.cli.daemon.guard.ProcessSpec;
 import dev.coordinator.cli.daemon.guard.SignalScope;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget;
@@ -12,11 +13,13 @@ import dev.coordinator.cli.daemon.guard.UptimeClock;
 import dev.coordinator.cli.daemon.liveness.ProgramFailure;
 import dev.coordinator.cli.daemon.run.RunExecution.RunConfig;
 import dev.coordinator.client.Epoch;
+import dev.coordinator.client.KnownPrimary;
 import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.time.Time;
+import dev.coordinator.v1.internal.GroupLabels;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -212,8 +215,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
                             .orElse("."));
             if (delay.isEmpty()) {
                 if (status != 0 && stopReason.isEmpty() && startFailure().isEmpty()) {
-                    failure = Optional.of(new ProgramFailure("the program has exited with " + status));
-                    mustReportFailure = true;
+                    new OwnLabels(membership, alerts).set(GroupLabels.FAILURE, "the program has exited with " + status);
                 }
                 stopReason = Optional.of(StopReason.PROGRAM_ENDED);
                 return OptionalInt.of(runConfig
@@ -288,20 +290,34 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     }
 
     /**
-     * Waits until the cluster knows of the failure, if coordctl is about to exit: the request to leave the pool carries no reason. Call it when
+     * Waits until the cluster knows of a failed start or a crash, if coordctl is about to exit: the request to leave the pool carries no reason. Call it when
      * the term has ended, because the release waits for that.
      */
     void awaitLastReport() {
         long start = time.nanoTime();
-        await(() -> !mustReportFailure
-                || (failure.isPresent() && membership.status().failure().isPresent())
-                || (runConfig.readiness().isDelivered()
-                        && membership
-                                .primary()
-                                .filter(known -> known.epoch().equals(epoch))
-                                .isEmpty()
-                        && membership.status().role() == MemberRole.UNELECTABLE)
+        await(() -> !(awaitsReportOfStart() || awaitsReportOfCrash())
                 || time.since(start).compareTo(FAILURE_REPORT_TIMEOUT) >= 0);
+    }
+
+    private boolean awaitsReportOfStart() {
+        return mustReportFailure
+                && !(runConfig.readiness().isDelivered()
+                        && asKnownToCluster().isEmpty()
+                        && membership.status().role() == MemberRole.UNELECTABLE);
+    }
+
+    /** A cluster that doesn't respond must not delay the exit. */
+    private boolean awaitsReportOfCrash() {
+        return membership.member().labels().containsKey(GroupLabels.FAILURE)
+                && membership.status().failure().isEmpty()
+                && asKnownToCluster()
+                        .filter(known -> !known.labels().containsKey(GroupLabels.FAILURE))
+                        .isPresent();
+    }
+
+    /** Empty if the last response shows that this term has ended. */
+    private Optional<KnownPrimary> asKnownToCluster() {
+        return membership.primary().filter(known -> known.epoch().equals(epoch));
     }
 
     private ScheduledProgram.Leftovers backgroundOf(GuardedProcess ended) {
