@@ -149,7 +149,7 @@ func (m Member) Start(ctx context.Context, work Work) (*Membership, error) {
 		machine: newStateMachine(m, nodes, incarnation, logger),
 		wake:    make(chan struct{}, 1),
 		changed: make(chan struct{}, 1),
-		jobs:    map[uint64]*leaseContext{},
+		jobs:    map[uint64]runningJob{},
 	}
 	r.joined = r.clock.now()
 	if m.Standalone {
@@ -201,13 +201,15 @@ type run struct {
 
 	jobLease *leaseContext // of the work that runs, while jobs may begin
 
-	jobs   map[uint64]*leaseContext // that are running, by goroutine
-	joined time.Duration
+	jobs          map[uint64]runningJob // by goroutine
+	joined        time.Duration
+	lateCallsWake chan struct{} // nil unless a call waits for its turn
 }
 
 func (r *run) loop(ctx context.Context, work Work) error {
 	r.mutex.Lock() // released only while this waits
 	defer r.mutex.Unlock()
+	defer r.wakeLateCalls()
 	var (
 		working  *leaseContext // of the work that runs
 		stopped  = make(chan error, 1)
@@ -230,6 +232,9 @@ func (r *run) loop(ctx context.Context, work Work) error {
 		case working != nil:
 			if working.grant.mustStop(now) {
 				working.cancel(working.grant.stopCause(now))
+			}
+			if working.Context.Err() != nil {
+				r.warnOfLongStop(now, working.grant)
 			}
 		case r.machine.over != "":
 			hangUp()
@@ -255,6 +260,7 @@ func (r *run) loop(ctx context.Context, work Work) error {
 		}
 
 		signal(r.changed)
+		r.wakeLateCalls()
 		pause := time.NewTimer(r.pause(now))
 		r.mutex.Unlock()
 		select {

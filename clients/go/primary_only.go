@@ -5,14 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	"reflect"
 	"runtime"
-	"sync/atomic"
+	"sort"
+	"strings"
 	"time"
 )
 
 const (
 	firstResponse = 10 * time.Second      // after the start, until which anything waits for the role
 	roleCheck     = 20 * time.Millisecond // between two checks of the role
+	longStop      = 10 * time.Second      // after which a stop causes a warning
 )
 
 // ErrNotPrimary means that a Job was skipped, because this instance isn't primary or has to stop.
@@ -27,20 +30,21 @@ func (j Job) Run() { _ = j() }
 // PrimaryOnly wraps work for a scheduler. Each call runs the work if this instance is primary, and holds the lease until
 // it has returned: a handover or a shutdown ends its context, and waits. Start the member without work if it has only jobs.
 //
-// Call WaitForRole before the scheduler starts. Otherwise one call waits for the role, and the other calls of this Job are
-// skipped until it has returned.
+// Call WaitForRole before the scheduler starts. Otherwise the first calls wait for the role. They keep their distance, so
+// the next calls of this Job can be late too.
 //
 // A call from another job, in the same goroutine, is part of that run. It is still admitted after a request to stop, so a
 // loop of such calls must watch its context.
 func (m *Membership) PrimaryOnly(work Work) Job {
-	var hasLateCall atomic.Bool // It runs alone. The delay must not make it overlap with the next call.
+	late := &lateCalls{offset: never}
 	return func() error {
-		isLate := m.run.awaitsRole() && hasLateCall.CompareAndSwap(false, true)
-		if isLate {
-			defer hasLateCall.Store(false)
-			m.WaitForRole()
+		goroutine := goroutineID()
+		mayBegin, leave := m.run.awaitTurn(late, goroutine)
+		defer leave()
+		if !mayBegin {
+			return ErrNotPrimary
 		}
-		lease, end := m.run.beginJob(goroutineID(), !isLate && hasLateCall.Load())
+		lease, end := m.run.beginJob(goroutine, work)
 		if lease == nil {
 			return ErrNotPrimary
 		}
@@ -71,36 +75,83 @@ func (m *stateMachine) knowsRole() bool { return m.highest > 0 || m.last.seq > 0
 func (r *run) awaitsRole() bool {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
+	return r.awaitsRoleLocked()
+}
+
+func (r *run) awaitsRoleLocked() bool {
 	m := r.machine
 	return !m.knowsRole() && !m.leaving && m.over == "" && r.clock.now() < r.joined+firstResponse
 }
 
 // beginJob returns a nil lease if no job may begin.
-func (r *run) beginJob(goroutine uint64, followsLateCall bool) (lease *leaseContext, end func()) {
+func (r *run) beginJob(goroutine uint64, work Work) (lease *leaseContext, end func()) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	if outer := r.jobs[goroutine]; outer != nil && goroutine != 0 {
+	if outer := r.outerJob(goroutine); outer != nil {
 		if r.clock.now() >= outer.grant.end {
 			warnf(r.machine.logger, "%s: skips a part of a job: the lease of epoch %d has ended", r.machine.name, outer.grant.epoch)
 			return nil, nil
 		}
 		return outer, func() {}
 	}
-	if followsLateCall && r.machine.over == "" { // The log is closed after the end of the membership.
-		warnf(r.machine.logger, "%s: skips a job: an earlier call had to wait for the role, and has not returned."+
-			" Call WaitForRole before the scheduler starts", r.machine.name)
-	}
-	lease = r.jobLease
-	if followsLateCall || lease == nil || lease.grant.mustStop(r.clock.now()) || lease.Context.Err() != nil {
+	if lease = r.admittingLease(); lease == nil {
 		return nil, nil
 	}
 	lease.grant.jobs.Add(1)
-	r.jobs[goroutine] = lease
+	r.jobs[goroutine] = runningJob{lease, work}
 	return lease, func() {
 		r.mutex.Lock()
 		defer r.mutex.Unlock()
 		delete(r.jobs, goroutine)
 		lease.grant.jobs.Done()
+	}
+}
+
+// runningJob is the outermost call of a Job in a goroutine.
+type runningJob struct {
+	lease *leaseContext
+	work  Work
+}
+
+// outerJob returns the lease of the job that runs in this goroutine, or nil.
+func (r *run) outerJob(goroutine uint64) *leaseContext {
+	if goroutine == 0 {
+		return nil
+	}
+	return r.jobs[goroutine].lease
+}
+
+// admittingLease returns the lease in which a job may begin now, or nil.
+func (r *run) admittingLease() *leaseContext {
+	if lease := r.jobLease; lease != nil && !lease.grant.mustStop(r.clock.now()) && lease.Context.Err() == nil {
+		return lease
+	}
+	return nil
+}
+
+// warnOfLongStop is called regularly from the moment at which the work or the jobs of this grant must stop.
+func (r *run) warnOfLongStop(now time.Duration, g *grant) {
+	if !g.isStopSeen {
+		g.isStopSeen, g.stopWarning = true, now+longStop
+	}
+	if now < g.stopWarning {
+		return
+	}
+	g.stopWarning = never
+	names := map[string]bool{}
+	if r.jobLease != nil {
+		names["the work"] = true
+	}
+	for _, job := range r.jobs {
+		names["the job "+runtime.FuncForPC(reflect.ValueOf(job.work).Pointer()).Name()] = true
+	}
+	var unfinished []string
+	for name := range names {
+		unfinished = append(unfinished, name)
+	}
+	if sort.Strings(unfinished); len(unfinished) > 0 {
+		warnf(r.machine.logger, "%s: epoch %d has had to stop for 10 s, but waits for %s",
+			r.machine.name, g.epoch, strings.Join(unfinished, ", "))
 	}
 }
 

@@ -49,6 +49,8 @@ type grant struct {
 	stalls      time.Duration // unless the work reports progress
 	signedToken string
 	jobs        sync.WaitGroup // calls of PrimaryOnly that run
+	isStopSeen  bool           // by warnOfLongStop
+	stopWarning time.Duration  // when that warns
 
 	checkpoints Checkpoints
 	queue       checkpointQueue

@@ -107,20 +107,17 @@ func (d *wrapperDriver) perform(words []string) {
 	}
 }
 
-// isAtRest tells whether all other goroutines are blocked. One that sleeps waits for the role, and may be about to wake.
+// isAtRest tells whether all other goroutines are blocked.
 func (d *wrapperDriver) isAtRest(buffer []byte) bool {
 	runtime.Gosched()
-	sleeps := false
 	for _, stack := range bytes.Split(buffer[:runtime.Stack(buffer, true)], []byte("\n\n"))[1:] {
 		_, state, _ := bytes.Cut(stack, []byte("["))
-		if bytes.HasPrefix(state, []byte("sleep")) {
-			sleeps = true
-		} else if !bytes.HasPrefix(state, []byte("select")) && !bytes.HasPrefix(state, []byte("chan receive")) &&
+		if !bytes.HasPrefix(state, []byte("select")) && !bytes.HasPrefix(state, []byte("chan receive")) &&
 			(bytes.HasPrefix(state, []byte("runn")) || !bytes.Contains(state, []byte("sync.runtime_Semacquire"))) {
 			return false
 		}
 	}
-	return !sleeps || d.membership.run.awaitsRole()
+	return true
 }
 
 func (d *wrapperDriver) call(id, wrapper string) {

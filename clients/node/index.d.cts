@@ -142,11 +142,11 @@ export class Member implements AsyncIterable<Lease> {
    * Wraps the job of a scheduler. On the primary, a call runs the job and holds the lease until it has returned: a
    * handover or a shutdown waits. Elsewhere, it resolves to SKIPPED. Call run() too.
    *
-   * Call waitForRole() before the scheduler starts. Otherwise one call waits for the role, and the other calls of this
-   * wrapper are skipped until it has returned.
+   * Call waitForRole() before the scheduler starts. Otherwise the first calls wait for the role. They keep their
+   * distance, so the next calls of this wrapper can be late too.
    *
    * A call from another such job is part of that run. It is still admitted after a request to stop, unless the job
-   * starts its own next call. So a loop of such calls must watch its lease.
+   * starts its next round without awaiting it. So a loop of such calls must watch its lease.
    *
    * If the job throws an AbortError because it must stop, the call resolves to STOPPED. Another error is logged and goes
    * to the caller. It doesn't affect the lease.

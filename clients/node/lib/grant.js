@@ -8,7 +8,9 @@ const { CheckpointQueue } = require('./checkpoints.js');
 /** One grant of the lease. Once it has ended it never returns. */
 class Grant {
   returned = false; // the work has ended, or will never begin
-  calls = 0; // of functions with `primaryOnly` that are running
+  /** @type {Set<{ name: string }>} */
+  calls = new Set(); // of functions with `primaryOnly` that are running
+  stopsWithCalls = false; // the work has followed a request to stop before the calls have
   stopped = false; // the work and all calls have ended
   signedToken = '';
   checkpoints = checkpointsOf({});
@@ -41,6 +43,12 @@ class Grant {
   /** @returns {boolean} whether the work was asked to stop */
   get stop() {
     return this.#reason !== null;
+  }
+
+  /** @returns {string} what keeps this grant from having stopped */
+  get unfinished() {
+    const jobs = [...new Set([...this.calls].map((call) => `the job ${call.name}`))];
+    return [...(this.returned ? [] : ['the work']), ...jobs].join(', ');
   }
 
   /**

@@ -5,12 +5,14 @@ const { AsyncLocalStorage } = require('./builtins.js').asyncHooks;
 const { randomBytes } = require('./builtins.js').crypto;
 const { setTimeout: sleep } = require('./builtins.js').timers;
 const { isDeepStrictEqual } = require('./builtins.js').util;
+const { extendPath, startsNextRound } = require('./call-path.js');
 const { newWrite } = require('./checkpoints.js');
 const { leaseClock } = require('./clock.js');
 const { connectionFileOf, refuseSecrets } = require('./connection-file.js');
 const { endpoints } = require('./endpoints.js');
 const { EventLoopWatch } = require('./event-loop.js');
 const { Connection, send } = require('./http.js');
+const { LateCalls } = require('./late-calls.js');
 const { check, checkedAttributes, checkName, checkResource, shortened, spreadPriority, textOf } = require('./limits.js');
 const { flush, standardError } = require('./log.js');
 const { processIdentity, ProcessWatch } = require('./process.js');
@@ -21,18 +23,20 @@ const { StateDirectory } = require('./state-directory.js');
 const { MembershipStateMachine } = require('./state-machine.js');
 
 /** @import { Attributes, Checkpoints, Lease, MemberOptions, Primary, Status } from '../index.cjs' */
+/** @import { CallPath, CallState } from './call-path.js' */
 /** @import { Grant } from './grant.js' */
 /**
  * @typedef {object} JobCall of a function with primaryOnly
- * @property {boolean} ended
- * @property {JobCall} [outermost]
- * @property {unknown[]} path the wrappers that have led to this call, and then its own. One that comes again cuts it there
+ * @property {string} name of the job
+ * @property {CallState} state
+ * @property {CallState} outermost that of the call which has begun the run
+ * @property {CallPath} path
  */
 
 const CHECK = 1_000; // ms; no wait is longer, because timers stop while the machine is suspended
 const LOOP_PATIENCE = 10_000; // ms for which leave() waits for the body of a loop; behind an adapter, that may be its caller
 const FIRST_RESPONSE = 10_000; // ms after the start until which anything waits for the role
-const MAX_PATH = 100; // wrappers; a program may create a new one for each call
+const LONG_STOP = 10_000; // ms after which a stop causes a warning
 const ROLE_CHECK = 20; // ms between two checks of the role
 const OPTIONS = [
   'nodes', 'address', 'priority', 'labels', 'ca', 'certificate', 'key', 'tokenFile', 'logger', 'progressDeadlineMs',
@@ -244,26 +248,23 @@ class Member {
    */
   primaryOnly(job) {
     check(isPlainFunction(job), 'the job', 'a function, and no generator', job);
-    let hasLateCall = false; // It runs alone. The delay must not make it overlap with the next call.
+    const wrapper = { name: nameOf(job, Member.prototype.primaryOnly) }, lateCalls = new LateCalls();
+    let latestTurn = Promise.resolve(true); // so that late calls begin in their order
     /** @type {(receiver: unknown, args: unknown[]) => Promise<unknown>} */
     const call = async (receiver, args) => {
       if (!this.#started && !this.#warnedOfSkips) {
         this.#warnedOfSkips = true;
         this.#logger.warn(`${this.#name}: skips all functions with primaryOnly until run() is called`);
       }
-      const run = () => this.#runJob(call, (lease) => job.call(receiver, lease, ...args));
-      if (hasLateCall && !this.#outermostCall()) {
-        this.#logger.warn(`${this.#name}: skips a job: an earlier call had to wait for the role, and has not returned.`
-          + ' Call waitForRole() before the scheduler starts');
-        return SKIPPED;
-      }
-      if (!this.#awaitsRole()) return run();
-      hasLateCall = true;
+      const run = () => this.#runJob(wrapper, (lease) => job.call(receiver, lease, ...args));
+      const late = { arrival: this.#clock() };
+      if (this.#caller() || !(this.#awaitsRole() || lateCalls.delays(late.arrival))) return run();
+      lateCalls.add(late);
       try {
-        await this.waitForRole();
-        return await run();
+        latestTurn = latestTurn.then(() => this.#awaitTurn(() => lateCalls.remainingWait(late, this.#clock())));
+        return await latestTurn ? await run() : SKIPPED;
       } finally {
-        hasLateCall = false;
+        lateCalls.remove(late);
       }
     };
     return /** @this {unknown} */ function (...args) {
@@ -272,24 +273,38 @@ class Member {
   }
 
   /**
-   * @param {unknown} wrapper
+   * @param {() => number} remainingWait of a late call
+   * @returns {Promise<boolean>} false as soon as no job may begin
+   */
+  async #awaitTurn(remainingWait) {
+    await this.waitForRole();
+    while (this.#running && !this.#running.lease.mustStop()) {
+      const wait = remainingWait();
+      if (!wait) return true;
+      await sleep(Math.min(wait, ROLE_CHECK));
+    }
+    return false;
+  }
+
+  /**
+   * @param {{ name: string }} wrapper
    * @param {(lease: Lease) => unknown} job
    * @returns {Promise<unknown>}
    */
   async #runJob(wrapper, job) {
     if (!this.#running) return SKIPPED;
-    const { lease, grant } = this.#running, outermost = this.#outermostCall();
-    if (!outermost && lease.mustStop()) return SKIPPED;
-    const callers = (outermost && this.#callersJob.getStore()?.path) ?? [], repeated = callers.indexOf(wrapper);
-    const refusal = outermost && grant.refusalOfInnerCall(this.#clock(), outermost.ended && repeated >= 0);
+    const { lease, grant } = this.#running, caller = this.#caller();
+    if (!caller && lease.mustStop()) return SKIPPED;
+    const refusal = caller
+      && grant.refusalOfInnerCall(this.#clock(), caller.outermost.ended && startsNextRound(caller.path, wrapper));
     if (refusal) {
       this.#logger.warn(`${this.#name}: skips a part of a job: ${refusal}`);
       return SKIPPED;
     }
-    const beginsRun = outermost?.ended && !lease.mustStop();
-    const path = [...(repeated < 0 ? callers : callers.slice(0, repeated)), wrapper].slice(-MAX_PATH);
-    const call = { ended: false, outermost: beginsRun ? undefined : outermost, path };
-    grant.calls++;
+    const state = { ended: false };
+    const outermost = caller && (!caller.outermost.ended || lease.mustStop()) ? caller.outermost : state;
+    const call = { name: wrapper.name, state, outermost, path: extendPath(caller?.path ?? [], wrapper, state) };
+    grant.calls.add(call);
     try {
       return await this.#callersJob.run(call, () => this.#callersLease.run(lease, job, lease));
     } catch (error) {
@@ -297,16 +312,16 @@ class Member {
       this.#logger.warn(`${this.#name}: a job of epoch ${grant.epoch} has failed: ${textOf(error)}`);
       throw error;
     } finally {
-      call.ended = true;
-      this.#machine.callEnded(this.#clock(), grant);
+      state.ended = true;
+      this.#machine.callEnded(this.#clock(), grant, call);
       this.#wake();
     }
   }
 
-  /** @returns {JobCall | undefined} that of the job which the caller is part of. It may have ended before an inner call */
-  #outermostCall() {
-    const call = this.#callersJob.getStore(), outermost = call?.outermost ?? call;
-    return call?.ended && outermost?.ended ? undefined : outermost;
+  /** @returns {JobCall | undefined} the call that the calling code is part of, unless it and its outermost call have ended */
+  #caller() {
+    const call = this.#callersJob.getStore();
+    return call?.state.ended && call.outermost.ended ? undefined : call;
   }
 
   /** @returns {Promise<boolean>} */
@@ -429,12 +444,18 @@ class Member {
    */
   async #guard(grant, refreshSignal) {
     const lasts = () => !grant.stopped || grant === this.#grant;
+    let stopBegan = Infinity, hasWarned = false;
     while (lasts()) {
       const now = this.#clock();
       refreshSignal();
       this.#machine.expire(now);
       if (this.#call && !this.#machine.inFlight) this.#wake();
       this.#notify();
+      if (grant.mustStop(now)) stopBegan = Math.min(stopBegan, now);
+      if (!hasWarned && !grant.stopped && now >= stopBegan + LONG_STOP) {
+        hasWarned = true;
+        this.#logger.warn(`${this.#name}: epoch ${grant.epoch} has had to stop for 10 s, but waits for ${grant.unfinished}`);
+      }
       const deadlines = [grant.end, grant.stalls].filter((deadline) => deadline > now);
       if (lasts()) await this.#pause(Math.min(...deadlines) - now);
     }
@@ -514,6 +535,18 @@ const hold = async ({ signal }) => signal.aborted || new Promise((resolve) => si
 
 /** @type {(value: unknown) => boolean} the body of a generator would run after the call has returned, without the lease */
 const isPlainFunction = (value) => typeof value === 'function' && !/Generator/.test(value.constructor.name);
+
+/**
+ * @param {Function} job
+ * @param {Function} wrap the method that is wrapping it
+ * @returns {string} the name of the job, or the place where it is wrapped
+ */
+function nameOf(job, wrap) {
+  if (job.name) return job.name;
+  const trace = { stack: '' };
+  Error.captureStackTrace(trace, wrap);
+  return String(trace.stack).split('\n')[1]?.trim() ?? 'without a name';
+}
 
 /** @type {(error: unknown) => boolean} */
 const isAbort = (error) => /** @type {Error | undefined} */ (error)?.name === 'AbortError';

@@ -211,20 +211,22 @@ class MembershipStateMachine {
     grant.askToStop(now, 'RELEASED');
     grant.returned = true;
     grant.releases = !asked;
-    if (began) this.#workEnded(now, grant.epoch, now - grant.begin, asked, failure);
+    grant.stopsWithCalls = asked && !failure && grant.calls.size > 0;
+    if (began && !grant.stopsWithCalls) this.#workEnded(now, grant, asked, failure);
     this.#giveUp(now, grant);
   }
 
   /** One of the `calls` of this grant has returned. */
-  callEnded(now, grant) {
+  callEnded(now, grant, call) {
     this.expire(now);
-    grant.calls--;
+    grant.calls.delete(call);
+    if (grant.stopsWithCalls && !grant.calls.size) this.#workEnded(now, grant, true, '');
     this.#giveUp(now, grant);
   }
 
   /** Ends the grant if neither its work nor a call runs any more. */
   #giveUp(now, grant) {
-    grant.stopped = grant.returned && !grant.calls;
+    grant.stopped = grant.returned && !grant.calls.size;
     if (grant.stopped && grant === this.grant) {
       if (this.#unfit && this.#fitAt === Infinity) this.#fitAt = now + 1_000; // it has stalled
       grant.end = Math.min(grant.end, now + LEAVE_PATIENCE); // for writes that still wait
@@ -354,7 +356,8 @@ class MembershipStateMachine {
   }
 
   /** After work that fails or returns at once, the instance rests. Otherwise the lease would move all the time. */
-  #workEnded(now, epoch, lasted, asked, failure) {
+  #workEnded(now, { epoch, begin, calls }, asked, failure) {
+    const lasted = now - begin;
     const how = failure ? 'has failed' : asked ? 'has stopped' : 'has ended';
     let line = `the work of epoch ${epoch} ${how} after ${(lasted / 1000).toFixed(1)} s${failure && `: ${failure}`}`;
     const rests = !asked && (failure || lasted < QUICK_WORK);
@@ -366,6 +369,7 @@ class MembershipStateMachine {
       this.#reportsFailure = Boolean(failure);
       if (this.#rests > 1) line += `; unelectable for ${rest / 1000} s. The lease is held only while the work runs`;
     }
+    if (calls.size) line += '; its jobs still run';
     this.#logger[failure || (rests && this.#rests > 1) ? 'warn' : 'info'](`${this.#name}: ${line}`);
   }
 

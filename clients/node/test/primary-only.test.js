@@ -91,11 +91,12 @@ test('a shutdown waits for a call, and keeps its checkpoint', async (t) => {
     lease.signal.throwIfAborted();
   })();
   const leaves = member.leave().then(() => (left = true));
-  await logs('the work of epoch 1 has stopped');
+  await until(() => member.status.role === 'DRAINING');
   assert.deepEqual([member.status.role, left, await epoch()], ['DRAINING', false, SKIPPED]);
   mayEnd = true;
   assert.equal(await call, STOPPED);
   await leaves;
+  await logs('the work of epoch 1 has stopped');
   assert.equal(member.status.role, 'CLOSED');
 });
 

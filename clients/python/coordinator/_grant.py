@@ -1,4 +1,5 @@
 """One grant of the lease, and why its work must stop. Times are in seconds of the lease clock."""
+import math
 from typing import Literal, Optional, Set
 
 from ._checkpoints import CheckpointQueue, Checkpoints
@@ -16,6 +17,9 @@ class Grant:
         self.begin, self.end = begin, end
         self.returned = False  # the work has ended, or will never begin
         self.calls: Set[object] = set()  # of functions with `primary_only` that are running
+        self.stops_with_calls = False  # the work has followed a request to stop before the calls have
+        self.stop_began = math.inf  # when the member first saw that the work must stop
+        self.is_stop_reported = False  # as one that lasts long
         self.stopped = False  # the work and all calls have ended
         self.stalls = begin + progress_deadline  # unless the work reports progress
         self.signed_token: Optional[str] = None

@@ -23,7 +23,7 @@ from ._limits import (
     check_name, check_resource, checked_attributes, checked_lease_ttl, shortened, spread_priority, text_of
 )
 from ._log import LOG, Log
-from ._primary_only import ENCLOSING, Call, Wrapper, primary_only
+from ._primary_only import ENCLOSING, Call, primary_only
 from ._process import ProcessWatch, process_identity, this_process
 from ._site import default_site, nodes_near, with_site
 from ._standalone import StandaloneNode
@@ -37,6 +37,7 @@ _WRITE_POLL = 0.005  # seconds between two looks at a write of checkpoints in as
 _CLEAN_UP = 10.0  # seconds for a cancelled coroutine while it has the lease, and for work when the process ends
 _FIRST_RESPONSE = 10.0  # seconds after the start until which anything waits for the role
 _UNATTENDED = 10.0  # seconds between a loop that is left and the warning that the `with` block continues
+_LONG_STOP = 10.0  # seconds after which a stop causes a warning
 _LINGER = 0.25  # seconds between a loop that is left and the release of its lease; usually the instance leaves first
 
 
@@ -312,11 +313,11 @@ class Member:
         """Decorator for the jobs of a scheduler. On the primary, a call runs `function(lease, ...)` and holds the lease
         until it has returned: a handover or a shutdown waits. Elsewhere, it returns SKIPPED. Call start() or run() too.
 
-        Call wait_for_role() before the scheduler starts. Otherwise one call waits for the role, and the other calls of
-        this function are skipped until it has returned.
+        Call wait_for_role() before the scheduler starts. Otherwise the first calls wait for the role. They keep their
+        distance, so the next calls of this function can be late too.
 
         A call from another such function is part of that run. It is still admitted after a request to stop, unless
-        the job starts its own next call. So a loop of such calls must watch its lease.
+        the job starts its next round without waiting for it. So a loop of such calls must watch its lease.
 
         A coroutine is cancelled when it must stop, as in run(), and the call then returns STOPPED. An exception goes to
         the caller, and doesn't affect the lease.
@@ -360,16 +361,46 @@ class Member:
         """run() can't take the lease while the caller blocks its event loop."""
         return self._takes_leases and not (blocking and threading.current_thread() is self._loop_thread)
 
-    def _delays(self, call: Call, wrapper: Wrapper, blocking: bool) -> bool:
-        """Whether this call is the one of its wrapper that waits for the role."""
-        if not self._can_take_lease(blocking) or not self._awaits_role(blocking):
+    def _delays(self, call: Call, blocking: bool) -> bool:
+        """Whether this call must wait for its turn: for the role, or behind a call that has waited for it."""
+        if self._process != this_process():
             return False
         with self._lock:
-            if not wrapper.excludes(call):
-                wrapper.late = call
-            return wrapper.late is call
+            call.arrival, late_calls = self._clock(), call.wrapper.late_calls
+            awaits_role = self._can_take_lease(blocking) and self._awaits_role(blocking)
+            is_late = awaits_role or (late_calls.delays(call.arrival) and not self._outer_call(call))
+            if is_late:
+                late_calls.add(call)
+            return is_late
 
-    def _begin_call(self, call: Call, wrapper: Wrapper) -> Optional[Lease]:
+    def _await_turn(self, call: Call) -> bool:
+        """Returns False as soon as no job may begin."""
+        if self._can_take_lease(blocking=True):
+            self.wait_for_role()
+        while True:
+            seen, wait = self._changes.count, self._remaining_wait(call)
+            if not wait:
+                return wait is not None
+            self._changes.wait(seen, min(wait, _POLL))
+
+    async def _await_turn_async(self, call: Call) -> bool:
+        await self.wait_for_role_async()
+        while True:
+            seen, wait = self._changes.count, self._remaining_wait(call)
+            if not wait:
+                return wait is not None
+            await self._changes.wait_async(seen, min(wait, _POLL))
+
+    def _remaining_wait(self, call: Call) -> Optional[float]:
+        """How long a late call must still wait; None if no job may begin."""
+        with self._lock:
+            if not self._admitting_grant():
+                return None
+            if call is call.wrapper.late_calls.oldest():
+                self._changes.notify()  # the next calls may be due with it
+            return call.wrapper.late_calls.remaining_wait(call, self._clock())
+
+    def _begin_call(self, call: Call) -> Optional[Lease]:
         """Holds the lease for one call of a function with primary_only. Returns None if the call must be skipped."""
         if self._process != this_process() or not self._takes_leases:
             if not self._warned_of_skips:
@@ -377,7 +408,7 @@ class Member:
                 LOG.warning("%s: skips all functions with primary_only until this process calls start() or run()", self._name)
             return None
         with self._lock:
-            grant = self._admit(call, wrapper)
+            grant = self._admit(call)
             if not grant:
                 return None
             call.grant = grant
@@ -386,12 +417,12 @@ class Member:
         ENCLOSING.set((call, *call.enclosing))
         return Lease(self, grant)
 
-    def _admit(self, call: Call, wrapper: Wrapper) -> Optional[Grant]:
-        outer = next((outer for outer in call.enclosing if outer in self._calls), None)
+    def _admit(self, call: Call) -> Optional[Grant]:
+        outer = self._outer_call(call)
         if outer and outer.grant:
             outermost = outer.outermost or outer
             now = self._clock()
-            refusal = outer.grant.refusal_of_inner_call(now, outermost.ended and wrapper in outer.path)
+            refusal = outer.grant.refusal_of_inner_call(now, outermost.ended and call.starts_next_round(outer))
             if refusal:
                 self._log.warning("%s: skips a part of a job: %s", self._name, refusal)
                 return None
@@ -399,19 +430,20 @@ class Member:
             if not outermost.ended or outer.grant.must_stop(now):  # otherwise this call begins a run of its own
                 call.outer, call.outermost = outer, outermost
             return outer.grant
-        if wrapper.excludes(call):
-            self._log.warning(
-                "%s: skips a job: an earlier call had to wait for the role, and has not returned. Call wait_for_role() before"
-                " the scheduler starts", self._name
-            )
-            return None
+        return self._admitting_grant()
+
+    def _outer_call(self, call: Call) -> Optional[Call]:
+        return next((outer for outer in call.enclosing if outer in self._calls), None)
+
+    def _admitting_grant(self) -> Optional[Grant]:
+        """Returns the grant in which a run may begin now."""
         grant = self._working
         return grant if grant and not grant.must_stop(self._clock()) else None
 
     def _end_call(self, call: Call) -> None:
         ENCLOSING.set(call.enclosing)
-        call.enclosing, call.outer = (), None  # a job that calls itself must not keep all its earlier calls in memory
         self._settle()
+        call.enclosing, call.outer, call.path = (), None, ()  # a job that calls itself must not keep all its earlier calls
 
     @property
     def _callers(self) -> List[threading.Thread]:
@@ -437,6 +469,18 @@ class Member:
                 if ended[1]:
                     self._unattended_since = self._clock()
                 self._body_ended = None
+            self._warn_of_long_stop()
+
+    def _warn_of_long_stop(self) -> None:
+        grant, now = self._working, self._clock()
+        if not grant or grant.stopped or grant.is_stop_reported or not grant.must_stop(now):
+            return
+        grant.stop_began = min(grant.stop_began, now)
+        if now >= grant.stop_began + _LONG_STOP:
+            grant.is_stop_reported = True
+            jobs = dict.fromkeys("the job " + call.wrapper.name for call in self._calls)
+            unfinished = ", ".join(jobs if grant.returned else ["the work", *jobs])
+            self._log.warning("%s: epoch %d has had to stop for 10 s, but waits for %s", self._name, grant.epoch, unfinished)
 
     def _warn_if_unattended(self) -> None:
         """Only warns: the program may take itself for the primary, so another instance must not get its lease."""

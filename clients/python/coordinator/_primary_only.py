@@ -11,11 +11,12 @@ from typing import TYPE_CHECKING, Any, Callable, Optional, Tuple
 
 from ._grant import Grant
 from ._job_name import name_wrapper
+from ._late_calls import LateCalls
 
 if TYPE_CHECKING:
     from ._member import Member
 
-MAX_PATH = 100  # wrappers; a program may create a new one for each call
+MAX_PATH = 100  # wrappers, and calls of one wrapper; a program may create a new wrapper for each call
 
 # The calls of all members that the current thread or task is part of, the innermost first.
 ENCLOSING: "ContextVar[Tuple[Call, ...]]" = ContextVar("coordinator_calls", default=())
@@ -39,7 +40,9 @@ class Call:
 
     def __init__(self, wrapper: "Wrapper") -> None:
         self.wrapper = wrapper
-        self.path: Tuple[Wrapper, ...] = (wrapper,)  # the wrappers that have led to this call, and then its own
+        self.arrival = 0.0  # of a late call
+        # The calls that have led to this one, and then itself. Those of one wrapper are together.
+        self.path: Tuple[Tuple[Call, ...], ...] = ((self,),)
         self.thread = threading.current_thread()
         self.enclosing = tuple(call for call in ENCLOSING.get() if not call.ended)
         self.outer: Optional[Call] = None  # of the same member
@@ -49,33 +52,37 @@ class Call:
 
     def follow(self, outer: "Call") -> None:
         """Continues the path of the caller. A wrapper that comes again cuts it there."""
-        callers = takewhile(lambda wrapper: wrapper is not self.wrapper, outer.path)
-        self.path = (*callers, self.wrapper)[-MAX_PATH:]
+        callers = takewhile(lambda calls: calls[0].wrapper is not self.wrapper, outer.path)
+        self.path = (*callers, (*self._recursion(outer), self)[-MAX_PATH:])[-MAX_PATH:]
+
+    def starts_next_round(self, outer: "Call") -> bool:
+        """In a recursion, all callers still wait. A job that starts its next round doesn't."""
+        return any(call.ended for call in self._recursion(outer))
+
+    def _recursion(self, outer: "Call") -> Tuple["Call", ...]:
+        return next((calls for calls in outer.path if calls[0].wrapper is self.wrapper), ())
 
 
 class Wrapper:
     """What the calls of one function with `primary_only` share."""
 
-    def __init__(self) -> None:
-        self.late: Optional[Call] = None  # that has had to wait for the role
-
-    def excludes(self, call: Call) -> bool:
-        """A late call runs alone. The delay must not make it overlap with the next one."""
-        return self.late is not None and self.late is not call and not self.late.ended
+    def __init__(self, function: Callable[..., Any]) -> None:
+        function = function.func if isinstance(function, functools.partial) else function
+        self.name: str = getattr(function, "__qualname__", type(function).__qualname__)
+        self.late_calls = LateCalls()
 
 
 def primary_only(member: "Member", function: Callable[..., Any]) -> Callable[..., Any]:
     # The body of a generator would run after the call has returned, without the lease.
     if not callable(function) or inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
         raise TypeError(f"primary_only needs a function or a coroutine function, was {function!r}")
-    shared = Wrapper()
+    shared = Wrapper(function)
 
     def call(*args: Any, **options: Any) -> Any:
         this = Call(shared)
         try:
-            if member._delays(this, shared, blocking=True):
-                member.wait_for_role()
-            lease = member._begin_call(this, shared)
+            may_begin = not member._delays(this, blocking=True) or member._await_turn(this)
+            lease = member._begin_call(this) if may_begin else None
             result = SKIPPED if lease is None else function(lease, *args, **options)
             if inspect.iscoroutine(result):
                 result.close()
@@ -90,9 +97,8 @@ def primary_only(member: "Member", function: Callable[..., Any]) -> Callable[...
             await asyncio.sleep(0)  # a task for run() may just have been created
         this = Call(shared)
         try:
-            if member._delays(this, shared, blocking=False):
-                await member.wait_for_role_async()
-            lease = member._begin_call(this, shared)
+            may_begin = not member._delays(this, blocking=False) or await member._await_turn_async(this)
+            lease = member._begin_call(this) if may_begin else None
             if lease is None:
                 return SKIPPED
             task = await member._supervise(function(lease, *args, **options), lease, this.outer)

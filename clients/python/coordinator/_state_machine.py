@@ -262,14 +262,18 @@ class MembershipStateMachine:
             asked = grant.must_stop(now)
             grant.ask_to_stop(now, "RELEASED")
             grant.returned, grant.releases = True, not asked
-            if began:
-                self._work_ended(now, grant.epoch, now - grant.begin, asked, failure)
+            grant.stops_with_calls = asked and failure is None and bool(grant.calls)
+            if began and not grant.stops_with_calls:
+                self._work_ended(now, grant, asked, failure)
         self._give_up(now, grant)
 
     def call_ended(self, now: float, grant: Grant, call: object) -> None:
         """One of the `calls` of this grant has returned. Safe to repeat."""
         self.expire(now)
         grant.calls.discard(call)
+        if grant.stops_with_calls and not grant.calls:
+            grant.stops_with_calls = False
+            self._work_ended(now, grant, True, None)
         self._give_up(now, grant)
 
     @property
@@ -401,10 +405,11 @@ class MembershipStateMachine:
         if now >= self._short_until:
             self._max_wait = MAX_WAIT
 
-    def _work_ended(self, now: float, epoch: int, lasted: float, asked: bool, failure: Optional[str]) -> None:
+    def _work_ended(self, now: float, grant: Grant, asked: bool, failure: Optional[str]) -> None:
         """After work that fails or returns at once, the instance rests. Otherwise the lease would move all the time."""
         how = "has failed" if failure else "has stopped" if asked else "has ended"
-        line = _end_of_work(epoch, how, lasted, failure)
+        lasted = now - grant.begin
+        line = _end_of_work(grant.epoch, how, lasted, failure)
         rests = not asked and (failure is not None or lasted < QUICK_WORK)
         if lasted >= STEADY_WORK or not (asked or rests):
             self._rests = 0
@@ -415,6 +420,8 @@ class MembershipStateMachine:
             self._reports_failure = failure is not None
             if self._rests > 1:
                 line += "; unelectable for %d s. The lease is held only while the work runs" % rest
+        if grant.calls:
+            line += "; its jobs still run"
         (self._log.warning if failure or (rests and self._rests > 1) else self._log.info)("%s: %s", self._name, line)
 
     def _shortens_waits(self, now: float, request: Request, certain: bool) -> bool:

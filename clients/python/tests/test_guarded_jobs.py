@@ -76,7 +76,7 @@ class GuardedJobsTest(LoggedTest):
         asyncio.run(main())
         self.assertEqual(results, ["UNELECTABLE"])
 
-    def test_one_coroutine_waits_for_the_role_unless_the_program_has(self) -> None:
+    def test_coroutines_wait_for_the_role_unless_the_program_has(self) -> None:
         async def work(_: Lease) -> bool:
             return True
 
@@ -94,8 +94,7 @@ class GuardedJobsTest(LoggedTest):
             return results.result()
 
         self.assertEqual(asyncio.run(main(waits=True)), [True, True])
-        self.assertEqual(asyncio.run(main(waits=False)), [True, SKIPPED])
-        self.await_log("an earlier call had to wait for the role")
+        self.assertEqual(asyncio.run(main(waits=False)), [True, True])
 
     def test_coroutine_that_starts_its_next_call_sees_the_stop(self) -> None:
         member, calls = Member("billing", "a", standalone=True), []

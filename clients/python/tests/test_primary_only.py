@@ -49,10 +49,11 @@ class PrimaryOnlyTest(LoggedTest):
             call = threads.submit(job)
             began.wait(PATIENCE)
             closed = threads.submit(self.member.close)
-            self.await_log("the work of epoch 1 has stopped")
+            until(lambda: self.member.status.role == "DRAINING")
             self.assertEqual((self.member.status.role, closed.done(), self.epoch()), ("DRAINING", False, SKIPPED))
             may_end.set()
             self.assertEqual(call.result(PATIENCE), "CLOSED")
+            self.await_log("the work of epoch 1 has stopped")
         self.assertEqual(self.member.status.role, "CLOSED")
 
     def test_call_can_close_its_member(self) -> None:

@@ -11,6 +11,7 @@ import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.internal.JobCalls;
 import dev.coordinator.client.internal.JobCalls.JobCall;
 import dev.coordinator.client.internal.SimulatedClient.MaybeSimulated;
+import dev.coordinator.client.internal.StartingMembership;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
@@ -43,7 +44,12 @@ import org.jspecify.annotations.Nullable;
  * actions that it requests.
  */
 final class DefaultMembership
-        implements Membership, ResponseHandler, JobChannel.Provider, ElectionVeto.VetoProvider, MaybeSimulated {
+        implements Membership,
+                ResponseHandler,
+                JobChannel.Provider,
+                ElectionVeto.VetoProvider,
+                MaybeSimulated,
+                StartingMembership {
 
     /** Timers stop while the machine is suspended and the lease doesn't, so a holder reads the clock often. */
     private static final Duration MAX_HOLDER_SLEEP = Duration.ofSeconds(1);
@@ -53,6 +59,7 @@ final class DefaultMembership
     private static final Duration CALLBACK_RETRY_DELAY = Duration.ofSeconds(1);
     private static final Duration MAX_PROGRESS_DEADLINE = Duration.ofDays(365);
     private static final Duration MAX_JOB_CLEANUP = Duration.ofSeconds(5);
+    private static final Duration LONG_STOP = Duration.ofSeconds(10);
     private static final int MAX_NOTICES = 100;
     private static final BackgroundLog LOG = new BackgroundLog(DefaultMembership.class);
 
@@ -108,6 +115,8 @@ final class DefaultMembership
     private volatile Optional<Effect.StopApplication> latestStop = Optional.empty();
     /** Completes when the application has followed the latest request to stop. */
     private CompletableFuture<Void> applicationStopped = CompletableFuture.completedFuture(null);
+    /** When that stop causes a warning, unless it has ended or was cancelled. */
+    private ClockDeadline longStop = ClockDeadline.NEVER;
     /** Incomplete while the state directory is being unlocked, which {@link #close} waits for. */
     private volatile CompletableFuture<Void> unlocked = CompletableFuture.completedFuture(null);
 
@@ -141,7 +150,7 @@ final class DefaultMembership
         this.onEnded = context.onEnded();
         this.roleWait = new RoleWait(clock, eventLoop);
         this.jobGate = new JobGate(
-                instanceIncarnation, jobCalls, roleWait, () -> heldEpoch().filter(this::canStart));
+                instanceIncarnation, jobCalls, roleWait, () -> heldEpoch().filter(this::canStart), clock, eventLoop);
         this.listenerNotifier = new ListenerNotifier(listener, context.callbacks(), this::canStart, call -> {
             Future<?> unused = eventLoop.schedule(CALLBACK_RETRY_DELAY, call);
         });
@@ -457,6 +466,17 @@ final class DefaultMembership
         return snapshot.registered();
     }
 
+    @Override
+    public boolean awaitsRole() {
+        return !roleWait.hasEnded();
+    }
+
+    @Override
+    public boolean waitForRoleUnlessUnreachable() {
+        roleWait.awaitUnless(connectionManager.allUnreachable());
+        return snapshot.registered();
+    }
+
     /** A lambda expression may be a new object in each call, but its class stays the same. */
     @Override
     public boolean runIfPrimary(PrimaryTask job) throws Exception {
@@ -645,7 +665,9 @@ final class DefaultMembership
             String cause = jobThatMayStillWork()
                     .map(call -> "doesn't release its lease: the interrupted job on thread " + call.name()
                             + " has not returned normally, so its threads or processes may still work")
-                    .orElse("has stopped, but no node has confirmed the release of its lease");
+                    .orElseGet(() -> applicationStopped.isDone()
+                            ? "has stopped, but no node has confirmed the release of its lease"
+                            : "doesn't release its lease: it still waits for " + unfinishedWork());
             RELEASE_LOG.log(
                     Level.WARNING,
                     "{0} {1}. A standby may have to wait until the lease expires",
@@ -654,6 +676,25 @@ final class DefaultMembership
             warningWritten = BackgroundLog.flush(); // The process may exit right after the close.
         }
         return stateMachine.abandon(StandbyReason.CLOSED);
+    }
+
+    private String unfinishedWork() {
+        List<String> jobs = jobCalls.running().stream().map(JobGate::describe).toList();
+        return jobs.isEmpty() ? "a task or a listener" : String.join(", ", jobs);
+    }
+
+    private void warnOfLongStop(LeaseTime now) {
+        if (now.isPast(longStop)) {
+            longStop = ClockDeadline.NEVER;
+            latestStop
+                    .filter(stop -> !applicationStopped.isDone())
+                    .ifPresent(stop -> LOG.log(
+                            Level.WARNING,
+                            "{0} epoch={1} has had to stop for 10 s, but waits for {2}",
+                            instanceIncarnation,
+                            stop.epoch(),
+                            unfinishedWork()));
+        }
     }
 
     boolean isCallbackThread() {
@@ -739,6 +780,7 @@ final class DefaultMembership
                                 instanceIncarnation,
                                 reason));
             }
+            warnOfLongStop(now);
             scheduleWake(now);
         } catch (RuntimeException | Error e) {
             fail(e);
@@ -752,6 +794,7 @@ final class DefaultMembership
                 workBeginNanos = now.earliestNanos();
             } else if (effect instanceof Effect.StopApplication stop) {
                 latestStop = Optional.of(stop);
+                longStop = now.after(LONG_STOP);
             } else if (effect instanceof Effect.ResumeApplication) {
                 latestStop = Optional.empty();
             }
@@ -833,6 +876,7 @@ final class DefaultMembership
 
     private void stopApplication(Effect.StopApplication stopApplication) {
         latestStop = Optional.of(stopApplication);
+        jobGate.wakeLateCalls();
         CompletableFuture<?>[] stops = Stream.concat(
                         Stream.of(listenerNotifier.notifyStandby(stopApplication.reason()), jobCalls.allEnded()),
                         taskRunners.stream().map(PrimaryTaskRunner::stop))
@@ -846,7 +890,7 @@ final class DefaultMembership
 
     private void scheduleWake(LeaseTime now) {
         wake.ifPresent(timer -> timer.cancel(false));
-        ClockDeadline next = stateMachine.nextWake();
+        ClockDeadline next = stateMachine.nextWake().orEarlier(longStop);
         if (termination.isDone() || next.equals(ClockDeadline.NEVER)) {
             return;
         }

@@ -1,12 +1,22 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.internal.JobCalls;
 import dev.coordinator.client.internal.JobCalls.JobCall;
+import dev.coordinator.client.internal.LateCalls;
+import dev.coordinator.client.internal.LateCalls.LateCall;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Gate for the wrapped jobs of one membership: decides whether a call runs, waits or is skipped. Thread-safe. */
 final class JobGate {
@@ -17,15 +27,28 @@ final class JobGate {
     private final JobCalls calls;
     private final RoleWait roleWait;
     private final Supplier<Optional<Epoch>> admitted;
-    /** A call that has waited for the role runs alone. The delay must not make it overlap with the next one. */
-    private final Set<Object> wrappersWithLateCall = ConcurrentHashMap.newKeySet();
+    private final LeaseClock clock;
+    private final EventLoop eventLoop;
+    /** Only for the wrappers that were called before the role was known. */
+    private final Map<Object, LateCalls> lateCalls = new ConcurrentHashMap<>();
+
+    private final AtomicReference<CompletableFuture<Void>> nextChange =
+            new AtomicReference<>(new CompletableFuture<>());
 
     /** @param admitted the epoch that is held, unless its work must stop */
-    JobGate(InstanceIncarnation instance, JobCalls calls, RoleWait roleWait, Supplier<Optional<Epoch>> admitted) {
+    JobGate(
+            InstanceIncarnation instance,
+            JobCalls calls,
+            RoleWait roleWait,
+            Supplier<Optional<Epoch>> admitted,
+            LeaseClock clock,
+            EventLoop eventLoop) {
         this.instance = instance;
         this.calls = calls;
         this.roleWait = roleWait;
         this.admitted = admitted;
+        this.clock = clock;
+        this.eventLoop = eventLoop;
     }
 
     /**
@@ -37,23 +60,77 @@ final class JobGate {
         if (calls.currentEpoch().isPresent()) {
             return callInner(job);
         }
-        if (!roleWait.hasEnded() && wrappersWithLateCall.add(wrapper)) {
-            try {
-                roleWait.await();
-                return run(job);
-            } finally {
-                wrappersWithLateCall.remove(wrapper);
+        Optional<LateCall> queued = queueIfLate(wrapper);
+        if (queued.isEmpty()) {
+            return run(job);
+        }
+        try (LateCall late = queued.get()) {
+            roleWait.await();
+            return awaitTurn(late) && run(job);
+        } finally {
+            wakeLateCalls();
+        }
+    }
+
+    private Optional<LateCall> queueIfLate(Object wrapper) {
+        try {
+            if (!roleWait.hasEnded()) {
+                return Optional.of(lateCalls
+                        .computeIfAbsent(wrapper, key -> new LateCalls())
+                        .add(nowNanos()));
             }
+            return Optional.ofNullable(lateCalls.get(wrapper))
+                    .filter(queue -> queue.delays(nowNanos()))
+                    .map(queue -> queue.add(nowNanos()));
+        } catch (UncheckedIOException e) {
+            return Optional.empty(); // Without a clock there is no lease, so the call is skipped.
         }
-        if (wrappersWithLateCall.contains(wrapper)) {
-            LOG.log(
-                    Level.WARNING,
-                    "{0} skips a job: an earlier call had to wait for the role, and has not returned. Call"
-                            + " waitForRole() before the scheduler starts",
-                    instance);
-            return false;
+    }
+
+    /** Returns false as soon as no job may begin, or the thread is interrupted while it waits. */
+    private boolean awaitTurn(LateCall late) {
+        try {
+            for (CompletableFuture<Void> change = nextChange.get();
+                    admitted.get().isPresent();
+                    change = nextChange.get()) {
+                Duration wait = late.remainingWait(nowNanos());
+                if (wait.isZero()) {
+                    if (late.isOldest()) {
+                        wakeLateCalls(); // The next ones may be due with it.
+                    }
+                    return true;
+                }
+                eventLoop.awaitInJob(change, wait);
+                if (!change.isDone()) {
+                    return false; // A frozen process of the test kit can't wait.
+                }
+            }
+        } catch (TimeoutException e) {
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | UncheckedIOException e) {
+            LOG.log(Level.WARNING, instance + " skips a job that has waited for its turn", e);
         }
-        return run(job);
+        return false;
+    }
+
+    /** Lets the calls that wait for their turn check again whether they may begin. */
+    void wakeLateCalls() {
+        nextChange.getAndSet(new CompletableFuture<>()).complete(null);
+    }
+
+    private long nowNanos() {
+        return clock.read().earliestNanos();
+    }
+
+    /** Names the job of a call by the method that this gate has called, and by its thread. */
+    static String describe(JobCall call) {
+        Optional<StackTraceElement> job = Stream.of(call.thread().getStackTrace())
+                .takeWhile(frame -> !frame.getClassName().equals(JobGate.class.getName()))
+                .filter(frame -> !frame.getClassName().contains("$$Lambda"))
+                .reduce((inner, outer) -> outer);
+        return "the job " + job.map(frame -> frame + " ").orElse("") + "on thread " + call.name();
     }
 
     /** A request to stop doesn't end the run: if its last step were skipped, the next primary could repeat the others. */

@@ -250,8 +250,8 @@ public interface Membership extends AutoCloseable {
      *
      * <p><b>The job must outlast the threads and processes that it starts</b>, also when it is interrupted.
      *
-     * <p>Call {@link #waitForRole} before the scheduler starts. Otherwise one call waits for the role, and other calls
-     * with the same lambda expression or class are skipped until it has returned.
+     * <p>Call {@link #waitForRole} before the scheduler starts. Otherwise the first calls wait for the role. They keep
+     * their distance, so the next calls with the same lambda expression or class can be late too.
      *
      * <p>A call from another job, on the same thread, is part of that run. It is still admitted after a request
      * to stop, unless the lease has ended. So a loop of such calls must ask {@link #stopReason} when to end.

@@ -44,13 +44,18 @@ final class RoleWait {
 
     /** Returns early if the thread is interrupted, and keeps that status. */
     void await() {
+        awaitUnless(new CompletableFuture<>());
+    }
+
+    /** Also returns when the future has completed. That doesn't end the wait of other threads. */
+    void awaitUnless(CompletableFuture<?> pointless) {
         if (hasEnded()) {
             return;
         }
         try {
             Duration left =
                     deadline.map(end -> clock.read().remainingUntil(end)).orElse(LIMIT);
-            eventLoop.awaitInJob(ended, Comparators.max(left, Duration.ZERO));
+            eventLoop.awaitInJob(CompletableFuture.anyOf(ended, pointless), Comparators.max(left, Duration.ZERO));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException | UncheckedIOException e) {

@@ -16,6 +16,9 @@ final class WrapperRun {
     /** Limit of the wait for the role. */
     private static final int LIMIT_SECONDS = 10;
 
+    /** After that time, a stop must have caused a warning. A client may notice both a second late. */
+    private static final int LONG_STOP_SECONDS = 12;
+
     private static final int MAX_ROUNDS = 40;
 
     private final WrapperDriver driver;
@@ -30,11 +33,14 @@ final class WrapperRun {
     private boolean isTaken;
     private boolean isDraining;
     private boolean knowsRole;
+    private int secondsUntilRole;
     private long epoch;
     /** The last second of the lease, as the client must see it. */
     private int leaseEnd = -1;
 
     private boolean mustStop;
+    private int secondsOfStop;
+    private boolean isStopReported;
     private boolean isUnelectable;
     private boolean isClosing;
     private boolean isClosed;
@@ -57,20 +63,39 @@ final class WrapperRun {
         final String id;
         final String wrapper;
         final Optional<Call> caller;
-        /** The wrappers that have led to this call, and then its own. A wrapper that comes again cuts it there. */
-        final List<String> path;
+        final int arrival;
+        /** The calls that have led to this one, and then itself. A wrapper that comes again drops the others after it. */
+        final List<Call> path;
 
         Call outermost = this;
+        int begin;
         boolean isLate;
         boolean wasInterrupted;
 
-        Call(int id, String wrapper, Optional<Call> caller) {
+        Call(int id, String wrapper, Optional<Call> caller, int arrival) {
+            this.arrival = arrival;
             this.id = Integer.toString(id);
             this.wrapper = wrapper;
             this.caller = caller;
-            Stream<String> callers = caller.stream().flatMap(each -> each.path.stream());
-            this.path = Stream.concat(callers.takeWhile(each -> !each.equals(wrapper)), Stream.of(wrapper))
+            List<Call> callers = caller.map(each -> each.path).orElse(List.of());
+            this.path = Stream.of(
+                            callers.stream().takeWhile(each -> !hasWrapperOf(each)),
+                            callers.stream().filter(this::hasWrapperOf),
+                            Stream.of(this))
+                    .flatMap(calls -> calls)
                     .toList();
+        }
+
+        boolean hasWrapperOf(Call other) {
+            return wrapper.equals(other.wrapper);
+        }
+
+        /** Whether both are calls of the scheduler for the same job, and the other one has come first. */
+        boolean follows(Call other) {
+            return hasWrapperOf(other)
+                    && caller.isEmpty()
+                    && other.caller.isEmpty()
+                    && Integer.parseInt(other.id) < Integer.parseInt(id);
         }
     }
 
@@ -144,11 +169,13 @@ final class WrapperRun {
             now++;
             perform("pass");
             serve();
+            secondsOfStop = holdsLease() && mustStop ? secondsOfStop + 1 : 0;
+            require(secondsOfStop < LONG_STOP_SECONDS || isStopReported, "a stop lasts in silence");
         }
     }
 
     private void call(String wrapper, Optional<Call> caller) {
-        Call call = new Call(++calls, wrapper, caller);
+        Call call = new Call(++calls, wrapper, caller, now);
         call.outermost = caller.map(each -> each.outermost)
                 .filter(each -> mustStop || running.contains(each))
                 .orElse(call);
@@ -183,6 +210,7 @@ final class WrapperRun {
     }
 
     private JsonObject response(Request request) {
+        secondsUntilRole = knowsRole ? secondsUntilRole : now;
         knowsRole = true;
         boolean isElectable = request.field("electable", "true").equals("true");
         if (holdsLease()) {
@@ -191,6 +219,8 @@ final class WrapperRun {
             epoch++;
             leaseEnd = isUnelectable || isClosing ? -1 : request.sent() + LEASE_SECONDS;
             mustStop = false;
+            secondsOfStop = 0;
+            isStopReported = false;
             isDraining = false;
         }
         if (isDraining) {
@@ -232,10 +262,11 @@ final class WrapperRun {
                             request -> !request.field("seq", "").equals(words[1]));
                 case "interrupted" -> find(running, words[1]).outermost.wasInterrupted |= holdsLease();
                 case "closed" -> closed(isLogged.test("until the lease expires"));
-                default -> require(words[0].equals("warning"), "unknown event " + event);
+                case "warning" -> isStopReported |= event.contains("has had to stop") && event.contains("the job ");
+                default -> throw new AssertionError("unknown event " + event);
             }
         }
-        require(waiting.isEmpty() || (!knowsRole && now <= LIMIT_SECONDS), "a call waits too long");
+        require(waiting.stream().allMatch(this::mayWait), "a call waits too long");
         require(!holdsLease() || !mustStop || !running.isEmpty(), "a stop doesn't end, although each call has");
     }
 
@@ -243,22 +274,27 @@ final class WrapperRun {
         waiting.remove(call);
         require(holdsLease() && inEpoch == epoch, "a run begins without a lease");
         require(!mustStop || isPartOfRun(call), "a call holds off the stop");
-        require(running.stream().noneMatch(other -> collide(call, other)), "the wrapper makes runs overlap");
+        require(running.stream().noneMatch(other -> isTooClose(call, other)), "the wrapper makes runs overlap");
+        call.begin = now;
         running.add(call);
     }
 
     private void skipped(Call call, boolean isLogged) {
         waiting.remove(call);
-        if (call.isLate && !holdsLease()) {
-            return;
+        require(!holdsLease() || (mustStop && !isPartOfRun(call)), "a primary skips a call without a request to stop");
+        require(knowsRole || isClosing || now >= LIMIT_SECONDS, "a call is skipped before the role is known");
+        require(isLogged || call.caller.isEmpty(), "an inner call is refused in silence");
+    }
+
+    /** A call waits for the role, or behind a late call. It is never later than the wait for the role was long. */
+    private boolean mayWait(Call call) {
+        if (!knowsRole) {
+            return now <= LIMIT_SECONDS;
         }
-        boolean yields = Stream.concat(waiting.stream(), running.stream()).anyMatch(other -> collide(call, other));
-        boolean mayRun = holdsLease() && (!mustStop || isPartOfRun(call));
-        boolean mayWait = !knowsRole && !isClosing && now < LIMIT_SECONDS;
-        require(yields || !(mayRun || mayWait), "a call is skipped without a cause");
-        require(
-                isLogged || !(call.caller.isPresent() || (yields && (mayRun || mayWait))),
-                "a call is refused in silence");
+        return holdsLease()
+                && !mustStop
+                && now - call.arrival < secondsUntilRole
+                && running.stream().anyMatch(other -> other.isLate && call.follows(other));
     }
 
     private void requested(Request request) {
@@ -279,19 +315,17 @@ final class WrapperRun {
         unanswered = Optional.empty();
     }
 
-    /** Ticks that are on time overlap only if their scheduler lets them. */
-    private static boolean collide(Call one, Call other) {
-        return one.wrapper.equals(other.wrapper)
-                && one.caller.isEmpty()
-                && other.caller.isEmpty()
-                && (one.isLate || other.isLate);
+    /** Two runs may overlap only if they would also have done so without any wait. */
+    private boolean isTooClose(Call call, Call other) {
+        return call.follows(other) && now - other.begin < call.arrival - other.arrival;
     }
 
     private boolean isPartOfRun(Call call) {
         return running.contains(call.outermost)
-                || call.caller
-                        .filter(caller -> !caller.path.contains(call.wrapper))
-                        .isPresent();
+                || (call.caller.isPresent()
+                        && call.path.stream()
+                                .filter(each -> each.hasWrapperOf(call) && !each.equals(call))
+                                .allMatch(running::contains));
     }
 
     private static Call find(List<Call> calls, String id) {
