@@ -13,11 +13,15 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.DisposableBean;
@@ -25,6 +29,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.util.ClassUtils;
 
 /**
  * Membership of this application in a pool. It joins when the application has started and leaves before anything
@@ -33,13 +38,17 @@ import org.springframework.context.SmartLifecycle;
 final class ApplicationMembership implements SmartLifecycle, DisposableBean, PrimaryListener {
 
     private static final Log LOG = LogFactory.getLog(ApplicationMembership.class);
-    private static final Duration MAX_START_WAIT = Duration.ofSeconds(10);
+    /** How long scheduled runs wait for the listeners of the grant, which may work for the whole term. */
+    static final Duration MAX_LISTENER_WAIT = Duration.ofSeconds(30);
+
+    private static final Duration LONG_STOP = Duration.ofSeconds(10);
 
     private final Supplier<Member> member;
     private final Optional<BiFunction<Member, PrimaryListener, Membership>> pool;
     private final Duration stopTimeout;
     private final ObjectProvider<PrimaryLifecycle> beans;
     private final ApplicationEventPublisher events;
+    private final ContextRefresh refresh;
     private final Time time;
     private final PrimaryRuns runs;
     private volatile Electability electability;
@@ -47,7 +56,15 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
     /** Beans whose start has returned, the last one first. */
     private final Deque<PrimaryLifecycle> started = new ConcurrentLinkedDeque<>();
 
+    /** Names of the beans and listeners whose start or stop has not returned. */
+    private final Queue<String> unfinished = new ConcurrentLinkedQueue<>();
+
     private volatile boolean stopping;
+    private volatile boolean isDestroyed;
+    /** False if the context has run before, and no node has responded to it. */
+    private volatile boolean expectsCluster = true;
+
+    private volatile Optional<StartWait> startWait = Optional.empty();
     private volatile Optional<Epoch> latest = Optional.empty();
     private volatile Optional<Thread> starting = Optional.empty();
     private volatile Optional<Thread> keepAlive = Optional.empty();
@@ -64,12 +81,14 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
             Duration stopTimeout,
             ObjectProvider<PrimaryLifecycle> beans,
             ApplicationEventPublisher events,
+            ContextRefresh refresh,
             Time time) {
         this.member = member;
         this.pool = pool;
         this.stopTimeout = stopTimeout;
         this.beans = beans;
         this.events = events;
+        this.refresh = refresh;
         this.time = time;
         this.runs = new PrimaryRuns(this::holds, time);
         this.electability = new Electability(Optional::empty, time);
@@ -83,6 +102,7 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
                 stopTimeout,
                 new StaticListableBeanFactory().getBeanProvider(PrimaryLifecycle.class),
                 event -> {},
+                ContextRefresh.ended(time),
                 time);
     }
 
@@ -106,6 +126,7 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
 
     @Override
     public void start() {
+        refresh.begin();
         Membership membership;
         synchronized (this) { // Callbacks wait until the membership is known.
             Member self = member.get();
@@ -113,47 +134,30 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
             membership = pool.orElseGet(() -> standalone.orElseThrow()::join).apply(self, this);
             // Without a cluster, no other instance could take over from one that is unelectable.
             electability = new Electability(() -> isLocal() ? Optional.empty() : Optional.of(membership), time);
+            boolean waits = expectsCluster && !(membership instanceof MaybeSimulated client && client.isSimulated());
+            startWait = waits ? Optional.of(new StartWait(membership, runs, refresh, time)) : Optional.empty();
             joined = Optional.of(membership);
         }
         if (beans.stream().findAny().isPresent()) {
             keepProcessAlive();
         }
         if (isLocal()) {
-            onPrimary(standalone.orElseThrow().awaitFirstGrant());
+            Epoch epoch = standalone.orElseThrow().awaitFirstGrant();
+            beginTerm(epoch);
+            refresh.whenOpen(() -> startAll(epoch));
         } else {
             Member self = membership.member();
             LOG.info("joining the pool " + self.pool() + " as " + self.instanceId());
         }
     }
 
-    /**
-     * Waits until this instance is a standby, or runs methods as the primary. In the test kit that would move the time,
-     * which is up to the test.
-     *
-     * @param startNanos when the application began to wait, so that all its pools share one limit
-     */
-    void waitForRole(long startNanos) {
-        Optional<Membership> real =
-                joined().filter(each -> !isLocal() && !(each instanceof MaybeSimulated client && client.isSimulated()));
-        if (real.isEmpty()) {
-            return;
-        }
-        Membership membership = real.get();
-        String skips = "the application starts, but skips the @PrimaryOnly methods of the pool "
-                + membership.member().pool();
-        if (!membership.waitForRole()) {
-            LOG.warn(skips + " until it is primary: no node has accepted its check-in yet");
-            return;
-        }
-        BooleanSupplier isPrimary = () -> membership.status().role() == MemberRole.PRIMARY;
-        boolean isPrepared = runs.awaitPreparedWhile(
-                () -> isPrimary.getAsBoolean() && time.since(startNanos).compareTo(MAX_START_WAIT) < 0);
-        if (!isPrepared && isPrimary.getAsBoolean()) {
-            LOG.warn(
-                    runs.isAdmitted()
-                            ? "the application starts, although a listener of LeaseGrantedEvent has not returned"
-                            : skips + " until its PrimaryLifecycle beans have started");
-        }
+    /** Empty in the test kit, where a wait would move the time, and at a restart that expects no cluster. */
+    Optional<StartWait> startWait() {
+        return startWait;
+    }
+
+    ContextRefresh refresh() {
+        return refresh;
     }
 
     /** A standby whose work is in a {@link PrimaryLifecycle} may have no other thread that isn't a daemon. */
@@ -173,12 +177,14 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
     /** Spring may destroy the beans of a failed start without stopping them. */
     @Override
     public void destroy() {
+        isDestroyed = true;
         keepAlive.ifPresent(Thread::interrupt);
     }
 
     @Override
     public void stop() {
         joined().ifPresent(membership -> {
+            expectsCluster = membership.isRegistered();
             runs.close(() -> standalone.ifPresentOrElse(StandaloneClient::close, membership::close));
             // The client logs the end of the lease, but Java's own logging is off while the process ends.
             LOG.info("left the pool " + membership.member().pool());
@@ -200,8 +206,7 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
      */
     @Override
     public void onPrimary(Epoch epoch) {
-        latest = Optional.of(epoch);
-        stopping = false;
+        beginTerm(epoch);
         if (isLocal()) {
             startAll(epoch); // This lease never expires.
             return;
@@ -214,20 +219,32 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
             return;
         }
         starting = Optional.of(thread);
-        awaitWhile(
-                thread,
-                () -> holds(epoch)
-                        && joined().filter(membership -> membership.status().role() == MemberRole.PRIMARY)
-                                .isPresent());
+        BooleanSupplier isPrimary = () -> holds(epoch)
+                && joined().filter(membership -> membership.status().role() == MemberRole.PRIMARY)
+                        .isPresent();
+        awaitWhile(thread, () -> isPrimary.getAsBoolean() && !runs.isUnpreparedAfter(MAX_LISTENER_WAIT));
+        if (runs.isUnpreparedAfter(MAX_LISTENER_WAIT)) {
+            startDeferredRuns(epoch);
+            LOG.info("epoch=" + epoch + " a listener of LeaseGrantedEvent has not returned in "
+                    + MAX_LISTENER_WAIT.toSeconds() + " s: the scheduled methods no longer wait for it");
+            awaitWhile(thread, isPrimary);
+        }
+    }
+
+    private void beginTerm(Epoch epoch) {
+        latest = Optional.of(epoch);
+        stopping = false;
     }
 
     private void startAll(Epoch epoch) {
         runs.callIn(epoch, () -> {
             try {
+                refresh.awaitOpen();
                 startBeans(epoch);
-            } catch (RuntimeException | Error e) {
+            } catch (InterruptedException | RuntimeException | Error e) {
                 startFailed(epoch, e);
             }
+            startWait.ifPresent(StartWait::end);
             if (!mayStart(epoch)) {
                 stopStarted(epoch).forEach(this::await); // The last bean started when others already stopped.
             }
@@ -235,21 +252,42 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
     }
 
     private void startBeans(Epoch epoch) {
+        if (refresh.isOverdue() && mayStart(epoch)) {
+            LOG.warn("epoch=" + epoch + " the primary starts its work, although a listener of ContextRefreshedEvent has"
+                    + " not returned in " + ContextRefresh.LIMIT.toSeconds() + " s");
+        }
         for (PrimaryLifecycle bean : beans.orderedStream().toList()) {
             if (!mayStart(epoch)) {
                 return;
             }
             try {
-                bean.start(epoch);
+                runNamed(name(bean, "start"), () -> bean.start(epoch));
             } finally {
                 started.push(bean);
             }
         }
         if (runs.admit(epoch, this::mayStart)) {
-            events.publishEvent(new LeaseGrantedEvent(epoch));
-            runs.markPrepared(epoch);
-            runs.takeDeferred().forEach(Runnable::run);
+            runNamed("a listener of LeaseGrantedEvent", () -> events.publishEvent(new LeaseGrantedEvent(epoch)));
+            startDeferredRuns(epoch);
         }
+    }
+
+    private void startDeferredRuns(Epoch epoch) {
+        runs.markPrepared(epoch);
+        runs.takeDeferred().forEach(Runnable::run);
+    }
+
+    private void runNamed(String name, Runnable part) {
+        unfinished.add(name);
+        try {
+            part.run();
+        } finally {
+            unfinished.remove(name);
+        }
+    }
+
+    private static String name(PrimaryLifecycle bean, String method) {
+        return ClassUtils.getShortName(ClassUtils.getUserClass(bean)) + "." + method + "()";
     }
 
     private void startFailed(Epoch epoch, Throwable failure) {
@@ -268,6 +306,27 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
     @Override
     public void onStandby(StandbyReason reason) {
         Epoch epoch = latest.orElseThrow();
+        Future<?> warning = time.schedule(
+                LONG_STOP,
+                () -> thread("coordinator-long-stop", () -> warnOfLongStop(epoch))
+                        .start());
+        try {
+            stopAll(epoch, reason);
+        } finally {
+            warning.cancel(false);
+        }
+    }
+
+    private void warnOfLongStop(Epoch epoch) {
+        List<String> names = Stream.concat(runs.names().stream(), unfinished.stream())
+                .distinct()
+                .toList();
+        if (!names.isEmpty()) {
+            LOG.warn("epoch=" + epoch + " has had to stop for 10 s, but waits for " + String.join(", ", names));
+        }
+    }
+
+    private void stopAll(Epoch epoch, StandbyReason reason) {
         stopping = true;
         starting.filter(thread -> !runs.isClosing(thread)).ifPresent(Thread::interrupt);
         List<String> interrupted = runs.stop(stopTimeout);
@@ -278,7 +337,10 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
         }
         stops.addAll(stopStarted(epoch));
         starting.ifPresent(thread -> awaitWhile(thread, () -> holds(epoch)));
-        stops.add(stop(epoch, () -> events.publishEvent(new LeaseLostEvent(epoch, reason))));
+        stops.add(stop(
+                epoch,
+                () -> runNamed(
+                        "a listener of LeaseLostEvent", () -> events.publishEvent(new LeaseLostEvent(epoch, reason)))));
         starting.ifPresent(this::await);
         stops.forEach(this::await);
         runs.awaitEnd();
@@ -288,9 +350,13 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
     private List<Thread> stopStarted(Epoch epoch) {
         List<Thread> stops = new ArrayList<>();
         for (PrimaryLifecycle bean = started.poll(); bean != null; bean = started.poll()) {
-            stops.add(stop(epoch, bean::stop));
+            stops.add(stopBean(epoch, bean));
         }
         return stops;
+    }
+
+    private Thread stopBean(Epoch epoch, PrimaryLifecycle bean) {
+        return stop(epoch, () -> runNamed(name(bean, "stop"), bean::stop));
     }
 
     /**
@@ -351,7 +417,7 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
     }
 
     private boolean mayStart(Epoch epoch) {
-        return !stopping && holds(epoch);
+        return !stopping && !isDestroyed && holds(epoch);
     }
 
     private boolean holds(Epoch epoch) {

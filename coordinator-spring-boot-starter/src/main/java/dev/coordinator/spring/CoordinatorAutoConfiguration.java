@@ -16,6 +16,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
@@ -49,6 +50,7 @@ public class CoordinatorAutoConfiguration {
                 properties.stopTimeout(),
                 beans,
                 events,
+                new ContextRefresh(time),
                 time);
     }
 
@@ -85,14 +87,13 @@ public class CoordinatorAutoConfiguration {
             ApplicationMembership application,
             CoordinatorProperties properties,
             ObjectProvider<PrimaryOnlyPostProcessor> methods,
-            Environment environment,
-            BeanFactory factory) {
+            ConfigurableApplicationContext context) {
         return new JobPools(
                 application,
-                ClientSettings.pool(properties, environment),
+                ClientSettings.pool(properties, context.getEnvironment()),
                 () -> methods.getObject().namedPools(),
-                environment,
-                timeOf(factory));
+                context,
+                timeOf(context));
     }
 
     @Bean

@@ -1,6 +1,7 @@
 package dev.coordinator.spring;
 
 import dev.coordinator.client.Epoch;
+import dev.coordinator.client.internal.LateCalls.LateCall;
 import dev.coordinator.time.Time;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -10,11 +11,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.core.env.Environment;
 
 /** Pools of the {@link PrimaryOnly} methods: joins those that methods name, and passes each call to its pool. */
 final class JobPools implements SmartLifecycle {
@@ -22,8 +24,8 @@ final class JobPools implements SmartLifecycle {
     private final ApplicationMembership application;
     private final String applicationPool;
     private final Supplier<Set<String>> namedPools;
-    private final Environment environment;
-    private final Time time;
+    private final ConfigurableApplicationContext context;
+    private final EarlyCalls earlyCalls;
     private final Map<Method, MethodSettings> settings = new ConcurrentHashMap<>();
     private final Map<String, ApplicationMembership> others = new ConcurrentHashMap<>();
     /** Not static, because another application context in this process has pools of its own. */
@@ -37,13 +39,13 @@ final class JobPools implements SmartLifecycle {
             ApplicationMembership application,
             String applicationPool,
             Supplier<Set<String>> namedPools,
-            Environment environment,
+            ConfigurableApplicationContext context,
             Time time) {
         this.application = application;
         this.applicationPool = applicationPool;
         this.namedPools = namedPools;
-        this.environment = environment;
-        this.time = time;
+        this.context = context;
+        this.earlyCalls = new EarlyCalls(time);
     }
 
     @Nullable
@@ -57,6 +59,9 @@ final class JobPools implements SmartLifecycle {
         boolean isNested = outer != null || application.runs().isInRun();
         Optional<Electability.Limit> limit =
                 job.maxDuration().map(duration -> membership.electability().limit(PrimaryRuns.name(method), duration));
+        Optional<LateCall> late = isNested || isRequest
+                ? Optional.empty()
+                : earlyCalls.enter(method, waitsOfCaller(membership), membership.runs());
         innermost.set(membership.runs());
         try {
             return membership
@@ -65,6 +70,7 @@ final class JobPools implements SmartLifecycle {
         } catch (NotPrimaryException e) {
             throw isRequest ? WebRequests.unavailable(e, method) : e;
         } finally {
+            late.ifPresent(earlyCalls::leave);
             innermost.set(outer);
             if (limit.isPresent() && limit.get().end()) {
                 membership.runs().markInterrupted();
@@ -73,6 +79,15 @@ final class JobPools implements SmartLifecycle {
                 }
             }
         }
+    }
+
+    /** The methods of all pools follow the beans of the application's own pool. */
+    private List<StartWait> waitsOfCaller(ApplicationMembership pool) {
+        return Stream.of(application, pool)
+                .distinct()
+                .flatMap(each -> each.startWait().stream())
+                .filter(StartWait::delaysCaller)
+                .toList();
     }
 
     /** Returns the epoch of the innermost method that runs in this thread. */
@@ -85,7 +100,7 @@ final class JobPools implements SmartLifecycle {
     }
 
     private MethodSettings settingsOf(Method method) {
-        return settings.computeIfAbsent(method, key -> MethodSettings.of(key, environment));
+        return settings.computeIfAbsent(method, key -> MethodSettings.of(key, context.getEnvironment()));
     }
 
     private ApplicationMembership membership(Optional<String> pool) {
@@ -108,13 +123,15 @@ final class JobPools implements SmartLifecycle {
         return application.getPhase();
     }
 
-    /** Spring starts its scheduler and the runners after this, so that their first calls find the role known. */
+    /** The listeners of the refresh find the role known, and the runners also find the work of the primary started. */
     @Override
     public void start() {
         joinAll();
-        long startNanos = time.nanoTime();
-        application.waitForRole(startNanos);
-        others.values().forEach(pool -> pool.waitForRole(startNanos));
+        List<StartWait> waits = Stream.concat(Stream.of(application), others.values().stream())
+                .flatMap(pool -> pool.startWait().stream())
+                .toList();
+        waits.forEach(StartWait::awaitRole);
+        application.refresh().afterListeners(context, () -> waits.forEach(StartWait::awaitPrimaryWork));
     }
 
     private synchronized void joinAll() {
@@ -131,6 +148,7 @@ final class JobPools implements SmartLifecycle {
             joined = List.copyOf(others.values());
         }
         joined.forEach(ApplicationMembership::stop);
+        earlyCalls.clear();
     }
 
     @Override

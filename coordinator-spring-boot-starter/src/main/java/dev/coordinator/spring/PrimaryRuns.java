@@ -35,6 +35,7 @@ final class PrimaryRuns implements CurrentEpoch {
     private final JobCalls calls;
     private final Set<Runnable> deferred = new LinkedHashSet<>();
     private volatile Optional<Epoch> admitted = Optional.empty();
+    private long admittedNanos;
     private Optional<Epoch> prepared = Optional.empty();
     private Optional<Thread> closing = Optional.empty();
 
@@ -141,26 +142,18 @@ final class PrimaryRuns implements CurrentEpoch {
     /** Starts runs from now on, unless a stop has come first. */
     synchronized boolean admit(Epoch epoch, Predicate<Epoch> mayStart) {
         admitted = Optional.of(epoch).filter(mayStart);
-        notifyAll();
+        admittedNanos = time.nanoTime();
         return admitted.isPresent();
     }
 
-    /** The listeners of the grant have returned. They may have prepared what the first runs need. */
+    /** The listeners of the grant have returned, or have had their time. They may prepare what the first runs need. */
     synchronized void markPrepared(Epoch epoch) {
         prepared = Optional.of(epoch);
-        notifyAll();
     }
 
-    /** Returns whether runs are admitted and prepared. An interrupt ends the wait. */
-    synchronized boolean awaitPreparedWhile(BooleanSupplier condition) {
-        try {
-            while (!isPrepared() && condition.getAsBoolean()) {
-                time.waitOn(this, LEASE_CHECK_INTERVAL);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        return isPrepared();
+    /** Whether runs have been admitted for this long, and still wait for the listeners of the grant. */
+    synchronized boolean isUnpreparedAfter(Duration limit) {
+        return isAdmitted() && !isPrepared() && time.since(admittedNanos).compareTo(limit) >= 0;
     }
 
     private boolean isPrepared() {
@@ -174,8 +167,7 @@ final class PrimaryRuns implements CurrentEpoch {
     /**
      * Returns whether a run has to wait. If so, keeps the action for {@link #takeDeferred}.
      *
-     * @param isFirst whether it also waits for the listeners of the grant. Later runs don't, because a listener may never
-     *     return
+     * @param isFirst whether it also waits for the listeners of the grant. Later runs don't
      */
     synchronized boolean defer(Runnable onPrimary, boolean isFirst) {
         boolean waits = !isAdmitted() || (isFirst && !isPrepared());
@@ -227,6 +219,11 @@ final class PrimaryRuns implements CurrentEpoch {
         List<JobCall> late = runsToAwait();
         late.forEach(JobCall::interrupt);
         return late.stream().map(JobCall::name).toList();
+    }
+
+    /** Returns the names of the methods that a stop waits for. */
+    synchronized List<String> names() {
+        return runsToAwait().stream().map(JobCall::name).toList();
     }
 
     void awaitEnd() {

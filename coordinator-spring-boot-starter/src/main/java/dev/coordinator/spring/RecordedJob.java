@@ -57,7 +57,9 @@ final class RecordedJob extends ScheduledMethodRunnable {
                 // An update beside the first check-in could cost the lease that this one is granted.
                 pool.joined().filter(Membership::isRegistered).ifPresent(membership -> {
                     announce(pool, membership);
-                    pool.runs().runOnPrimary(getMethod(), epoch -> runIfDue(pool.runs(), membership, epoch));
+                    if (pool.startWait().filter(StartWait::isPending).isEmpty()) {
+                        pool.runs().runOnPrimary(getMethod(), epoch -> runIfDue(pool.runs(), membership, epoch));
+                    }
                 });
             } finally {
                 turn.unlock();

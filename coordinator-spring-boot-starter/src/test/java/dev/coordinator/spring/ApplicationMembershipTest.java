@@ -51,6 +51,7 @@ final class ApplicationMembershipTest {
             Duration.ofHours(1),
             context.getDefaultListableBeanFactory().getBeanProvider(PrimaryLifecycle.class),
             context,
+            ContextRefresh.ended(time),
             time);
 
     private volatile MemberRole role = MemberRole.PRIMARY;
@@ -60,6 +61,7 @@ final class ApplicationMembershipTest {
             case "member" -> Member.of("billing", "billing-1");
             case "status" -> new MemberStatus(role, "", Optional.empty(), List.of(), false, Optional.empty());
             case "fencingToken" -> role == MemberRole.STANDBY ? OptionalLong.empty() : OptionalLong.of(EPOCH.number());
+            case "isRegistered" -> true;
             case "close" -> {
                 role = MemberRole.DRAINING;
                 CompletableFuture.runAsync(() -> application.onStandby(StandbyReason.CLOSED), threads)

@@ -13,41 +13,41 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 
-/** The start waits for the role. The test calls its methods on the event that starts Spring's scheduler. */
+/** The order of a start: the role, the listeners of the refresh, the beans and listeners of the primary, the first calls. */
 @Timeout(180)
 final class ApplicationStartTest {
 
     private final ManualTime time = new ManualTime();
     private final List<String> done = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> beanStarted = new CompletableFuture<>();
-    private final ApplicationContextRunner application = ManualApplications.application(time)
+    private final ApplicationContextRunner quiet = ManualApplications.application(time)
             .withPropertyValues("spring.application.name=billing")
-            .withBean(Jobs.class)
-            .withInitializer(context -> context.addApplicationListener(event -> {
-                if (event instanceof ContextRefreshedEvent) {
-                    context.getBean(Jobs.class).bill(done);
-                    context.getBean(Jobs.class).report(done);
-                    done.add("started");
-                }
-            }));
+            .withBean(Jobs.class);
+    private final ApplicationContextRunner application = quiet.withInitializer(onRefresh(context -> {
+        context.getBean(Jobs.class).bill(done);
+        context.getBean(Jobs.class).report(done);
+        done.add("started");
+    }));
     private final ApplicationContextRunner primary = application
             .withBean(Coordinator.class, () -> ClientTime.standalone(time))
-            .withBean(PrimaryLifecycle.class, () -> new PrimaryLifecycle() {
-                @Override
-                public void start(Epoch epoch) {
-                    beanStarted.join();
-                }
-
-                @Override
-                public void stop() {}
-            });
+            .withBean(PrimaryLifecycle.class, () -> bean(beanStarted::join));
 
     static class Jobs {
 
@@ -111,14 +111,155 @@ final class ApplicationStartTest {
         assertThat(done).doesNotContain("billed");
     }
 
+    /** Its nodes may be starting too. */
     @Test
-    void applicationStartsWithoutACluster() {
-        CompletableFuture<Void> run =
-                start(application.withPropertyValues("coordinator.endpoints=127.0.0.1:" + FreePorts.draw()));
+    void callWaitsForAMissingClusterForALimitedTime() {
+        CompletableFuture<Void> run = start(application.withPropertyValues(missingCluster()));
         ManualApplications.advanceUntil(time, run::isDone);
 
         assertThat(run).isCompleted();
         assertThat(done).containsExactly("started");
+    }
+
+    @Test
+    void neitherStartNorRestartWaitsForAMissingCluster() {
+        quiet.withPropertyValues(missingCluster()).run(context -> {
+            context.stop();
+            context.start();
+            context.getBean(Jobs.class).bill(done);
+        });
+
+        assertThat(done).isEmpty();
+    }
+
+    @Test
+    void restartWaitsForAClusterThatHasResponded() {
+        quiet.withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
+                .run(context -> {
+                    context.stop();
+                    context.start();
+
+                    assertThat(done).containsExactly("bean", "bean");
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void beansFollowTheListenersOfTheRefreshAndPrecedeACallOfAnotherThread(boolean hasCluster) {
+        CompletableFuture<Void> called = new CompletableFuture<>();
+        quiet.withPropertyValues("coordinator.enabled=" + hasCluster)
+                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
+                .withInitializer(onRefresh(context -> {
+                    Thread scheduler = new Thread(() -> {
+                        context.getBean(Jobs.class).report(done);
+                        called.complete(null);
+                    });
+                    scheduler.start();
+                    await().until(() -> Stream.of(scheduler.getStackTrace())
+                            .anyMatch(frame -> frame.getMethodName().equals("awaitPreparation")));
+                    done.add("refreshed");
+                }))
+                .run(context -> assertThat(called).succeedsWithin(PATIENCE));
+
+        assertThat(done).containsExactly("refreshed", "bean", "reported");
+    }
+
+    @Test
+    void lazyListenerOfTheRefreshPrecedesTheBeans() {
+        quiet.withPropertyValues("coordinator.enabled=false")
+                .withBean(PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
+                .withBean(RefreshListener.class, RefreshListener::new, listener -> listener.setLazyInit(true))
+                .run(context -> assertThat(done).containsExactly("refreshed", "bean"));
+    }
+
+    private final class RefreshListener implements ApplicationListener<ContextRefreshedEvent> {
+
+        @Override
+        public void onApplicationEvent(ContextRefreshedEvent event) {
+            done.add("refreshed");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void listenerOfTheRefreshCanWaitForTheBeans(boolean hasCluster) {
+        CompletableFuture<Void> run = start(quiet.withPropertyValues("coordinator.enabled=" + hasCluster)
+                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(PrimaryLifecycle.class, () -> bean(() -> beanStarted.complete(null)))
+                .withInitializer(onRefresh(context -> {
+                    done.add("listening");
+                    beanStarted.join();
+                })));
+        await().until(() -> done.contains("listening"));
+        assertThat(beanStarted).isNotDone();
+        time.advance(ContextRefresh.LIMIT);
+
+        assertThat(run).succeedsWithin(PATIENCE);
+    }
+
+    @Test
+    void scheduledRunWaitsForAListenerOfTheGrantForALimitedTime() {
+        ApplicationContextRunner scheduling = ManualApplications.withScheduler(quiet, time)
+                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(DailyJob.class, () -> new DailyJob(done))
+                .withBean(
+                        ApplicationListener.class,
+                        () -> ApplicationListener.forPayload(event -> {
+                            if (event instanceof LeaseGrantedEvent) {
+                                beanStarted.join();
+                            }
+                        }));
+        long start = time.nanoTime();
+        CompletableFuture<Void> run = CompletableFuture.runAsync(
+                () -> scheduling.run(context -> beanStarted.join()), task -> new Thread(task).start());
+        ManualApplications.advanceUntil(time, () -> done.contains("daily"));
+        beanStarted.complete(null);
+
+        assertThat(time.since(start)).isGreaterThanOrEqualTo(ApplicationMembership.MAX_LISTENER_WAIT);
+        assertThat(run).succeedsWithin(PATIENCE);
+    }
+
+    @EnableScheduling
+    static class DailyJob {
+
+        private final List<String> done;
+
+        DailyJob(List<String> done) {
+            this.done = done;
+        }
+
+        @PrimaryOnly
+        @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.DAYS)
+        void run() {
+            done.add("daily");
+        }
+    }
+
+    private static String missingCluster() {
+        return "coordinator.endpoints=127.0.0.1:" + FreePorts.draw();
+    }
+
+    private static PrimaryLifecycle bean(Runnable start) {
+        return new PrimaryLifecycle() {
+            @Override
+            public void start(Epoch epoch) {
+                start.run();
+            }
+
+            @Override
+            public void stop() {}
+        };
+    }
+
+    private static ApplicationContextInitializer<ConfigurableApplicationContext> onRefresh(
+            Consumer<ApplicationContext> listener) {
+        return context -> context.addApplicationListener(event -> {
+            if (event instanceof ContextRefreshedEvent) {
+                listener.accept(context);
+            }
+        });
     }
 
     private static CompletableFuture<Void> start(ApplicationContextRunner runner) {

@@ -1,0 +1,135 @@
+package dev.coordinator.spring;
+
+import dev.coordinator.time.Time;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.core.ResolvableType;
+
+/**
+ * Gate that holds the beans of the primary back until the listeners of {@link ContextRefreshedEvent} have returned. Some
+ * components are ready only then: before it, Spring's registries of JMS and Kafka listeners ignore a start. Thread-safe.
+ */
+final class ContextRefresh {
+
+    /** A listener may never return, or wait until this instance works as the primary. */
+    static final Duration LIMIT = Duration.ofSeconds(10);
+
+    private final Time time;
+    private final CountDownLatch opened = new CountDownLatch(1);
+    private final List<Runnable> actions = new ArrayList<>();
+    private OptionalLong openedNanos = OptionalLong.empty();
+    private Optional<Thread> refreshing = Optional.empty();
+    private volatile boolean isOverdue;
+    private volatile boolean haveListenersReturned;
+
+    ContextRefresh(Time time) {
+        this.time = time;
+    }
+
+    /** Returns a gate that holds nothing back. */
+    static ContextRefresh ended(Time time) {
+        ContextRefresh refresh = new ContextRefresh(time);
+        refresh.open();
+        return refresh;
+    }
+
+    /** Called by the thread that starts the context, and so will publish the event. */
+    synchronized void begin() {
+        refreshing = Optional.of(Thread.currentThread());
+    }
+
+    /**
+     * Opens the gate after the last listener, and then runs the action, on the thread that starts the context. A context
+     * that restarts publishes no such event, so then the action runs at once.
+     */
+    void afterListeners(ConfigurableApplicationContext context, Runnable action) {
+        if (haveListenersReturned) {
+            action.run();
+            return;
+        }
+        // Of the listeners without an order, the one that is added last is called last. Lazy ones must exist before.
+        context.getBeanProvider(
+                        ResolvableType.forClassWithGenerics(ApplicationListener.class, ContextRefreshedEvent.class))
+                .forEach(listener -> {});
+        Future<?> limit = time.schedule(LIMIT, this::openOverdue);
+        context.addApplicationListener(new ApplicationListener<ContextRefreshedEvent>() {
+            @Override
+            public void onApplicationEvent(ContextRefreshedEvent event) {
+                if (event.getApplicationContext().equals(context) && !haveListenersReturned) {
+                    haveListenersReturned = true;
+                    limit.cancel(false);
+                    open();
+                    action.run();
+                }
+            }
+
+            @Override
+            public boolean supportsAsyncExecution() {
+                return false;
+            }
+        });
+    }
+
+    /** The actions may block, so they get a thread of their own. */
+    private void openOverdue() {
+        isOverdue = true;
+        Thread thread = new Thread(this::open, "coordinator-start");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** The thread that calls the listeners can't wait for their end. */
+    void openIfOwnThread() {
+        boolean isOwnThread;
+        synchronized (this) {
+            isOwnThread = refreshing.equals(Optional.of(Thread.currentThread()));
+        }
+        if (isOwnThread) {
+            open();
+        }
+    }
+
+    private void open() {
+        List<Runnable> due;
+        synchronized (this) {
+            openedNanos = OptionalLong.of(openedNanos.orElseGet(time::nanoTime));
+            due = List.copyOf(actions);
+            actions.clear();
+        }
+        opened.countDown();
+        due.forEach(Runnable::run);
+    }
+
+    /** Runs the action on the thread that opens the gate, or at once if it is open. */
+    void whenOpen(Runnable action) {
+        synchronized (this) {
+            if (openedNanos.isEmpty()) {
+                actions.add(action);
+                return;
+            }
+        }
+        action.run();
+    }
+
+    void awaitOpen() throws InterruptedException {
+        opened.await();
+    }
+
+    /** Returns for how long the gate has been open; zero while it is closed. */
+    synchronized Duration openFor() {
+        return openedNanos.isPresent() ? time.since(openedNanos.getAsLong()) : Duration.ZERO;
+    }
+
+    /** Whether the limit has passed, and a listener still runs. */
+    boolean isOverdue() {
+        return isOverdue && !haveListenersReturned;
+    }
+}
