@@ -31,7 +31,7 @@ class LateCalls:
         return self._calls[0] if self._calls else None
 
     def remaining_wait(self, call: "Call", now: float) -> float:
-        """Call it when the role is known. The oldest call begins at once, and the others follow at their distance from it."""
+        """Needs a known role. The oldest call begins at once, and the others follow at their distance from it."""
         offset_if_due = now - call.arrival * KEPT_DISTANCE
         if call is self.oldest():
             self._offset = min(self._offset, offset_if_due)

@@ -536,6 +536,7 @@ final class DefaultMembership
                 taskThreads,
                 clock,
                 this::canStart,
+                () -> !jobCalls.running().isEmpty(),
                 onWorkEnd,
                 taskRunners::remove);
         taskRunners.add(runner);

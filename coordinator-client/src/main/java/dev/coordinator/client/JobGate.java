@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import com.google.common.collect.Lists;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.internal.JobCalls;
 import dev.coordinator.client.internal.JobCalls.JobCall;
@@ -8,15 +9,15 @@ import dev.coordinator.client.internal.LateCalls.LateCall;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Gate for the wrapped jobs of one membership: decides whether a call runs, waits or is skipped. Thread-safe. */
 final class JobGate {
@@ -32,8 +33,7 @@ final class JobGate {
     /** Only for the wrappers that were called before the role was known. */
     private final Map<Object, LateCalls> lateCalls = new ConcurrentHashMap<>();
 
-    private final AtomicReference<CompletableFuture<Void>> nextChange =
-            new AtomicReference<>(new CompletableFuture<>());
+    private volatile CompletableFuture<Void> nextChange = new CompletableFuture<>();
 
     /** @param admitted the epoch that is held, unless its work must stop */
     JobGate(
@@ -90,9 +90,7 @@ final class JobGate {
     /** Returns false as soon as no job may begin, or the thread is interrupted while it waits. */
     private boolean awaitTurn(LateCall late) {
         try {
-            for (CompletableFuture<Void> change = nextChange.get();
-                    admitted.get().isPresent();
-                    change = nextChange.get()) {
+            for (CompletableFuture<Void> change = nextChange; admitted.get().isPresent(); change = nextChange) {
                 Duration wait = late.remainingWait(nowNanos());
                 if (wait.isZero()) {
                     if (late.isOldest()) {
@@ -116,21 +114,28 @@ final class JobGate {
     }
 
     /** Lets the calls that wait for their turn check again whether they may begin. */
-    void wakeLateCalls() {
-        nextChange.getAndSet(new CompletableFuture<>()).complete(null);
+    synchronized void wakeLateCalls() {
+        CompletableFuture<Void> change = nextChange;
+        nextChange = new CompletableFuture<>();
+        change.complete(null);
     }
 
     private long nowNanos() {
         return clock.read().earliestNanos();
     }
 
-    /** Names the job of a call by the method that this gate has called, and by its thread. */
+    /** Names a run by the outermost method that a gate has called, and by its thread. */
     static String describe(JobCall call) {
-        Optional<StackTraceElement> job = Stream.of(call.thread().getStackTrace())
-                .takeWhile(frame -> !frame.getClassName().equals(JobGate.class.getName()))
-                .filter(frame -> !frame.getClassName().contains("$$Lambda"))
-                .reduce((inner, outer) -> outer);
-        return "the job " + job.map(frame -> frame + " ").orElse("") + "on thread " + call.name();
+        List<StackTraceElement> frames = Lists.reverse(List.of(call.thread().getStackTrace())); // The outermost first.
+        Predicate<StackTraceElement> isGate = frame -> frame.getClassName().equals(JobGate.class.getName());
+        String job = frames.stream()
+                .dropWhile(isGate.negate())
+                .filter(frame -> !isGate.test(frame) && !frame.getClassName().contains("$$Lambda"))
+                .findFirst()
+                .map(frame -> "%s.%s (line %s) "
+                        .formatted(frame.getClassName(), frame.getMethodName(), frame.getLineNumber()))
+                .orElse("");
+        return "the job " + job + "on thread " + call.name();
     }
 
     /** A request to stop doesn't end the run: if its last step were skipped, the next primary could repeat the others. */

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -24,6 +25,7 @@ final class PrimaryTaskRunner implements Registration {
     private final Consumer<WorkEnd> onWorkEnd;
     private final ThreadFactory threads;
     private final Predicate<Epoch> canStart;
+    private final BooleanSupplier hasRunningJobs;
     /** Called when the runner is closed and its task has ended. Until then a release of the lease waits for it. */
     private final Consumer<PrimaryTaskRunner> onEnd;
 
@@ -43,6 +45,7 @@ final class PrimaryTaskRunner implements Registration {
             ThreadFactory threads,
             LeaseClock clock,
             Predicate<Epoch> canStart,
+            BooleanSupplier hasRunningJobs,
             Consumer<WorkEnd> onWorkEnd,
             Consumer<PrimaryTaskRunner> onEnd) {
         this.name = name;
@@ -51,6 +54,7 @@ final class PrimaryTaskRunner implements Registration {
         this.task = task;
         this.threads = threads;
         this.canStart = canStart;
+        this.hasRunningJobs = hasRunningJobs;
         this.onEnd = onEnd;
     }
 
@@ -157,9 +161,13 @@ final class PrimaryTaskRunner implements Registration {
         Duration lasted = Duration.ofNanos(Math.max(0, nanos() - beginNanos));
         WorkEnd end = new WorkEnd(epoch, lasted, wasAsked(), failure.map(Throwable::toString));
         onWorkEnd.accept(end);
-        failure.ifPresentOrElse(
-                thrown -> LOG.log(Level.ERROR, name + " " + end.describe(), thrown),
-                () -> LOG.log(Level.INFO, "{0} {1}", name, end.describe()));
+        if (failure.isPresent()) {
+            LOG.log(Level.ERROR, name + " " + end.describe(), failure.get());
+        } else if (hasRunningJobs.getAsBoolean()) {
+            LOG.log(Level.INFO, "{0} epoch={1} a task has returned, but jobs still run", name, epoch);
+        } else {
+            LOG.log(Level.INFO, "{0} {1}", name, end.describe());
+        }
     }
 
     private synchronized boolean wasAsked() {

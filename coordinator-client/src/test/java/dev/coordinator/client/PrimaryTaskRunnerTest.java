@@ -23,6 +23,7 @@ final class PrimaryTaskRunnerTest {
                 Thread::new,
                 LeaseClock.of(new ManualTime()),
                 any -> stays.get(),
+                () -> false,
                 any -> {},
                 any -> {});
         work.start(epoch);

@@ -286,14 +286,14 @@ final class WrapperRun {
         require(isLogged || call.caller.isEmpty(), "an inner call is refused in silence");
     }
 
-    /** A call waits for the role, or behind a late call. It is never later than the wait for the role was long. */
+    /** A call waits for the role, or behind a late call. The delay is at most the first wait, and shrinks by 1 s in 100 s. */
     private boolean mayWait(Call call) {
         if (!knowsRole) {
             return now <= LIMIT_SECONDS;
         }
         return holdsLease()
                 && !mustStop
-                && now - call.arrival < secondsUntilRole
+                && now - call.arrival < secondsUntilRole - call.arrival / 100.0
                 && running.stream().anyMatch(other -> other.isLate && call.follows(other));
     }
 
@@ -315,9 +315,9 @@ final class WrapperRun {
         unanswered = Optional.empty();
     }
 
-    /** Two runs may overlap only if they would also have done so without any wait. */
+    /** Runs that overlap must have kept their distance, except for the 1 % by which late calls catch up. */
     private boolean isTooClose(Call call, Call other) {
-        return call.follows(other) && now - other.begin < call.arrival - other.arrival;
+        return call.follows(other) && now - other.begin < 0.99 * (call.arrival - other.arrival);
     }
 
     private boolean isPartOfRun(Call call) {
