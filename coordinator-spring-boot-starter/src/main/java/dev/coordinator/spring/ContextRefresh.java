@@ -27,6 +27,7 @@ final class ContextRefresh {
     private final List<Runnable> actions = new ArrayList<>();
     private OptionalLong openedNanos = OptionalLong.empty();
     private Optional<Thread> refreshing = Optional.empty();
+    private Optional<Future<?>> limit = Optional.empty();
     private volatile boolean isOverdue;
     private volatile boolean haveListenersReturned;
 
@@ -59,13 +60,12 @@ final class ContextRefresh {
         context.getBeanProvider(
                         ResolvableType.forClassWithGenerics(ApplicationListener.class, ContextRefreshedEvent.class))
                 .forEach(listener -> {});
-        Future<?> limit = time.schedule(LIMIT, this::openOverdue);
+        beginLimit();
         context.addApplicationListener(new ApplicationListener<ContextRefreshedEvent>() {
             @Override
             public void onApplicationEvent(ContextRefreshedEvent event) {
                 if (event.getApplicationContext().equals(context) && !haveListenersReturned) {
                     haveListenersReturned = true;
-                    limit.cancel(false);
                     open();
                     action.run();
                 }
@@ -76,6 +76,13 @@ final class ContextRefresh {
                 return false;
             }
         });
+    }
+
+    /** The limit begins with the event, or when the primary is ready before it. */
+    private synchronized void beginLimit() {
+        if (limit.isEmpty() && openedNanos.isEmpty()) {
+            limit = Optional.of(time.schedule(LIMIT, this::openOverdue));
+        }
     }
 
     /** The actions may block, so they get a thread of their own. */
@@ -101,6 +108,7 @@ final class ContextRefresh {
         List<Runnable> due;
         synchronized (this) {
             openedNanos = OptionalLong.of(openedNanos.orElseGet(time::nanoTime));
+            limit.ifPresent(timer -> timer.cancel(false));
             due = List.copyOf(actions);
             actions.clear();
         }
@@ -113,6 +121,7 @@ final class ContextRefresh {
         synchronized (this) {
             if (openedNanos.isEmpty()) {
                 actions.add(action);
+                beginLimit();
                 return;
             }
         }
@@ -120,7 +129,10 @@ final class ContextRefresh {
     }
 
     void awaitOpen() throws InterruptedException {
-        opened.await();
+        beginLimit();
+        if (opened.getCount() > 0) { // An open gate ignores an interrupt.
+            opened.await();
+        }
     }
 
     /** Returns for how long the gate has been open; zero while it is closed. */

@@ -126,6 +126,7 @@ final class JobPools implements SmartLifecycle {
     /** The listeners of the refresh find the role known, and the runners also find the work of the primary started. */
     @Override
     public void start() {
+        StopOrder.declare(context.getBeanFactory(), application);
         joinAll();
         List<StartWait> waits = Stream.concat(Stream.of(application), others.values().stream())
                 .flatMap(pool -> pool.startWait().stream())

@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,6 +25,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -157,8 +157,7 @@ final class ApplicationStartTest {
                         called.complete(null);
                     });
                     scheduler.start();
-                    await().until(() -> Stream.of(scheduler.getStackTrace())
-                            .anyMatch(frame -> frame.getMethodName().equals("awaitPreparation")));
+                    EarlyCallsTest.awaitIn(scheduler, "awaitPreparation");
                     done.add("refreshed");
                 }))
                 .run(context -> assertThat(called).succeedsWithin(PATIENCE));
@@ -197,6 +196,77 @@ final class ApplicationStartTest {
         time.advance(ContextRefresh.LIMIT);
 
         assertThat(run).succeedsWithin(PATIENCE);
+    }
+
+    /** Spring starts the membership before a component that depends on it, whatever their phases are. */
+    @Test
+    void componentOfAnEarlyPhaseCanWaitForTheBeans() {
+        CompletableFuture<Void> run = start(quiet.withPropertyValues("coordinator.enabled=false")
+                .withBean(PrimaryLifecycle.class, () -> bean(() -> beanStarted.complete(null)))
+                .withBean(
+                        "early",
+                        Component.class,
+                        () -> new Component(0, beanStarted::join),
+                        early -> early.setDependsOn("coordinatorApplicationMembership")));
+        ManualApplications.advanceUntil(time, run::isDone);
+
+        assertThat(run).isCompleted();
+    }
+
+    @Test
+    void beanStopsBeforeAComponentThatItUses() {
+        quiet.withPropertyValues("coordinator.enabled=false")
+                .withBean("registry", Component.class, () -> new Component(Integer.MAX_VALUE, () -> {}))
+                .withBean(
+                        "consumer",
+                        PrimaryLifecycle.class,
+                        () -> new PrimaryLifecycle() {
+                            @Override
+                            public void start(Epoch epoch) {}
+
+                            @Override
+                            public void stop() {
+                                done.add("bean stopped");
+                            }
+                        },
+                        consumer -> consumer.setDependsOn("registry"))
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(done).containsExactly("bean stopped", "component stopped");
+    }
+
+    private final class Component implements SmartLifecycle {
+
+        private final int phase;
+        private final Runnable onStart;
+        private boolean isRunning;
+
+        Component(int phase, Runnable onStart) {
+            this.phase = phase;
+            this.onStart = onStart;
+        }
+
+        @Override
+        public int getPhase() {
+            return phase;
+        }
+
+        @Override
+        public void start() {
+            onStart.run();
+            isRunning = true;
+        }
+
+        @Override
+        public void stop() {
+            isRunning = false;
+            done.add("component stopped");
+        }
+
+        @Override
+        public boolean isRunning() {
+            return isRunning;
+        }
     }
 
     @Test

@@ -1,0 +1,76 @@
+package dev.coordinator.spring;
+
+import static dev.coordinator.testing.Timeouts.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.coordinator.testing.ManualTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.springframework.context.event.ContextRefreshedEvent;
+
+/** A scheduler with many threads calls a method twice before the beans of the primary have started. */
+@Timeout(180)
+final class EarlyCallsTest {
+
+    private final ManualTime time = new ManualTime();
+    private final List<String> begun = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Void> mayReturn = new CompletableFuture<>();
+
+    static class Job {
+
+        @PrimaryOnly
+        void run(Runnable work) {
+            work.run();
+        }
+    }
+
+    @Test
+    void callsThatHaveWaitedKeepTheirDistance() {
+        CompletableFuture<Thread> second = new CompletableFuture<>();
+        ManualApplications.application(time)
+                .withPropertyValues("spring.application.name=billing", "coordinator.enabled=false")
+                .withBean(Job.class)
+                .withInitializer(context -> context.addApplicationListener(event -> {
+                    if (event instanceof ContextRefreshedEvent) {
+                        awaitIn(tick(context.getBean(Job.class), "first"), "awaitPreparation");
+                        time.advance(Duration.ofSeconds(2));
+                        second.complete(tick(context.getBean(Job.class), "second"));
+                        awaitIn(second.join(), "awaitPreparation");
+                    }
+                }))
+                .run(context -> {
+                    try {
+                        await().until(() -> begun.contains("first"));
+                        awaitIn(second.join(), "awaitTurn");
+                        assertThat(begun).containsExactly("first");
+
+                        long start = time.nanoTime();
+                        ManualApplications.advanceUntil(time, () -> begun.contains("second"));
+                        assertThat(time.since(start)).isGreaterThanOrEqualTo(Duration.ofSeconds(2));
+                    } finally {
+                        mayReturn.complete(null);
+                    }
+                    second.join().join(PATIENCE.toMillis());
+                });
+    }
+
+    private Thread tick(Job job, String name) {
+        Thread thread = new Thread(() -> job.run(() -> {
+            begun.add(name);
+            mayReturn.join();
+        }));
+        thread.start();
+        return thread;
+    }
+
+    static void awaitIn(Thread thread, String method) {
+        await().until(() -> Stream.of(thread.getStackTrace())
+                .anyMatch(frame -> frame.getMethodName().equals(method)));
+    }
+}
