@@ -10,12 +10,16 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
-/** Process of an application, which prints {@code primary} when it has become that. */
+/** Process of an application. Those of {@link Source} print {@code primary} when they have become that. */
 public final class Application implements AutoCloseable {
 
     /** Source of an application. */
@@ -33,6 +37,9 @@ public final class Application implements AutoCloseable {
         }
     }
 
+    private static final int MAX_IDLE_CHECKS = 240;
+    private static final int IDLE_MILLIS = 20;
+
     private final Process process;
     private final Path output;
 
@@ -46,36 +53,43 @@ public final class Application implements AutoCloseable {
             Source source, List<Path> compiledWith, List<Path> runWith, Path parent, List<String> arguments)
             throws IOException {
         Path folder = Files.createTempDirectory(parent, "application");
-        ByteArrayOutputStream messages = new ByteArrayOutputStream();
-        int status = ToolProvider.getSystemJavaCompiler()
-                .run(
-                        null,
-                        messages,
-                        messages,
-                        "-proc:none",
-                        "-classpath",
-                        text(compiledWith.stream()),
-                        "-d",
-                        folder.toString(),
-                        BuildFiles.ROOT.resolve(source.file).toString());
-        assertThat(status)
-                .as("status of the compiler: %s", messages.toString(UTF_8))
-                .isZero();
-
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-classpath",
-                text(Stream.concat(Stream.of(folder), runWith.stream())),
-                source.mainClass));
+        compile(List.of(BuildFiles.ROOT.resolve(source.file)), compiledWith, folder);
+        List<String> command = new ArrayList<>(
+                javaCommand(Stream.concat(Stream.of(folder), runWith.stream()).toList(), source.mainClass));
         command.addAll(arguments);
+        return start(command, Map.of(), folder);
+    }
+
+    static Application start(List<String> command, Map<String, String> variables, Path folder) throws IOException {
         Path output = folder.resolve("output");
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
+        builder.environment().putAll(variables);
         return new Application(builder.start(), output);
+    }
+
+    static void compile(List<Path> sources, List<Path> classPath, Path folder) {
+        String[] arguments = Stream.concat(
+                        Stream.of("-proc:none", "-classpath", text(classPath.stream()), "-d", folder.toString()),
+                        sources.stream().map(Path::toString))
+                .toArray(String[]::new);
+        ByteArrayOutputStream messages = new ByteArrayOutputStream();
+        int status = ToolProvider.getSystemJavaCompiler().run(null, messages, messages, arguments);
+        assertThat(status)
+                .as("status of the compiler: %s", messages.toString(UTF_8))
+                .isZero();
+    }
+
+    static List<String> javaCommand(List<Path> classPath, String mainClass) {
+        return List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-classpath",
+                text(classPath.stream()),
+                mainClass);
     }
 
     private static String text(Stream<Path> classPath) {
@@ -90,6 +104,22 @@ public final class Application implements AutoCloseable {
 
     private boolean isPrimary() throws IOException {
         return output().lines().anyMatch(line -> line.startsWith("primary"));
+    }
+
+    CompletableFuture<Process> onExit() {
+        return process.onExit();
+    }
+
+    /** Returns when the process has ended, or hardly uses the processors any more. */
+    void awaitIdle() throws InterruptedException {
+        Duration before = Duration.ZERO;
+        for (int i = 0; i < MAX_IDLE_CHECKS && !process.waitFor(500, TimeUnit.MILLISECONDS); i++) {
+            Duration used = process.info().totalCpuDuration().orElse(before);
+            if (used.minus(before).toMillis() <= IDLE_MILLIS) {
+                return;
+            }
+            before = used;
+        }
     }
 
     int awaitExitStatus() {

@@ -2,6 +2,7 @@ package dev.coordinator.system.compatibility;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -37,7 +38,8 @@ final class ApplicationsRun {
     /** The other libraries contain gRPC and Netty under other names, so a few versions are enough for them. */
     private static List<Project> projects() {
         List<Project> projects = new ArrayList<>();
-        Stream.of(Versions.values()).forEach(versions -> projects.add(new Project(Library.CLIENT, versions)));
+        EnumSet.complementOf(EnumSet.of(Versions.SPRING_BOOT_4_TESTS, Versions.SPRING_BOOT_4_BROKERS))
+                .forEach(versions -> projects.add(new Project(Library.CLIENT, versions)));
         for (Versions boot : List.of(Versions.SPRING_BOOT_3, Versions.SPRING_BOOT_4_0, Versions.SPRING_BOOT_4)) {
             projects.add(new Project(Library.STARTER, boot));
         }

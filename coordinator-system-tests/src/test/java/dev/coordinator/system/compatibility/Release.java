@@ -39,8 +39,7 @@ public record Release(String version) {
                 .toList();
     }
 
-    private Path jar(Library library) {
-
+    Path jar(Library library) {
         return Path.of("src/test/api", version, library.artifact + ".jar").toAbsolutePath();
     }
 

@@ -1,0 +1,126 @@
+package dev.coordinator.system.compatibility;
+
+import dev.coordinator.system.harness.GoProgram;
+import dev.coordinator.testing.InstalledTools;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Language or framework of the programs in {@code src/test/programs}, and how to build them for a client. */
+enum ProgramLanguage {
+    JAVA("Java"),
+    PYTHON("Python"),
+    NODE("Node.js"),
+    GO("Go"),
+    SPRING("Spring"),
+    SPRING_WITH_BROKER("Spring");
+
+    static final Path SOURCES = Path.of("src/test/programs").toAbsolutePath();
+
+    /** Debian installs APScheduler only for this one. */
+    private static final Path SYSTEM_PYTHON = Path.of("/usr/bin/python3");
+
+    final String title;
+
+    ProgramLanguage(String title) {
+        this.title = title;
+    }
+
+    /** Command that starts the programs. It needs the name of one, a pool and a node. */
+    record Launcher(List<String> command, Map<String, String> variables) {}
+
+    /**
+     * Client libraries of a release, or the present ones.
+     *
+     * @param folder has those for Python, Node.js and Go
+     */
+    record Clients(Optional<Release> release, Path folder) {
+
+        static final Clients PRESENT = new Clients(Optional.empty(), BuildFiles.ROOT.resolve("clients"));
+
+        /** The jars of a release have only classes. The present jars add the libraries and resources. */
+        List<Path> inFrontOf(List<Path> classPath) {
+            Stream<Path> jars = release.stream()
+                    .flatMap(each -> Stream.of(each.jar(Library.STARTER), each.jar(Library.SHADED_CLIENT)));
+            return Stream.concat(jars, classPath.stream()).toList();
+        }
+    }
+
+    boolean usesHttp() {
+        return project().isEmpty();
+    }
+
+    Optional<Project> project() {
+        return switch (this) {
+            case JAVA -> Optional.of(new Project(Library.SHADED_CLIENT, Versions.UNMANAGED));
+            case SPRING -> Optional.of(new Project(Library.STARTER, Versions.SPRING_BOOT_4_TESTS));
+            case SPRING_WITH_BROKER -> Optional.of(new Project(Library.STARTER, Versions.SPRING_BOOT_4_BROKERS));
+            case PYTHON, NODE, GO -> Optional.empty();
+        };
+    }
+
+    /** @param classPath that of the {@link #project}, if there is one */
+    Launcher build(Clients clients, List<Path> classPath, Path folder) throws IOException, InterruptedException {
+        return switch (this) {
+            case JAVA -> compile("Jobs", List.of("Jobs"), clients.inFrontOf(classPath), folder);
+            case SPRING ->
+                compile("shop.Shop", List.of("shop/Shop", "shop/Suite"), clients.inFrontOf(classPath), folder);
+            case SPRING_WITH_BROKER ->
+                compile(
+                        "queues.Queues",
+                        List.of("queues/Queues", "queues/JmsOrders", "queues/KafkaOrders"),
+                        clients.inFrontOf(classPath),
+                        folder);
+            case PYTHON -> {
+                InstalledTools.require(
+                        Files.exists(Path.of("/usr/lib/python3/dist-packages/apscheduler")), "python3-apscheduler");
+                yield new Launcher(
+                        List.of(
+                                SYSTEM_PYTHON.toString(),
+                                "-B",
+                                "-u",
+                                SOURCES.resolve("wrapped_jobs.py").toString()),
+                        Map.of("PYTHONPATH", clients.folder().resolve("python").toString()));
+            }
+            case NODE -> {
+                Files.writeString(
+                        folder.resolve("coordinator-client.js"), "module.exports = require(process.env.CLIENT);");
+                yield new Launcher(
+                        List.of(
+                                InstalledTools.require("node").toString(),
+                                SOURCES.resolve("jobs.cjs").toString()),
+                        Map.of(
+                                "NODE_PATH",
+                                folder.toString(),
+                                "CLIENT",
+                                clients.folder().resolve("node").toString()));
+            }
+            case GO -> {
+                String module = Files.readString(SOURCES.resolve("go.mod"));
+                Files.writeString(
+                        folder.resolve("go.mod"),
+                        module.replace(
+                                "../../../../clients/go",
+                                "\"" + clients.folder().resolve("go") + "\""));
+                Path source = Files.copy(SOURCES.resolve("jobs.go"), folder.resolve("jobs.go"));
+                yield new Launcher(List.of(GoProgram.build(source, folder).toString()), Map.of());
+            }
+        };
+    }
+
+    private static Launcher compile(String mainClass, List<String> sources, List<Path> libraries, Path folder) {
+        Application.compile(
+                sources.stream().map(name -> SOURCES.resolve(name + ".java")).toList(), libraries, folder);
+        List<Path> classPath = new ArrayList<>(libraries);
+        classPath.add(folder);
+        // A broker keeps its data in the temporary folder.
+        return new Launcher(
+                Application.javaCommand(classPath, mainClass),
+                Map.of("JDK_JAVA_OPTIONS", "\"-Djava.io.tmpdir=" + folder + "\""));
+    }
+}

@@ -1,0 +1,26 @@
+package dev.coordinator.system.compatibility;
+
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The programs with wrapped jobs that were written for any release work with the present clients. */
+@Tag("alone")
+final class ProgramsIT {
+
+    @TestFactory
+    Stream<DynamicTest> programsWork(@TempDir Path folder) throws Exception {
+        return new Programs(folder, EnumSet.complementOf(EnumSet.of(ProgramLanguage.SPRING_WITH_BROKER)), 2)
+                .testsOfPresentClients();
+    }
+
+    @Tag("integration")
+    @TestFactory
+    Stream<DynamicTest> programsWithABrokerWork(@TempDir Path folder) throws Exception {
+        return new Programs(folder, EnumSet.of(ProgramLanguage.SPRING_WITH_BROKER), 1).testsOfPresentClients();
+    }
+}

@@ -1,0 +1,205 @@
+package dev.coordinator.system.compatibility;
+
+import static dev.coordinator.system.compatibility.ProgramLanguage.GO;
+import static dev.coordinator.system.compatibility.ProgramLanguage.JAVA;
+import static dev.coordinator.system.compatibility.ProgramLanguage.NODE;
+import static dev.coordinator.system.compatibility.ProgramLanguage.PYTHON;
+import static dev.coordinator.system.compatibility.ProgramLanguage.SPRING;
+import static dev.coordinator.system.compatibility.ProgramLanguage.SPRING_WITH_BROKER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Program in {@code src/test/programs}, and what its author expects of it.
+ *
+ * @param isConflict whether the expectation contradicts another one, which the present clients meet
+ */
+record Situation(
+        String program,
+        String expectation,
+        List<ProgramLanguage> languages,
+        NodeStart node,
+        Consumer<ProgramOutput> check,
+        boolean isConflict) {
+
+    private static final List<ProgramLanguage> LIBRARIES = List.of(JAVA, PYTHON, NODE, GO);
+    /** Only there can an inner call outlive its caller. */
+    private static final List<ProgramLanguage> ASYNCHRONOUS = List.of(PYTHON, NODE);
+
+    /** The longest first, so that the others run while they wait. */
+    static final List<Situation> ALL = List.of(
+            of("endless-listener", "a daily job runs beside a listener that never returns", SPRING, has("ran daily")),
+            of(
+                    "slow-listener",
+                    "the first run follows a listener of 12 s",
+                    SPRING,
+                    has("listener returned", "ran daily")),
+            of(
+                    "endless-loop",
+                    "a warning names the job that holds up a stop",
+                    List.of(SPRING, JAVA, PYTHON, NODE, GO),
+                    Situation::longStopIsVisible),
+            of("endless-loop", "a loop of inner calls ends at a stop", LIBRARIES, has("loop refused"))
+                    .inConflict(),
+            of("refresh-awaits-grant", "a listener of the refresh can wait for the grant", SPRING, has("granted true")),
+            of("server-after-loop", "no second instance works beside it", PYTHON, lacks("second instance works")),
+            of("server-after-loop", "a later instance gets its turn", PYTHON, has("second instance works"))
+                    .inConflict(),
+            of(
+                    "interrupted-job",
+                    "the lease isn't released while its child process works",
+                    JAVA,
+                    output -> assertThat(output.keepsLease()).isTrue()),
+            of(
+                            "interrupted-job",
+                            "the standby takes over at once",
+                            JAVA,
+                            output -> assertThat(output.keepsLease()).isFalse())
+                    .inConflict(),
+            of("tests-without-cluster", "no start or restart of a test context waits", SPRING, Situation::noStartWaits)
+                    .with(NodeStart.NEVER),
+            of("ready-after-refresh", "a bean starts after the listeners of the refresh", SPRING, has("consumes")),
+            of("ready-after-refresh-alone", "the same with `coordinator.enabled=false`", SPRING, has("consumes")),
+            of(
+                    "first-calls",
+                    "runners and the scheduler follow the beans and listeners",
+                    SPRING,
+                    Situation::firstCallsFollowPreparation),
+            of(
+                    "call-in-refresh",
+                    "a listener of the refresh can call a guarded method",
+                    SPRING,
+                    has("bean started", "listener returned", "ran refresh")),
+            of("late-node", "a runner's call runs if the node starts a little later", SPRING, has("ran runner"))
+                    .with(NodeStart.AFTER_REFUSAL),
+            of("restart", "a call right after a restart of the context runs", SPRING, has("ran test")),
+            of(
+                            "ticks",
+                            "a tick waits for a slow node, and doesn't overlap with the next",
+                            LIBRARIES,
+                            Situation::ticksKeepTheirDistance)
+                    .with(NodeStart.AFTER_TWO_CALLS),
+            of(
+                            "several-jobs",
+                            "three daily jobs behind one helper all run",
+                            LIBRARIES,
+                            output -> assertThat(output.events())
+                                    .contains("ran invoices", "ran reminders", "ran cleanup"))
+                    .with(NodeStart.AFTER_THREE_CALLS),
+            of("beside-long-job", "a long first job keeps no other one out", LIBRARIES, has("ran long", "ran short"))
+                    .with(NodeStart.AFTER_ONE_CALL),
+            of("recursion", "an export reads its six pages during a shutdown", ASYNCHRONOUS, has("page 6")),
+            of("unawaited-job", "a job that has outlived its tick records its work", ASYNCHRONOUS, has("recorded")),
+            of(
+                    "next-round",
+                    "a job that starts its next round ends at a stop",
+                    ASYNCHRONOUS,
+                    has("round 3").andThen(lacks("round 6"))),
+            of(
+                    "job-store",
+                    "a job that APScheduler has stored doesn't run on a standby",
+                    PYTHON,
+                    has("executed True").andThen(lacks("ran invoices"))),
+            of("jms-registry", "a bean starts the registry of JMS listeners", SPRING_WITH_BROKER, has("a began 1")),
+            of("kafka-registry", "a listener of the grant starts that of Kafka", SPRING_WITH_BROKER, has("a began 1")),
+            of(
+                    "jms-handover",
+                    "the guide's listener finishes its message first",
+                    SPRING_WITH_BROKER,
+                    Situation::messageEndsFirst),
+            of("jms-shutdown", "the same at a shutdown", SPRING_WITH_BROKER, Situation::messageEndsFirst),
+            of(
+                    "kafka-handover",
+                    "the guide's listener finishes its message first",
+                    SPRING_WITH_BROKER,
+                    Situation::messageEndsFirst),
+            of("kafka-shutdown", "the same at a shutdown", SPRING_WITH_BROKER, Situation::messageEndsFirst));
+
+    /** When the program reaches the node. */
+    enum NodeStart {
+        AT_ONCE(0, false),
+        AFTER_ONE_CALL(1, false),
+        AFTER_TWO_CALLS(2, false),
+        AFTER_THREE_CALLS(3, false),
+        AFTER_REFUSAL(1, true),
+        NEVER(Integer.MAX_VALUE, true);
+
+        /** The number of events {@code called} that come first. */
+        final int calls;
+        /** Whether the node refuses connections until then. Otherwise it is silent. */
+        final boolean refuses;
+
+        NodeStart(int calls, boolean refuses) {
+            this.calls = calls;
+            this.refuses = refuses;
+        }
+    }
+
+    private static Situation of(
+            String program, String expectation, ProgramLanguage language, Consumer<ProgramOutput> check) {
+        return of(program, expectation, List.of(language), check);
+    }
+
+    private static Situation of(
+            String program, String expectation, List<ProgramLanguage> languages, Consumer<ProgramOutput> check) {
+        return new Situation(program, expectation, languages, NodeStart.AT_ONCE, check, false);
+    }
+
+    private Situation with(NodeStart start) {
+        return new Situation(program, expectation, languages, start, check, isConflict);
+    }
+
+    private Situation inConflict() {
+        return new Situation(program, expectation, languages, node, check, true);
+    }
+
+    private static Consumer<ProgramOutput> has(String... eventsInOrder) {
+        return output -> assertThat(output.events()).containsSubsequence(eventsInOrder);
+    }
+
+    private static Consumer<ProgramOutput> lacks(String event) {
+        return output -> assertThat(output.events()).doesNotContain(event);
+    }
+
+    private static void longStopIsVisible(ProgramOutput output) {
+        assertThat(output.events()).contains("loop gave up");
+        assertThat(output.text().substring(0, output.text().indexOf("loop gave up")))
+                .containsPattern("has had to stop for 10 s, but waits for .*[Dd]rain")
+                .doesNotContain("has stopped after");
+    }
+
+    /** A start that waits in vain needs 10 s. */
+    private static void noStartWaits(ProgramOutput output) {
+        assertThat(output.events()).filteredOn("passed 1"::equals).hasSize(4);
+        List<Long> begins = output.times("starting");
+        List<Long> ends = output.times("started");
+        assertThat(begins).hasSameSizeAs(ends);
+        for (int i = 0; i < begins.size(); i++) {
+            assertThat(ends.get(i) - begins.get(i)).isLessThan(10_000);
+        }
+    }
+
+    private static void firstCallsFollowPreparation(ProgramOutput output) {
+        for (String run : List.of("ran runner", "ran once", "ran daily")) {
+            has("bean started", "listener returned", run).accept(output);
+        }
+    }
+
+    /** A busy machine can make a run last until the next tick. The client is at fault if both began close together. */
+    private static void ticksKeepTheirDistance(ProgramOutput output) {
+        assertThat(output.events()).contains("began 0");
+        List<Long> calls = output.times("called");
+        List<Long> begins = output.times("began");
+        if (begins.size() > 1 && begins.get(1) < output.times("ended").get(0)) {
+            assertThat(begins.get(1) - begins.get(0)).isGreaterThan((calls.get(1) - calls.get(0)) / 8);
+        }
+    }
+
+    private static void messageEndsFirst(ProgramOutput output) {
+        assertThat(output.events())
+                .containsSubsequence("a began 1", "a ended 1", "primary b", "b began 2")
+                .doesNotContain("a began 2", "b began 1");
+    }
+}
