@@ -17,14 +17,15 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.springframework.stereotype.Component;
 
-/** The code in docs/guide/spring.md is that of this test and of the example application. */
+/** The code in docs/guide/spring.md is that of this test, of the example application, and of the programs with a broker. */
 final class SpringGuideTest {
 
     private static final Path PAGE = Path.of("../docs/guide/spring.md");
     private static final List<Path> SOURCES = List.of(
             Path.of("src/test/java/dev/coordinator/spring"),
             Path.of("../coordinator-spring-boot-example/src/main/java/dev/coordinator/example"),
-            Path.of("../coordinator-spring-boot-example/src/test/java/dev/coordinator/example"));
+            Path.of("../coordinator-spring-boot-example/src/test/java/dev/coordinator/example"),
+            Path.of("../coordinator-system-tests/src/test/programs/queues"));
     private static final Pattern BLOCK =
             Pattern.compile("(?:<!-- (\\S+): (\\S+) -->\\n)?```java\\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
 
@@ -112,7 +113,7 @@ final class SpringGuideTest {
                     .isNotNull();
             assertThat(blocks.group(3)).isEqualTo(region(blocks.group(1), blocks.group(2)));
         }
-        assertThat(count).isEqualTo(4);
+        assertThat(count).isEqualTo(6);
     }
 
     private static String region(String file, String name) throws IOException {
