@@ -151,6 +151,7 @@ final class OutageLogTest {
     @Test
     void releaseThatNoNodeConfirmsIsLoggedBeforeTheCloseReturns() throws Exception {
         Coordinator coordinator;
+        Membership primary;
         try (FakeNode node = new FakeNode()) {
             node.script = request -> Optional.of(
                     request.getInstanceId().equals(MEMBER.instanceId())
@@ -158,10 +159,13 @@ final class OutageLogTest {
                             : Scenario.standby());
             coordinator =
                     client.connect(Coordinator.to(List.of(node.endpoint())).closeTimeout(Duration.ofMillis(500)));
-            Membership primary = coordinator.join(MEMBER);
+            primary = coordinator.join(MEMBER);
             coordinator.join(Member.of("billing", "billing-2"));
             await().until(primary::isPrimary);
         }
+        // The short close timeout passes at once, so the listener must have stopped before.
+        primary.release();
+        await().until(() -> !primary.isPrimary());
 
         coordinator.close();
 
