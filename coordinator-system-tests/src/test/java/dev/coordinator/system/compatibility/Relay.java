@@ -1,5 +1,6 @@
 package dev.coordinator.system.compatibility;
 
+import com.google.common.net.HostAndPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,19 +17,18 @@ final class Relay implements AutoCloseable {
     /** Keeps the port from other processes, without listening. */
     private final Socket reservation = new Socket();
 
-    private final int port;
     private final ServerSocket server = new ServerSocket();
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     Relay() throws IOException {
         reservation.setReuseAddress(true);
-        reservation.bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0));
-        port = reservation.getLocalPort();
+        reservation.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 
     String address() {
-        return "127.0.0.1:" + port;
+        return HostAndPort.fromParts(reservation.getLocalAddress().getHostAddress(), reservation.getLocalPort())
+                .toString();
     }
 
     /** Connections succeed, but receive no response. */
