@@ -50,7 +50,10 @@ final class FailedTermRules {
         }
         FailedTerms failed = pool.failedTerms();
         if (!hasFailed(context, pool, cause)) {
-            pool.setFailedTerms(failed.withoutWork());
+            // Work that ends in order interrupts the row. A planned move says nothing about it.
+            boolean hasEndedInOrder = pool.leaseState() instanceof LeaseState.Held
+                    && (cause == ChangeCause.LEFT || cause == ChangeCause.RELEASED);
+            pool.setFailedTerms((hasEndedInOrder ? failed.recovered() : failed).withoutWork());
             return;
         }
         LeaseGrant grant = pool.held().orElseThrow().grant();

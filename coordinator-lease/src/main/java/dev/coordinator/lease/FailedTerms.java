@@ -5,7 +5,7 @@ package dev.coordinator.lease;
  * {@link FailedTermRules} changes both.
  *
  * @param count all of them, which decides whether they affect the ranking
- * @param inARow those since the pool has last {@linkplain #recoveryMillis recovered}. Only for reports
+ * @param inARow those since work has last ended in order, or has {@linkplain #recoveryMillis lasted}. Only for reports
  * @param lastEpoch of the latest one
  * @param lastEnd of the latest one
  * @param longestWorkMillis how long the work ran in the longest one. The first one doesn't count: it may have been good

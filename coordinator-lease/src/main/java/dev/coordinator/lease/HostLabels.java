@@ -12,6 +12,7 @@ final class HostLabels {
     /** Marks an instance that should run until it is uninstalled. Only for reports. */
     static final String INSTALLED = "coordinator/installed";
 
+    private static final String PASSED_EPOCH = "coordinator/passed-epoch";
     private static final String FAILURE = "coordinator/failure";
     private static final String PART_DOWN = "coordinator/part-down";
     private static final String STILL_STARTING = "coordinator/still-starting";
@@ -27,12 +28,12 @@ final class HostLabels {
     }
 
     /**
-     * Whether the instance has a group that is still starting in this epoch. The start ends when the group runs, or runs
-     * without one of its parts: a side container may never become healthy.
+     * Whether the instance has a group, or a program with a liveness check, that is still starting in this epoch. A group
+     * that runs without one of its parts has started, because a side container may never become healthy.
      */
     static boolean isYetToStart(Instance instance, LeaseEpoch epoch) {
         Map<String, String> labels = instance.attributes().labels();
-        String started = labels.get(STARTED_EPOCH);
+        String started = labels.getOrDefault(STARTED_EPOCH, labels.get(PASSED_EPOCH));
         if (started == null || started.equals(Long.toString(epoch.number()))) {
             return false;
         }

@@ -75,6 +75,8 @@ final class ScenarioCheckIn {
                     new TreeMap<>(Map.of(SitePreference.LABEL, clause.take("a site"))));
         } else if (clause.accept("started")) {
             addLabel("coordinator/started-epoch", Long.toString(clause.number("an epoch")));
+        } else if (clause.accept("passed")) {
+            addLabel("coordinator/passed-epoch", Long.toString(clause.number("an epoch")));
         } else if (clause.accept("down")) {
             addLabel("coordinator/part-down", clause.rest());
         } else if (clause.accept("failed", "because")) {

@@ -6,7 +6,7 @@ public final class GroupLabels {
     /** The latest epoch in which all members have started on this host, and passed the liveness check; 0: none yet. */
     public static final String STARTED_EPOCH = "coordinator/started-epoch";
 
-    /** In its place for an installed program with a liveness check: the latest epoch in which that has passed. */
+    /** In its place for a program with a liveness check: the latest epoch in which that has passed. */
     public static final String PASSED_EPOCH = "coordinator/passed-epoch";
 
     /** Present while a start is slow, and nothing has failed. Its value is how many seconds the start may take in all. */

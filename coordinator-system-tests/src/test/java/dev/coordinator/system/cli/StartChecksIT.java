@@ -49,7 +49,8 @@ final class StartChecksIT {
 
     @Test
     void aProgramThatKeepsExitingWithAnErrorIsAProblem() throws Exception {
-        assertThat(runOnce("exit 0")).isZero();
+        assertThat(runOnce("exit 7")).isEqualTo(7);
+        assertThat(runOnce("kill -TERM $$")).as("an orderly end").isEqualTo(143);
         for (int failures = 0; failures < 3; failures++) {
             assertThat(cluster.run("pool", "crashing", "-o", "json")).isZero();
             assertThat(cluster.output()).doesNotContain("keeps-failing");

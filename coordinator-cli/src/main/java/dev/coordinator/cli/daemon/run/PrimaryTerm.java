@@ -10,6 +10,7 @@ import dev.coordinator.cli.daemon.guard.StopTimeBudget;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.StopDeadlines;
 import dev.coordinator.cli.daemon.guard.SurvivorReport;
 import dev.coordinator.cli.daemon.guard.UptimeClock;
+import dev.coordinator.cli.daemon.linux.Signals;
 import dev.coordinator.cli.daemon.liveness.ProgramFailure;
 import dev.coordinator.cli.daemon.run.RunExecution.RunConfig;
 import dev.coordinator.client.Epoch;
@@ -43,8 +44,11 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     /** How long a run is tried whose process the host can't start. Meanwhile it is shown as running. */
     private static final Duration RUN_START_TIMEOUT = Duration.ofSeconds(15);
 
-    /** Longest wait for the cluster to receive a failure. */
-    private static final Duration FAILURE_REPORT_TIMEOUT = Duration.ofSeconds(5);
+    /** Longest wait for the cluster to receive a failed start. */
+    private static final Duration START_REPORT_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The same for a crash. It is short, because a restart of the program may wait for the exit. */
+    private static final Duration CRASH_REPORT_TIMEOUT = Duration.ofSeconds(1);
 
     /** What all terms of an incarnation share. */
     record TermContext(
@@ -214,7 +218,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
                     + delay.map(wait -> "; restarting it in " + wait.toMillis() + "ms.")
                             .orElse("."));
             if (delay.isEmpty()) {
-                if (status != 0 && stopReason.isEmpty() && startFailure().isEmpty()) {
+                if (isFailure(status) && stopReason.isEmpty() && startFailure().isEmpty()) {
                     new OwnLabels(membership, alerts).set(GroupLabels.FAILURE, "the program has exited with " + status);
                 }
                 stopReason = Optional.of(StopReason.PROGRAM_ENDED);
@@ -229,6 +233,11 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
             }
             cause = "RESTARTED";
         }
+    }
+
+    /** TERM and INT are requests to stop. systemd may send them to all processes, and the program may end first. */
+    private static boolean isFailure(int status) {
+        return status != 0 && status != Signals.status("TERM") && status != Signals.status("INT");
     }
 
     @Override
@@ -295,8 +304,8 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
      */
     void awaitLastReport() {
         long start = time.nanoTime();
-        await(() -> !(awaitsReportOfStart() || awaitsReportOfCrash())
-                || time.since(start).compareTo(FAILURE_REPORT_TIMEOUT) >= 0);
+        await(() -> !awaitsReportOfStart() || time.since(start).compareTo(START_REPORT_TIMEOUT) >= 0);
+        await(() -> !awaitsReportOfCrash() || time.since(start).compareTo(CRASH_REPORT_TIMEOUT) >= 0);
     }
 
     private boolean awaitsReportOfStart() {
@@ -306,7 +315,6 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
                         && membership.status().role() == MemberRole.UNELECTABLE);
     }
 
-    /** A cluster that doesn't respond must not delay the exit. */
     private boolean awaitsReportOfCrash() {
         return membership.member().labels().containsKey(GroupLabels.FAILURE)
                 && membership.status().failure().isEmpty()

@@ -26,7 +26,7 @@ final class ProgramWork implements SupervisedWork {
 
     private JobChannel channel = new JobChannel(report -> {});
 
-    /** Present for an installed program with a liveness check, because {@code install} waits for that. */
+    /** Present for a program with a liveness check: neither {@code install} nor the cluster counts it as running before a pass. */
     private Optional<OwnLabels> labels = Optional.empty();
 
     /** The epoch whose liveness check is yet to pass. */
@@ -47,7 +47,7 @@ final class ProgramWork implements SupervisedWork {
     public synchronized Registration reportTo(Membership membership) {
         channel = JobChannel.of(membership);
         report(unit.flatMap(UnitRestarts::earlierFailure));
-        if (unit.isPresent() && detector.timeToPass().isPresent()) {
+        if (detector.timeToPass().isPresent()) {
             labels = Optional.of(new OwnLabels(membership, alerts));
             labels.get().set(GroupLabels.PASSED_EPOCH, "0");
         }
