@@ -6,7 +6,6 @@ import dev.coordinator.cli.daemon.guard.FakeMembership;
 import dev.coordinator.cli.daemon.liveness.HangDetector;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Registration;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,20 +13,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What a program with a liveness check reports for {@code install}. */
 final class ProgramWorkTest implements HangDetector {
-
-    @TempDir
-    private Path state;
 
     private final FakeMembership pool = new FakeMembership();
     private final List<Runnable> passes = new ArrayList<>();
 
     @Test
-    void anInstalledProgramReportsTheEpochInWhichItHasPassed() {
-        ProgramWork work = join(Optional.of(UnitRestarts.begin(state)));
+    void aProgramWithACheckReportsTheEpochInWhichItHasPassed() {
+        ProgramWork work = join(new ProgramWork(this, Optional.empty(), text -> {}));
         work.run(new Epoch(6), reason -> {}).close();
         work.endTerm(Optional.empty());
         work.run(new Epoch(7), reason -> {}).close();
@@ -42,15 +37,12 @@ final class ProgramWorkTest implements HangDetector {
 
     @Test
     void anyOtherProgramHasOnlyTheLabelsOfItsUser() {
-        join(Optional.empty()).run(new Epoch(7), reason -> {}).close();
-
-        passes.get(0).run();
+        join(ProgramWork.unwatched()).run(new Epoch(7), reason -> {}).close();
 
         assertThat(pool.labels()).isEmpty();
     }
 
-    private ProgramWork join(Optional<UnitRestarts> unit) {
-        ProgramWork work = new ProgramWork(this, unit, text -> {});
+    private ProgramWork join(ProgramWork work) {
         Registration unused = work.reportTo(pool.membership());
         return work;
     }
