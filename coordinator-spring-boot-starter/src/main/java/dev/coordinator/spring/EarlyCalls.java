@@ -25,7 +25,8 @@ final class EarlyCalls {
     }
 
     /**
-     * Returns when it is the turn of this call, or when it would be skipped anyway.
+     * Returns when it is the turn of this call, or when it would be skipped anyway. A web request never waits: requests
+     * overlap all the time, so each would pass the delay on to the next ones.
      *
      * @param waits those that delay the caller
      * @return the place of a call that has waited; pass it to {@link #leave} after the call
@@ -34,10 +35,13 @@ final class EarlyCalls {
         Optional<LateCalls> queue = waits.isEmpty()
                 ? Optional.ofNullable(queues.get(method)).filter(calls -> calls.delays(time.nanoTime()))
                 : Optional.of(queues.computeIfAbsent(method, key -> new LateCalls()));
-        Optional<LateCall> place = queue.map(calls -> calls.add(time.nanoTime()));
+        if (queue.isEmpty() || WebRequests.isCalledInRequest()) {
+            return Optional.empty();
+        }
+        LateCall place = queue.get().add(time.nanoTime());
         waits.forEach(StartWait::awaitEnd);
-        place.ifPresent(call -> awaitTurn(call, runs));
-        return place;
+        awaitTurn(place, runs);
+        return Optional.of(place);
     }
 
     private synchronized void awaitTurn(LateCall call, PrimaryRuns runs) {

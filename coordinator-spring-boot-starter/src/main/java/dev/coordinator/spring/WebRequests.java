@@ -26,6 +26,9 @@ final class WebRequests {
             "org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody",
             "org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter",
             "org.springframework.web.servlet.mvc.method.annotation.SseEmitter");
+    private static final List<String> REQUEST_FRAMES = List.of(
+            "jakarta.servlet.http.HttpServlet",
+            "org.springframework.web.reactive.result.method.InvocableHandlerMethod");
     private static final String RESPONSE_ENTITY = "org.springframework.http.ResponseEntity";
     private static final String STATUS_EXCEPTION = "org.springframework.web.server.ResponseStatusException";
     private static final int SERVICE_UNAVAILABLE = 503;
@@ -66,6 +69,12 @@ final class WebRequests {
         return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
                 .walk(frames -> frames.anyMatch(
                         frame -> ScheduledMethodRunnable.class.isAssignableFrom(frame.getDeclaringClass())));
+    }
+
+    /** Whether this thread handles a request, for example in a service that a controller has called. */
+    static boolean isCalledInRequest() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> REQUEST_FRAMES.contains(frame.getClassName())));
     }
 
     /** Returns the exception for which Spring responds with 503. An {@code @ExceptionHandler} also matches its cause. */

@@ -5,16 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.testing.ManualTime;
+import jakarta.servlet.http.HttpServlet;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
 
-/** A scheduler with many threads calls a method twice before the beans of the primary have started. */
+/** Several threads call a method before the beans of the primary have started. */
 @Timeout(180)
 final class EarlyCallsTest {
 
@@ -58,6 +65,48 @@ final class EarlyCallsTest {
                     }
                     second.join().join(PATIENCE.toMillis());
                 });
+    }
+
+    @Test
+    void webRequestWaitsNeitherForTheBeansNorBehindALateCall() {
+        ManualApplications.application(time)
+                .withPropertyValues("spring.application.name=billing", "coordinator.enabled=false")
+                .withBean(Job.class)
+                .withInitializer(context -> context.addApplicationListener(event -> {
+                    if (event instanceof ContextRefreshedEvent) {
+                        awaitIn(tick(context.getBean(Job.class), "tick"), "awaitPreparation");
+                        time.advance(Duration.ofSeconds(2));
+                        assertThat(request(context.getBean(Job.class), "early request"))
+                                .succeedsWithin(PATIENCE);
+                    }
+                }))
+                .run(context -> {
+                    try {
+                        assertThat(context).hasNotFailed();
+                        await().until(() -> begun.contains("tick"));
+
+                        assertThat(request(context.getBean(Job.class), "request"))
+                                .succeedsWithin(PATIENCE);
+                        assertThat(begun).containsExactly("tick", "request");
+                    } finally {
+                        mayReturn.complete(null);
+                    }
+                });
+    }
+
+    private Future<?> request(Job job, String name) {
+        HttpServlet servlet = new HttpServlet() {
+            @Override
+            protected void doPost(HttpServletRequest request, HttpServletResponse response) {
+                job.run(() -> begun.add(name));
+            }
+        };
+        FutureTask<Boolean> handled = new FutureTask<>(() -> {
+            servlet.service(new MockHttpServletRequest("POST", "/"), new MockHttpServletResponse());
+            return true;
+        });
+        new Thread(handled).start();
+        return handled;
     }
 
     private Thread tick(Job job, String name) {
