@@ -15,11 +15,13 @@ import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextClosedEvent;
 
 /** Pools of the {@link PrimaryOnly} methods: joins those that methods name, and passes each call to its pool. */
-final class JobPools implements SmartLifecycle {
+final class JobPools implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
 
     private final ApplicationMembership application;
     private final String applicationPool;
@@ -139,6 +141,17 @@ final class JobPools implements SmartLifecycle {
         namedPools.get().forEach(pool -> membership(Optional.of(pool)));
         running = true;
         others.keySet().forEach(this::add);
+    }
+
+    /** Lazy beans have been created since the start. Spring stops its components after this event. */
+    @Override
+    public void onApplicationEvent(ContextClosedEvent event) {
+        StopOrder.declare(context.getBeanFactory(), application);
+    }
+
+    @Override
+    public boolean supportsAsyncExecution() {
+        return false;
     }
 
     @Override

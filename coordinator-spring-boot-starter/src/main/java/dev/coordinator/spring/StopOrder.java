@@ -1,6 +1,7 @@
 package dev.coordinator.spring;
 
-import java.util.stream.Stream;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 
@@ -13,14 +14,27 @@ final class StopOrder {
 
     private StopOrder() {}
 
-    /** Call it when the beans exist. Spring stops a component after those that depend on it. */
+    /** Covers the beans that exist by now. Spring stops a component after those that depend on it. */
     static void declare(ConfigurableListableBeanFactory beans, ApplicationMembership membership) {
+        Set<String> used = new LinkedHashSet<>();
+        for (String name : beans.getBeanNamesForType(PrimaryLifecycle.class)) {
+            addDependencies(beans, name, used);
+        }
         for (String membershipName : beans.getBeanNamesForType(ApplicationMembership.class)) {
-            Stream.of(beans.getBeanNamesForType(PrimaryLifecycle.class))
-                    .flatMap(name -> Stream.of(beans.getDependenciesForBean(name)))
+            used.stream()
                     .filter(name -> beans.getSingleton(name) instanceof SmartLifecycle component
-                            && component.getPhase() == membership.getPhase())
+                            && component.getPhase() == membership.getPhase()
+                            && !(component instanceof ApplicationMembership || component instanceof JobPools))
                     .forEach(name -> beans.registerDependentBean(name, membershipName));
+        }
+    }
+
+    /** Adds the indirect ones too: a bean may leave its components to a helper. */
+    private static void addDependencies(ConfigurableListableBeanFactory beans, String name, Set<String> used) {
+        for (String dependency : beans.getDependenciesForBean(name)) {
+            if (used.add(dependency)) {
+                addDependencies(beans, dependency, used);
+            }
         }
     }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -213,10 +214,13 @@ final class ApplicationStartTest {
         assertThat(run).isCompleted();
     }
 
-    @Test
-    void beanStopsBeforeAComponentThatItUses() {
+    @ParameterizedTest
+    @CsvSource({"registry, false", "helper, false", "registry, true"})
+    void beanStopsBeforeAComponentThatItUses(String dependency, boolean isLazy) {
         quiet.withPropertyValues("coordinator.enabled=false")
                 .withBean("registry", Component.class, () -> new Component(Integer.MAX_VALUE, () -> {}))
+                .withBean("helper", Object.class, Object::new, helper -> helper.setDependsOn("registry"))
+                .withBean("first", PrimaryLifecycle.class, () -> bean(() -> {}))
                 .withBean(
                         "consumer",
                         PrimaryLifecycle.class,
@@ -229,10 +233,31 @@ final class ApplicationStartTest {
                                 done.add("bean stopped");
                             }
                         },
-                        consumer -> consumer.setDependsOn("registry"))
+                        consumer -> {
+                            consumer.setDependsOn(dependency);
+                            consumer.setLazyInit(isLazy);
+                        })
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(done).containsExactly("bean stopped", "component stopped");
+    }
+
+    /** Through {@link CurrentEpoch}, a bean depends on the pools. They must still start after the membership. */
+    @Test
+    void restartWaitsForABeanThatUsesTheEpoch() {
+        quiet.withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(
+                        "consumer",
+                        PrimaryLifecycle.class,
+                        () -> bean(() -> done.add("bean")),
+                        consumer -> consumer.setDependsOn("currentEpoch"))
+                .run(context -> {
+                    context.stop();
+                    context.start();
+                    context.getBean(Jobs.class).report(done);
+
+                    assertThat(done).containsExactly("bean", "bean", "reported");
+                });
     }
 
     private final class Component implements SmartLifecycle {
