@@ -78,6 +78,8 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
         public void setBeanFactory(BeanFactory beans) {
             super.setBeanFactory(beans);
             factory = Optional.of(beans);
+            registrar.beforeStart(() -> beans.getBeanProvider(JobPools.class)
+                    .ifUnique(pools -> pools.schedulerStart().hold(registrar)));
         }
 
         @Override

@@ -28,6 +28,7 @@ final class JobPools implements SmartLifecycle, ApplicationListener<ContextClose
     private final Supplier<Set<String>> namedPools;
     private final ConfigurableApplicationContext context;
     private final EarlyCalls earlyCalls;
+    private final SchedulerStart schedulerStart;
     private final Map<Method, MethodSettings> settings = new ConcurrentHashMap<>();
     private final Map<String, ApplicationMembership> others = new ConcurrentHashMap<>();
     /** Not static, because another application context in this process has pools of its own. */
@@ -48,6 +49,9 @@ final class JobPools implements SmartLifecycle, ApplicationListener<ContextClose
         this.namedPools = namedPools;
         this.context = context;
         this.earlyCalls = new EarlyCalls(time);
+        this.schedulerStart = new SchedulerStart(
+                time,
+                () -> application.startWait().filter(StartWait::isPreparing).isPresent());
     }
 
     @Nullable
@@ -125,7 +129,7 @@ final class JobPools implements SmartLifecycle, ApplicationListener<ContextClose
         return application.getPhase();
     }
 
-    /** The listeners of the refresh find the role known, and the runners also find the work of the primary started. */
+    /** The listeners of the refresh find the role known, and the scheduler and the runners also find the work of the primary started. */
     @Override
     public void start() {
         StopOrder.declare(context.getBeanFactory(), application);
@@ -134,7 +138,14 @@ final class JobPools implements SmartLifecycle, ApplicationListener<ContextClose
                 .flatMap(pool -> pool.startWait().stream())
                 .toList();
         waits.forEach(StartWait::awaitRole);
-        application.refresh().afterListeners(context, () -> waits.forEach(StartWait::awaitPrimaryWork));
+        application.refresh().afterListeners(context, () -> {
+            waits.forEach(StartWait::awaitPrimaryWork);
+            schedulerStart.release();
+        });
+    }
+
+    SchedulerStart schedulerStart() {
+        return schedulerStart;
     }
 
     private synchronized void joinAll() {

@@ -23,8 +23,21 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<@Nullable Diversion> diversion = new ThreadLocal<>();
 
+    private Runnable beforeStart = () -> {};
+
     /** @param target receives the schedule, and its cron expression if it has one */
     record Diversion(ZoneId zone, BiFunction<JobSchedule, String, @Nullable ScheduledTask> target, Time time) {}
+
+    /** Sets what happens when the scheduler is chosen, and before it gets the tasks. */
+    void beforeStart(Runnable action) {
+        beforeStart = action;
+    }
+
+    @Override
+    public void afterPropertiesSet() {
+        beforeStart.run();
+        super.afterPropertiesSet();
+    }
 
     /** Diverts what the action schedules on this thread. */
     void divert(Diversion to, Runnable action) {

@@ -89,7 +89,8 @@ final class StartWait {
         }
     }
 
-    private boolean isPreparing() {
+    /** Whether this instance is primary, and its beans or the listeners of the grant are still awaited. */
+    boolean isPreparing() {
         return ended.getCount() > 0
                 && isPrimary()
                 && (refresh.openFor().compareTo(LIMIT) < 0

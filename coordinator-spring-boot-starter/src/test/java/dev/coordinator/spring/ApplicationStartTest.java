@@ -28,6 +28,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
@@ -100,6 +101,62 @@ final class ApplicationStartTest {
 
         assertThat(run).succeedsWithin(PATIENCE);
         assertThat(done).containsExactly("preparing", "prepared", "billed", "reported", "started");
+    }
+
+    @EnableScheduling
+    static class PlainJobs {
+
+        final CompletableFuture<Boolean> daily = new CompletableFuture<>();
+        final CompletableFuture<Boolean> once = new CompletableFuture<>();
+        private volatile boolean isPrimary;
+
+        @EventListener(LeaseGrantedEvent.class)
+        void granted() {
+            isPrimary = true;
+        }
+
+        @Scheduled(fixedDelay = 86_400_000)
+        void runDaily() {
+            daily.complete(isPrimary);
+        }
+
+        @Scheduled(initialDelay = 0)
+        void runOnce() {
+            once.complete(isPrimary);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void scheduledMethodWithoutAGuardFollowsTheListenersOfTheGrant(boolean isEnabled) {
+        PlainJobs jobs = new PlainJobs();
+        quiet.withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withPropertyValues("coordinator.enabled=" + isEnabled)
+                .withBean(PlainJobs.class, () -> jobs)
+                .run(context -> {
+                    assertThat(jobs.daily).succeedsWithin(PATIENCE).isEqualTo(true);
+                    assertThat(jobs.once).succeedsWithin(PATIENCE).isEqualTo(true);
+                });
+    }
+
+    @Test
+    void listenerOfTheRefreshCanWaitForTheScheduler() {
+        PlainJobs jobs = new PlainJobs();
+        CompletableFuture<Void> run = start(quiet.withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(PlainJobs.class, () -> jobs)
+                .withBean(WaitingListener.class, () -> new WaitingListener(jobs.daily)));
+
+        ManualApplications.advanceUntil(time, run::isDone);
+
+        assertThat(run).isCompleted();
+    }
+
+    record WaitingListener(CompletableFuture<?> awaited) {
+
+        @EventListener(ContextRefreshedEvent.class)
+        void refreshed() {
+            awaited.join();
+        }
     }
 
     @Test
