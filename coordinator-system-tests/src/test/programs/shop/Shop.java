@@ -38,6 +38,7 @@ public class Shop {
                 run(Registry.class);
             }
             case "first-calls" -> firstCalls();
+            case "unguarded-job" -> run(Cache.class, UnguardedJob.class);
             case "call-in-refresh" -> run(Cache.class, Invoices.class, CallingListener.class);
             case "refresh-awaits-grant" -> run(WaitingListener.class);
             case "late-node" -> run(Invoices.class, Runner.class, Announcement.class);
@@ -215,6 +216,15 @@ public class Shop {
         try (ConfigurableApplicationContext context = start(List.of(Invoices.class))) {
             context.restart();
             context.getBean(Invoices.class).send("test");
+        }
+    }
+
+    static class UnguardedJob {
+
+        @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.DAYS)
+        void daily() {
+            event("ran daily");
+            FINISHED.countDown();
         }
     }
 

@@ -68,6 +68,11 @@ record Situation(
                     SPRING,
                     Situation::firstCallsFollowPreparation),
             of(
+                    "unguarded-job",
+                    "so does a scheduled method without a guard",
+                    SPRING,
+                    has("bean started", "listener returned", "ran daily")),
+            of(
                     "call-in-refresh",
                     "a listener of the refresh can call a guarded method",
                     SPRING,
