@@ -52,6 +52,7 @@ final class SchedulerStart {
         });
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // The proxy returns it to the registrar.
     private synchronized @Nullable Object invoke(TaskScheduler scheduler, Method method, Object[] arguments) {
         if (isReleased || !method.getName().startsWith("schedule")) {
             return ReflectionUtils.invokeMethod(method, scheduler, arguments);
