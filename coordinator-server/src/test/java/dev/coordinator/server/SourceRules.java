@@ -46,8 +46,11 @@ final class SourceRules {
         return matches(source, ONE_MACHINE, "a path that exists on one machine only");
     }
 
+    /** The programs that a test starts are applications. Their work takes real time. */
     static Stream<String> noSleepInTests(JavaSource source) {
-        return source.isTest() ? matches(source, SLEEP, "a test waits for a condition or drives time") : Stream.of();
+        return source.isTest() && !source.path().contains("/src/test/programs/")
+                ? matches(source, SLEEP, "a test waits for a condition or drives time")
+                : Stream.of();
     }
 
     static Stream<String> noDisabledTest(JavaSource source) {
