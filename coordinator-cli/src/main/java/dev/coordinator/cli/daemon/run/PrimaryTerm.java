@@ -76,6 +76,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     private boolean hasBegun;
     private boolean hasReleased;
     private boolean mustReportFailure;
+    private boolean hasCrashed;
 
     /** Present while the program runs. */
     private Optional<FailureWatch> failureWatch = Optional.empty();
@@ -219,6 +220,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
                             .orElse("."));
             if (delay.isEmpty()) {
                 if (isFailure(status) && stopReason.isEmpty() && startFailure().isEmpty()) {
+                    hasCrashed = true;
                     new OwnLabels(membership, alerts).set(GroupLabels.FAILURE, "the program has exited with " + status);
                 }
                 stopReason = Optional.of(StopReason.PROGRAM_ENDED);
@@ -316,7 +318,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     }
 
     private boolean awaitsReportOfCrash() {
-        return membership.member().labels().containsKey(GroupLabels.FAILURE)
+        return hasCrashed
                 && membership.status().failure().isEmpty()
                 && asKnownToCluster()
                         .filter(known -> !known.labels().containsKey(GroupLabels.FAILURE))
