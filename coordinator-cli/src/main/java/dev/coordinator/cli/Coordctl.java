@@ -9,6 +9,7 @@ import dev.coordinator.cli.command.ErrorReporter;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.GlobalOptions;
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.daemon.linux.InheritedProcessState;
 import dev.coordinator.cli.daemon.linux.RunRejectedException;
 import dev.coordinator.cli.daemon.run.FailedUnit;
 import dev.coordinator.cli.daemon.run.UnitCommand;
@@ -166,7 +167,7 @@ public final class Coordctl {
         SilentLogging.configure();
         Environment environment = ProcessEnvironment.current();
         startBackgroundTasks(environment);
-        ProcessEnvironment.exit(new Coordctl(environment).run(arguments));
+        ProcessEnvironment.exit(new Coordctl(environment).run(InheritedProcessState.arguments(arguments)));
     }
 
     static void startBackgroundTasks(Environment environment) {

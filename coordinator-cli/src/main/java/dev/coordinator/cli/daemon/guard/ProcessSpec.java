@@ -32,6 +32,8 @@ public record ProcessSpec(
         Daemons daemons,
         Optional<GuardedService> service) {
 
+    private static final String LINE = "COORDCTL_LINE";
+
     public ProcessSpec {
         command = List.copyOf(command);
         environment = Map.copyOf(environment);
@@ -102,6 +104,17 @@ public record ProcessSpec(
         return new ProcessSpec(List.of(SystemTool.SH.path(), "-c", line), environment);
     }
 
+    /** Moves the line of a {@link #shellCommand} into the environment, where {@code pgrep -f} doesn't find it. */
+    public ProcessSpec withHiddenLine() {
+        List<String> shell = List.of(command.get(0), "-c", "eval \"unset " + LINE + "; $" + LINE + "\"");
+        return new ProcessSpec(shell, environment, stopSignal, input, detachment, login, daemons, service)
+                .with(LINE, commandLine());
+    }
+
+    private String commandLine() {
+        return command.get(command.size() - 1);
+    }
+
     /** Adds the variables for the epoch of a lease, and the reason for the start. */
     public ProcessSpec forLease(String epoch, String reason) {
         return with("COORDINATOR_EPOCH", epoch).with("COORDINATOR_REASON", reason);
@@ -127,7 +140,7 @@ public record ProcessSpec(
 
     /** The command as the user has written it. The line of a crontab is the last argument of its shell. */
     public String commandText() {
-        return login.isPresent() ? command.get(command.size() - 1) : String.join(" ", command);
+        return login.isPresent() ? commandLine() : String.join(" ", command);
     }
 
     /** Values in which the directories of its scripts may be named. */

@@ -5,6 +5,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ public final class InheritedProcessState {
     private static final List<String> JAVA_VARIABLES =
             List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
     private static final String ORIGINAL_PREFIX = "COORDCTL_CALLER_";
+    private static final String ARGUMENT_PREFIX = "COORDCTL_ARGUMENT_";
     private static final Charset SYSTEM_CHARSET = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
     private static final char REPLACEMENT = '\uFFFD';
     private static final int SIGNALS = 31;
@@ -43,8 +45,23 @@ public final class InheritedProcessState {
         }
         restoreLocale(environment);
         environment.remove(UNIT_VARIABLE);
+        hiddenArgumentNames().forEach(environment::remove);
         // With the id of coordctl, a program would not use the watchdog of its unit: see ProgramNotifications.
         environment.remove("WATCHDOG_PID", Long.toString(ProcessHandle.current().pid()));
+    }
+
+    /** Returns the caller's arguments. The launch script passes them in variables if a check could find them in the list of processes. */
+    public static String[] arguments(String[] ofJava) {
+        List<String> names = hiddenArgumentNames();
+        return names.isEmpty() ? ofJava : names.stream().map(System::getenv).toArray(String[]::new);
+    }
+
+    private static List<String> hiddenArgumentNames() {
+        List<String> names = new ArrayList<>();
+        for (int index = 0; index < Integer.getInteger("coordctl.arguments", 0); index++) {
+            names.add(ARGUMENT_PREFIX.concat(Integer.toString(index)));
+        }
+        return names;
     }
 
     private static void restoreLocale(Map<String, String> environment) {
@@ -88,9 +105,8 @@ public final class InheritedProcessState {
             return encoded;
         }
         try {
-            String all = Files.readString(Path.of("/proc/self/cmdline"), StandardCharsets.ISO_8859_1);
-            List<String> words = Arrays.asList(all.split("\0", -1));
-            List<byte[]> last = words.subList(Math.max(0, words.size() - 1 - command.size()), words.size() - 1).stream()
+            List<String> words = argumentsAsLatin1();
+            List<byte[]> last = words.subList(Math.max(0, words.size() - command.size()), words.size()).stream()
                     .map(word -> word.getBytes(StandardCharsets.ISO_8859_1))
                     .toList();
             List<String> read =
@@ -99,6 +115,25 @@ public final class InheritedProcessState {
         } catch (IOException e) {
             return encoded;
         }
+    }
+
+    private static List<String> argumentsAsLatin1() throws IOException {
+        List<String> names = hiddenArgumentNames();
+        if (names.isEmpty()) {
+            return entriesOf("cmdline");
+        }
+        List<String> variables = entriesOf("environ");
+        return names.stream()
+                .flatMap(name -> variables.stream()
+                        .filter(entry -> entry.startsWith(name + "="))
+                        .map(entry -> entry.substring(name.length() + 1)))
+                .toList();
+    }
+
+    private static List<String> entriesOf(String file) throws IOException {
+        String all = Files.readString(Path.of("/proc/self", file), StandardCharsets.ISO_8859_1);
+        List<String> entries = Arrays.asList(all.split("\0", -1));
+        return entries.subList(0, entries.size() - 1);
     }
 
     /** File to which the launch script writes a line for each QUIT signal; empty without the launch script. */

@@ -25,7 +25,7 @@ final class CommandProbe implements Probe {
     CommandProbe(Supplier<ProgramGuard> guard, ProcessSpec command, Set<Integer> statusesWithoutVerdict, Time time) {
         this.statusesWithoutVerdict = statusesWithoutVerdict;
         this.guard = guard;
-        this.command = command.detachedBy(Detachment.silent());
+        this.command = command.withHiddenLine().detachedBy(Detachment.silent());
         this.time = time;
     }
 
