@@ -54,7 +54,7 @@ final class WatchedMember {
     private Duration interval(Duration now, MemberFacts facts) {
         boolean isStarting = !hasStarted() && !Elapsed.atLeast(USUAL_START, start, now);
         if (isStarting
-                || !facts.isAlive()
+                || !isAlive(facts)
                 || latest.filter(ServiceState::hasEnded).isPresent()) {
             return QUICK_INTERVAL;
         }
@@ -74,21 +74,25 @@ final class WatchedMember {
         if (hasNewResponse) {
             hasNewResponse = false;
             noteResponse(now, facts);
-            failure = verdict.observe(now.minus(start), facts.isAlive(), latest);
+            failure = verdict.observe(now.minus(start), isAlive(facts), latest);
         } else {
-            failure = verdict.observe(now.minus(start), facts.isAlive());
+            failure = verdict.observe(now.minus(start), isAlive(facts));
         }
         return failure.map(text -> subject + " " + text);
     }
 
     private void noteResponse(Duration now, MemberFacts facts) {
         if (!hasStarted()) {
-            readyLooks = facts.isAlive() && isSound() ? readyLooks + 1 : 0;
+            readyLooks = isAlive(facts) && isSound() ? readyLooks + 1 : 0;
         }
         latest.ifPresent(state -> {
             partsDown = state.partsDown();
             unreadySince = Elapsed.since(!state.isReady(), unreadySince, now);
         });
+    }
+
+    private boolean isAlive(MemberFacts facts) {
+        return facts.isAlive() || latest.filter(ServiceState::isBetweenRuns).isPresent();
     }
 
     private boolean isSound() {

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.daemon.service;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,4 +66,12 @@ public sealed interface GroupMember permits FloatingAddress, SystemdUnit, Engine
     void start(MemberPlan plan, boolean isLast) throws IOException;
 
     ServiceState state() throws IOException;
+
+    /**
+     * Says what systemd or the engine has killed in the latest stop, because its own time limit had passed. The handover waits for
+     * this, so ask only if a stop of this length can have reached such a limit.
+     */
+    default List<String> killedAtOwnLimit(MemberPlan plan, Duration stopTime) throws IOException {
+        return List.of();
+    }
 }

@@ -1,8 +1,11 @@
 package dev.coordinator.cli.daemon.service;
 
+import com.google.common.collect.Iterables;
+import dev.coordinator.common.text.DurationText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,13 +23,13 @@ final class SystemdUnit implements GroupMember {
     private static final Pattern CONTAINER_IN_UNIT = Pattern.compile("--cgroups[= ](split|disabled)\\b");
 
     private final String unit;
-
     private final HostCommands commands;
+    private final UnitCrashes crashes;
 
     SystemdUnit(String unit, HostCommands commands) {
         this.unit = unit;
-
         this.commands = commands;
+        this.crashes = new UnitCrashes(unit, commands);
     }
 
     @Override
@@ -225,6 +228,18 @@ final class SystemdUnit implements GroupMember {
 
     @Override
     public ServiceState state() throws IOException {
-        return new UnitControl(unit, commands).state();
+        return new UnitControl(unit, commands).state(crashes);
+    }
+
+    @Override
+    public List<String> killedAtOwnLimit(MemberPlan plan, Duration stopTime) throws IOException {
+        Duration limit = plan.stopTimeout().orElse(ChronoUnit.FOREVER.getDuration());
+        String service = Iterables.getLast(plan.units()).name();
+        boolean wasKilled = service.endsWith(SUFFIX)
+                && stopTime.compareTo(limit) >= 0
+                && UnitProperties.of(commands, service, "Result").is("Result", "timeout");
+        return wasKilled
+                ? List.of(service + ", by systemd at its TimeoutStopSec= of " + DurationText.write(limit))
+                : List.of();
     }
 }

@@ -1,11 +1,9 @@
 package dev.coordinator.cli.daemon.service;
 
-import com.google.common.primitives.Ints;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -81,18 +79,36 @@ final class UnitControl {
         }
     }
 
+    /** Count of the automatic restarts that have followed a crash. Only its increase matters. */
+    @FunctionalInterface
+    interface CrashCount {
+
+        int of(UnitProperties now);
+    }
+
+    /** For a unit of our own, each restart of which follows a crash. */
     ServiceState state() throws IOException {
+        return state(now -> now.count("NRestarts"));
+    }
+
+    ServiceState state(CrashCount crashes) throws IOException {
         UnitProperties now = properties();
+        boolean isBetweenRuns = now.get("SubState").contains("auto-restart") && now.is("Result", "success");
         return new ServiceState(
-                now.is("ActiveState", "inactive", "failed") && now.is("Job", "", "0"),
-                now.is("ActiveState", "active"),
-                Objects.requireNonNullElse(Ints.tryParse(now.get("NRestarts")), 0),
-                now.is("Result", "success") ? "it is inactive" : endOf(now));
+                now.is("ActiveState", "inactive", "failed") && now.is("Job", "", "0") && !isBetweenRuns,
+                now.is("ActiveState", "active") || isBetweenRuns,
+                isBetweenRuns,
+                crashes.of(now),
+                now.is("Result", "success") ? "it is inactive" : endOf(now),
+                List.of());
     }
 
     private UnitProperties properties() throws IOException {
         return UnitProperties.of(
-                commands, unit, "ActiveState,Job,NRestarts,Result,ExecMainStatus,ExecStartPre,ExecStart,ExecStartPost");
+                commands,
+                unit,
+                "ActiveState,SubState,Job,Restart,NRestarts,Result,ExecMainStatus,ExecMainStartTimestampMonotonic",
+                "ExecStartPre,ExecStart,ExecStartPost");
     }
 
     /** The status of the main process says nothing if another command has failed, such as the parent of a daemon. */

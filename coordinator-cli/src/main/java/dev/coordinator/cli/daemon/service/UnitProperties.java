@@ -3,10 +3,12 @@ package dev.coordinator.cli.daemon.service;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ListMultimap;
+import com.google.common.primitives.Ints;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -62,6 +64,11 @@ public final class UnitProperties {
 
     public boolean is(String name, String... oneOf) {
         return List.of(oneOf).contains(get(name));
+    }
+
+    /** Returns 0 if the property is missing. */
+    int count(String name) {
+        return Objects.requireNonNullElse(Ints.tryParse(get(name)), 0);
     }
 
     /** systemctl quotes a word that has a backslash, as in the name of a mount. */
