@@ -52,6 +52,9 @@ static bool obey(struct orders *orders, const struct command *command) {
         orders->deadlines = (struct deadlines){.stop_at = 0, .kill_at = given.kill_at};
         return true;
     }
+    if (command_is(command, "first-stop-until")) {
+        return parse_time(command->value, &orders->first_stop_until);
+    }
     int64_t signal_and_member[2] = {0, 0};
     if (command_is(command, "signal") && parse_numbers(command->value, INT_MAX, signal_and_member, 2) > 0 &&
         signal_and_member[0] > 0 && signal_and_member[0] < NSIG) {
@@ -72,6 +75,7 @@ void orders_update(struct orders *orders) {
         }
         if (result == READ_END || !obey(orders, &command)) {
             orders->is_connected = false;
+            orders->first_stop_until = 0;
             ticks kill_at = earlier(orders->deadlines.kill_at, clock_now() + orders->stop_time);
             orders->deadlines = (struct deadlines){.stop_at = 0, .kill_at = kill_at};
         }

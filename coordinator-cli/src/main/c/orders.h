@@ -13,6 +13,8 @@ struct orders {
     int stop_signal;
     /* How long the stop may take after coordctl has died. */
     ticks stop_time;
+    /* The stop of a service may wait for its first command until then, although that is late in the current lease. */
+    ticks first_stop_until;
     bool is_connected;
     /* The caller sets this when the stop has begun. No renewal can end it. */
     bool is_stopping;

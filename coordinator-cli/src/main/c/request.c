@@ -67,6 +67,16 @@ bool parse_deadlines(const char *text, struct deadlines *deadlines) {
     return true;
 }
 
+bool parse_time(const char *text, ticks *time) {
+    int64_t uptime = 0;
+    ticks offset = 0;
+    if (parse_numbers(text, MAX_TIME, &uptime, 1) != 1 || !clock_offset_of_uptime(&offset)) {
+        return false;
+    }
+    *time = uptime + offset;
+    return true;
+}
+
 bool parse_stop(const char *text, int *signal_number, ticks *kill_at) {
     int64_t numbers[2];
     ticks offset = 0;

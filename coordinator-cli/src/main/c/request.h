@@ -63,6 +63,8 @@ bool request_read(struct request *request);
 /* Parses "STOP_AT KILL_AT". */
 bool parse_deadlines(const char *text, struct deadlines *deadlines);
 
+bool parse_time(const char *text, ticks *time);
+
 /* Parses "SIGNAL KILL_AT". */
 bool parse_stop(const char *text, int *signal_number, ticks *kill_at);
 

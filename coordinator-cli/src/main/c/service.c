@@ -2,6 +2,8 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
@@ -23,6 +25,7 @@ enum {
     /* These two must fit into TimeoutStopSec of the unit, after which systemd kills the backstop. */
     LONGEST_BACKSTOP_GRACE = 60 * TICKS_PER_SECOND,
     PROOF_PATIENCE = 30 * TICKS_PER_SECOND,
+    MAX_NAMED_CGROUPS = 64,
     STATUS_UNIT_NOT_LOADED = 5,
     STATUS_NOT_STARTED = 126,
     STATUS_NOT_FOUND = 127,
@@ -41,6 +44,10 @@ struct stop {
     /* systemd has completed a stop that began behind the shut gate. So it starts nothing of the unit any more. */
     bool unit_has_stopped;
     bool has_killed;
+    /* One bit for each cgroup that had a process at the first kill. */
+    uint64_t killed_cgroups;
+    /* From the beginning until that kill; negative if it has only removed what stopped units had left behind. */
+    ticks killed_after;
     /* The last command has begun when nothing was left that could undo its effect. */
     bool last_command_is_final;
     bool last_command_has_succeeded;
@@ -102,6 +109,37 @@ static bool all_are_empty(const struct texts *cgroups) {
     return true;
 }
 
+static void kill_cgroups(struct stop *stop, ticks now) {
+    const struct texts *cgroups = &stop->service->cgroups;
+    for (size_t i = 0; i < cgroups->count; i++) {
+        if (!stop->has_killed && i < MAX_NAMED_CGROUPS && !cgroup_is_empty(cgroups->items[i])) {
+            stop->killed_cgroups |= UINT64_C(1) << i;
+        }
+        cgroup_kill(cgroups->items[i]);
+    }
+    if (!stop->has_killed) {
+        stop->killed_after = stop->unit_has_stopped ? -1 : now - stop->begun;
+    }
+    stop->has_killed = true;
+}
+
+/* Call it after the stop, because a write to the log can block. */
+static void report_kills(const struct stop *stop, bool has_coordctl) {
+    const struct texts *cgroups = &stop->service->cgroups;
+    for (size_t i = 0; i < cgroups->count && i < MAX_NAMED_CGROUPS; i++) {
+        if ((stop->killed_cgroups >> i & 1) == 0) {
+            continue;
+        }
+        if (!has_coordctl) {
+            dprintf(STDERR_FILENO, "primary-guard: Killed: the processes in %s.\n", cgroups->items[i]);
+        } else if (stop->killed_after < 0) {
+            report("killed leftovers %s", cgroups->items[i]);
+        } else {
+            report("killed %lld %s", (long long)stop->killed_after, cgroups->items[i]);
+        }
+    }
+}
+
 /* Removes what outlives the processes, such as an address. Call it while there is none. Returns whether that is done. */
 static bool continue_last_command(struct stop *stop, ticks now) {
     bool is_done = stop->service->last_stop.count == 0 || stop->last_command_has_succeeded;
@@ -115,15 +153,19 @@ static bool continue_last_command(struct stop *stop, ticks now) {
 
 /* Returns how long the stop of the units waits for the first command. For a container, that asks its engine, which alone knows
  * its stop signal, and has all the time. If it asks systemd, it stops only a part, so it leaves half of the time to the rest. */
-static ticks end_of_first_command(const struct stop *stop, ticks kill_at) {
+static ticks end_of_first_command(const struct stop *stop, const struct orders *orders) {
+    ticks kill_at = orders->deadlines.kill_at;
     bool asks_systemd = strcmp(stop->service->first_stop.items[0], stop->service->unit_stop.items[0]) == 0;
     ticks half_time = stop->begun + (kill_at - stop->begun) / 2;
+    if (orders->first_stop_until > half_time) {
+        half_time = earlier(orders->first_stop_until, kill_at);
+    }
     return earlier(asks_systemd ? half_time : kill_at, stop->last_populated + ENGINE_PATIENCE);
 }
 
 /* Takes the steps that are due. Returns whether the end is proven: the gate is shut, then systemd has stopped the units,
  * then the cgroups are empty, and then the last command has succeeded. */
-static bool continue_stop(struct stop *stop, ticks kill_at) {
+static bool continue_stop(struct stop *stop, const struct orders *orders) {
     const struct service_request *service = stop->service;
     reap_commands(stop);
     ticks now = clock_now();
@@ -132,14 +174,11 @@ static bool continue_stop(struct stop *stop, ticks kill_at) {
         stop->last_populated = now;
     }
     /* What a unit leaves behind, as with KillMode=process, receives no further request to stop. */
-    bool grace_has_ended = now >= kill_at || stop->unit_has_stopped;
+    bool grace_has_ended = now >= orders->deadlines.kill_at || stop->unit_has_stopped;
     if (!is_empty && grace_has_ended) {
-        for (size_t i = 0; i < service->cgroups.count; i++) {
-            cgroup_kill(service->cgroups.items[i]);
-        }
-        stop->has_killed = true;
+        kill_cgroups(stop, now);
     }
-    bool awaits_first = stop->first_command != 0 && now < end_of_first_command(stop, kill_at);
+    bool awaits_first = stop->first_command != 0 && now < end_of_first_command(stop, orders);
     bool may_ask_systemd = !stop->unit_has_stopped && stop->unit_command == 0 && now >= stop->next_attempt;
     if (may_ask_systemd && !awaits_first && gate_shut(service->gate)) {
         stop->unit_command = start_command(&service->unit_stop);
@@ -179,14 +218,23 @@ static void await_time_to_stop(const struct service_request *service, struct ord
     }
 }
 
-/* Returns whether it had to kill. */
+static ticks publish_kill_time(const struct service_request *service, ticks kill_at) {
+    (void)gate_record_kill_time(service->gate, kill_at);
+    watchdog_extend_stop(service, kill_at + PROOF_PATIENCE);
+    return kill_at;
+}
+
+/* Returns whether it had to kill. Each renewal may put the kill off. */
 static bool stop_until_proven(const struct service_request *service, struct orders *orders) {
     orders->is_stopping = true;
-    (void)gate_record_kill_time(service->gate, orders->deadlines.kill_at);
-    watchdog_extend_stop(service, orders->deadlines.kill_at + PROOF_PATIENCE);
+    ticks published = publish_kill_time(service, orders->deadlines.kill_at);
     struct stop stop = begin_stop(service);
     ticks next_sign_of_life = 0;
-    for (ticks now = clock_now(); !continue_stop(&stop, orders->deadlines.kill_at); now = clock_now()) {
+    for (ticks now = clock_now(); !continue_stop(&stop, orders); now = clock_now()) {
+        if (orders->deadlines.kill_at != published) {
+            published = publish_kill_time(service, orders->deadlines.kill_at);
+            next_sign_of_life = now;
+        }
         if (now >= next_sign_of_life) { /* Only a guard that has begun to kill may put the watchdog off beyond that time. */
             bool is_killing = now >= orders->deadlines.kill_at;
             next_sign_of_life = is_killing ? now + RETRY_PAUSE : earlier(now + RETRY_PAUSE, orders->deadlines.kill_at);
@@ -196,6 +244,7 @@ static bool stop_until_proven(const struct service_request *service, struct orde
         orders_update(orders);
     }
     end_commands(&stop);
+    report_kills(&stop, orders->is_connected);
     return stop.has_killed;
 }
 
@@ -227,11 +276,11 @@ bool stop_unguarded_service(const struct request *request) {
     ticks grace = earlier(request->stop_time, LONGEST_BACKSTOP_GRACE);
     ticks kill_at = earlier(gate_kill_time(service->gate), clock_now() + grace);
     ticks last_look = (kill_at > clock_now() ? kill_at : clock_now()) + PROOF_PATIENCE;
-    struct orders none = {.is_connected = false};
+    struct orders none = {.deadlines = {.kill_at = kill_at}, .is_connected = false};
     struct stop stop = begin_stop(service);
     watchdog_arm(service, last_look + PROOF_PATIENCE); /* Replaces the time that a killed guard has set. */
     bool is_proven = false;
-    while (!(is_proven = continue_stop(&stop, kill_at)) && clock_now() < last_look) {
+    while (!(is_proven = continue_stop(&stop, &none)) && clock_now() < last_look) {
         orders_await(&none, clock_now() + LOOK_PAUSE);
     }
     end_commands(&stop);
@@ -239,5 +288,6 @@ bool stop_unguarded_service(const struct request *request) {
         gate_forget_kill_time(service->gate);
     }
     watchdog_clear(service);
+    report_kills(&stop, false);
     return is_proven;
 }

@@ -52,6 +52,8 @@ static struct outcome outcome = {.stopped = "nothing"};
 static struct family family;
 static struct process_table table;
 static int reported_daemons;
+/* From the request to stop until the kill; negative without a kill. */
+static ticks killed_after = -1;
 
 static void schedule_look(void) {
     ticks now = clock_now();
@@ -272,6 +274,7 @@ static void advance(void) {
     }
     if (phase == STOPPING && now >= orders.deadlines.kill_at) {
         family.parents_killed_at = NEVER;
+        killed_after = now > phase_began ? now - phase_began : 0;
         enter(KILLING);
     }
     if (phase == KILLING) {
@@ -345,7 +348,13 @@ struct outcome supervise(const struct request *request, pid_t coordctl) {
     family.can_use_su = geteuid() == 0 && request->id_count == 0;
     family_begin(&family, first);
     enter(RUNNING);
-    return follow_program();
+    struct outcome result = follow_program();
+    if (killed_after >= 0 && orders.is_connected) {
+        report("killed %lld", (long long)killed_after);
+    } else if (killed_after >= 0) {
+        dprintf(STDERR_FILENO, "primary-guard: Killed: processes that had not stopped in time after the end of coordctl.\n");
+    }
+    return result;
 }
 
 bool await_inner_process(pid_t inner) {

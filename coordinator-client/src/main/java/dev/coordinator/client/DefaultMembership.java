@@ -10,6 +10,7 @@ import dev.coordinator.client.internal.ElectionVeto;
 import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.internal.JobCalls;
 import dev.coordinator.client.internal.JobCalls.JobCall;
+import dev.coordinator.client.internal.LeaseTerms;
 import dev.coordinator.client.internal.SimulatedClient.MaybeSimulated;
 import dev.coordinator.client.internal.StartingMembership;
 import dev.coordinator.client.internal.job.JobChannel;
@@ -48,6 +49,7 @@ final class DefaultMembership
                 ResponseHandler,
                 JobChannel.Provider,
                 ElectionVeto.VetoProvider,
+                LeaseTerms.TermsProvider,
                 MaybeSimulated,
                 StartingMembership {
 
@@ -181,6 +183,11 @@ final class DefaultMembership
     @Override
     public JobChannel jobChannel() {
         return jobChannel;
+    }
+
+    @Override
+    public LeaseTerms leaseTerms() {
+        return snapshot.terms();
     }
 
     @Override

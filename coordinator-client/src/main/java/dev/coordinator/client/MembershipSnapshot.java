@@ -1,6 +1,7 @@
 package dev.coordinator.client;
 
 import dev.coordinator.client.LeaseClock.LeaseTime;
+import dev.coordinator.client.internal.LeaseTerms;
 import dev.coordinator.v1.CheckInResponse;
 import java.util.Optional;
 
@@ -11,10 +12,17 @@ record MembershipSnapshot(
         boolean registered,
         SignedToken signedToken,
         EpochCheckpoints checkpoints,
-        Optional<LocalLease.HeldLease> writable) {
+        Optional<LocalLease.HeldLease> writable,
+        LeaseTerms terms) {
 
     static final MembershipSnapshot INITIAL = new MembershipSnapshot(
-            Optional.empty(), MemberStatus.UNKNOWN, false, SignedToken.NONE, EpochCheckpoints.NONE, Optional.empty());
+            Optional.empty(),
+            MemberStatus.UNKNOWN,
+            false,
+            SignedToken.NONE,
+            EpochCheckpoints.NONE,
+            Optional.empty(),
+            LeaseTerms.UNKNOWN);
 
     /** Returns the lease if it has not ended at this time. */
     Optional<LocalLease.HeldLease> heldAt(LeaseTime now) {

@@ -13,6 +13,7 @@ import dev.coordinator.client.MembershipRequest.LeaseReport;
 import dev.coordinator.client.MembershipSnapshot.EpochCheckpoints;
 import dev.coordinator.client.MembershipSnapshot.SignedToken;
 import dev.coordinator.client.MembershipStateMachine.InFlightRequests.SentRequest;
+import dev.coordinator.client.internal.LeaseTerms;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.RoleReason;
@@ -69,6 +70,7 @@ final class MembershipStateMachine {
     private String clusterId = "";
     private SignedToken signedToken = SignedToken.NONE;
     private LocalLease localLease = new NotHeld();
+    private LeaseTerms terms = LeaseTerms.UNKNOWN;
     private long highestEpoch;
     private long stopCount;
     private MemberStatus status = MemberStatus.UNKNOWN;
@@ -330,14 +332,16 @@ final class MembershipStateMachine {
                         proof.isRegistered(),
                         signedToken,
                         checkpoints,
-                        writableLease())
+                        writableLease(),
+                        terms)
                 : new MembershipSnapshot(
                         Optional.empty(),
                         statusWithoutLease(),
                         proof.isRegistered(),
                         signedToken,
                         checkpoints,
-                        writableLease());
+                        writableLease(),
+                        terms);
     }
 
     /** The last response may still name this instance, whose lease has ended since. */
@@ -400,6 +404,7 @@ final class MembershipStateMachine {
         Epoch epoch = new Epoch(response.getEpoch());
         Duration valid = ResponseValidator.leaseDuration(response);
         ClockDeadline end = attempt.startedAt().after(valid);
+        terms = terms.updatedBy(response, valid);
         if (localLease instanceof HeldLease held && held.epoch().equals(epoch)) {
             localLease = held.extendedTo(end);
             if (ResponseValidator.requestsStepDown(response)) {

@@ -140,7 +140,8 @@ public final class DrainCommand extends NodePlanCommand {
     @Override
     Optional<PoolStep> execute(PatientClient client, PoolStep planned) {
         if (!undo) {
-            return drain(client, planned);
+            Handovers handovers = new Handovers(client, planned.pool());
+            return drain(client, planned, handovers).map(handovers::withKill);
         }
         return nextStep(client, planned.pool(), planned.to()).map(step -> {
             uncordon(client, step);
@@ -149,8 +150,7 @@ public final class DrainCommand extends NodePlanCommand {
     }
 
     /** Asks for the next step after each action, until the pool needs none. */
-    private Optional<PoolStep> drain(PatientClient client, PoolStep planned) {
-        Handovers handovers = new Handovers(client, planned.pool());
+    private Optional<PoolStep> drain(PatientClient client, PoolStep planned, Handovers handovers) {
         PoolStep done = PoolStep.of(planned.pool(), StepResult.DONE, "");
         Optional<PoolMembers> current = handovers.awaitEnd();
         int actions = 0;

@@ -9,6 +9,7 @@ import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolSettings;
+import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.SwitchOverRequest;
 import dev.coordinator.v1.internal.MovePlanner;
 import dev.coordinator.v1.internal.ReportedWork;
@@ -29,6 +30,7 @@ final class Handovers {
 
     private final PatientClient client;
     private final String pool;
+    private Optional<String> kill = Optional.empty();
 
     Handovers(PatientClient client, String pool) {
         this.client = client;
@@ -66,6 +68,10 @@ final class Handovers {
      */
     Optional<PoolMembers> switchOver(PoolMembers before, String to, String requestedBy, String comment) {
         Optional<PoolMembers> after = moveLease(before, to, requestedBy, comment);
+        Primary old = before.pool().getPrimary();
+        after.flatMap(members -> members.instance(old.getInstanceId()))
+                .flatMap(instance -> new ReportedWork(instance).killIn(old.getEpoch()))
+                .ifPresent(text -> kill = Optional.of(text));
         Optional<Pool> starting = after.map(PoolMembers::pool)
                 .filter(now -> now.getPrimary().getEpoch()
                         != before.pool().getPrimary().getEpoch())
@@ -75,9 +81,16 @@ final class Handovers {
         }
         StartVerdict verdict = client.awaitStart(starting.get());
         if (!verdict.isSuccess()) {
-            throw new PoolLeftException("its lease was handed over. " + verdict.text());
+            throw new PoolLeftException("its lease was handed over"
+                    + kill.map(text -> ", and " + text).orElse("") + ". " + verdict.text());
         }
         return awaitEnd();
+    }
+
+    /** Adds to the note of a step what an old primary has had to kill in these switchovers. */
+    PoolStep withKill(PoolStep step) {
+        return kill.map(text -> step.with(step.result(), step.note().isEmpty() ? text : step.note() + "; " + text))
+                .orElse(step);
     }
 
     private Optional<PoolMembers> moveLease(PoolMembers before, String to, String requestedBy, String comment) {

@@ -200,7 +200,7 @@ public final class RebalanceCommand extends FleetCommand {
         }
         return current.flatMap(PoolMembers::primary)
                 .filter(primary -> primary.getInstanceId().equals(step.to()))
-                .map(primary -> step.with(StepResult.DONE, step.note()));
+                .map(primary -> handovers.withKill(step.with(StepResult.DONE, step.note())));
     }
 
     private boolean stillApplies(PoolStep step, PoolMembers pool) {

@@ -184,6 +184,7 @@ public final class SitePreferCommand extends NodePlanCommand {
         String note = next.map(DrainStep::getWarning).orElse("");
         return current.flatMap(PoolMembers::primary)
                 .filter(this::isInSite)
-                .map(primary -> planned.with(StepResult.DONE, note).withMove(planned.from(), primary, SiteName.LABEL));
+                .map(primary -> planned.with(StepResult.DONE, note).withMove(planned.from(), primary, SiteName.LABEL))
+                .map(handovers::withKill);
     }
 }

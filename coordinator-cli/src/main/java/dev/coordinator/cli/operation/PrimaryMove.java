@@ -25,6 +25,7 @@ import dev.coordinator.v1.WatchRequest;
 import dev.coordinator.v1.WatchResponse;
 import dev.coordinator.v1.internal.MovePlanner;
 import dev.coordinator.v1.internal.ReportedWork;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -161,6 +162,7 @@ final class PrimaryMove {
                 return context.time().nanoTime() - endNanos < 0 ? ExitStatus.OK : ExitStatus.FAILED;
             }
             context.printUnlessJson(progress.summary(pool));
+            killOfOldPrimary().ifPresent(kill -> context.printError("Warning: " + SanitizedText.of(kill) + "."));
             if (!progress.hasMovedToTarget()) {
                 return ExitStatus.FAILED;
             }
@@ -173,6 +175,19 @@ final class PrimaryMove {
             throw unavailable;
         } finally {
             cancellation.finish();
+        }
+    }
+
+    private Optional<String> killOfOldPrimary() {
+        if (!before.hasPrimary()) {
+            return Optional.empty();
+        }
+        try {
+            return PoolQueries.findInstance(cluster, pool, before.getPrimary().getInstanceId())
+                    .flatMap(old ->
+                            new ReportedWork(old).killIn(before.getPrimary().getEpoch()));
+        } catch (StatusRuntimeException | ClusterUnavailableException unknown) {
+            return Optional.empty(); // The move has its result, which this must not change.
         }
     }
 

@@ -143,7 +143,7 @@ obey_commands() { # SECONDS to wait for the first
 }
 
 begin_stop() {
-  is_stopping=1 stopped=program
+  is_stopping=1 stopped=program stop_began=$now
   [[ -z $status ]] || stopped=leftovers
   ((now >= kill_at)) || { signal_work "$stop_signal"; signal_work CONT; }
 }
@@ -191,7 +191,7 @@ follow_program() {
       read_clock
       next_look=$((now + 50))
       ((is_stopping || now < stop_at)) || begin_stop
-      ((!is_stopping || now < kill_at)) || signal_work KILL
+      ((!is_stopping || now < kill_at)) || { signal_work KILL; killed_after=${killed_after:-$((now - stop_began))}; }
       [[ -z $status ]] || ((has_reported_exit)) || report_exit
     fi
     deadline=$((is_stopping ? kill_at : stop_at))
@@ -203,6 +203,7 @@ main() {
   local now=0 stop_at=0 kill_at=0 word='' value='' partial='' is_connected=1 is_stopping=0 has_reported_exit=0
   local arguments=() variables=() ids=() directory_kind='' directory='' ignored='' open_files='' declaration=''
   local stop_signal=15 stop_time=0 lock='' mark=0 first=0 status='' stopped=nothing sessions=() groups=()
+  local stop_began=0 killed_after=''
   # Unlike ignored signals, handlers don't pass on to the program.
   trap : INT TERM HUP QUIT USR1 USR2 PIPE
   connect
@@ -216,6 +217,7 @@ main() {
     follow_program
   fi
   ((!mark)) || printf ' ' | dd "of=$lock" bs=1 "seek=$mark" conv=notrunc 2>/dev/null
+  [[ -z $killed_after ]] || report killed "$killed_after"
   report ended "${status:-126}" "$stopped"
 }
 

@@ -30,6 +30,12 @@ public final class GroupLabels {
     /** Why the program has failed. It is set just before the instance leaves, because that request carries no reason. */
     public static final String FAILURE = "coordinator/failure";
 
+    /** An epoch, a space, and what was killed at the end of that epoch. It is set before the lease is released. */
+    public static final String KILLED = "coordinator/killed";
+
+    /** Which hook has failed in its latest term, and how. */
+    public static final String HOOK_FAILED = "coordinator/hook-failed";
+
     /** The label by which a drain and the console find a host. */
     public static final String HOST = "host";
 

@@ -83,6 +83,16 @@ public final class ReportedWork {
         return parts.isEmpty() && !label.isEmpty() ? List.of(label) : parts;
     }
 
+    /** What it has had to kill at the end of this epoch, as a clause that names the instance. */
+    public Optional<String> killIn(long epoch) {
+        String prefix = epoch + " ";
+        String label = instance.getLabelsOrDefault(GroupLabels.KILLED, "");
+        return label.startsWith(prefix)
+                ? Optional.of(
+                        "work was killed on " + instance.getInstanceId() + ": " + label.substring(prefix.length()))
+                : Optional.empty();
+    }
+
     /** Why it is certain to refuse the start. */
     public Optional<String> refusal() {
         return first(HostProblemKind.HOST_PROBLEM_KIND_START_REFUSED);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command of docs/guide/floating-ip.md on two hosts. A third one is their switch and neighbour, and runs the node. */
+/** The command of docs/reference/groups.md on two hosts. A third one is their switch and neighbour, and runs the node. */
 @Tag("integration")
 final class FloatingIpIT {
 
@@ -202,7 +202,7 @@ final class FloatingIpIT {
 
     /** Starts the command of the manual, and returns coordctl. */
     private ProcessHandle join(NetworkNamespace host, String name, String program) throws Exception {
-        String command = Files.readString(ROOT.resolve("docs/guide/floating-ip.md"))
+        String command = Files.readString(ROOT.resolve("docs/reference/groups.md"))
                 .split("<!-- FloatingIpIT.java: command -->\n```sh\n", 2)[1]
                 .split("\n", 2)[0];
         Path script = Files.writeString(

@@ -61,6 +61,17 @@ public final class GuardedProcess {
     private StopDeadlines deadlines;
     private boolean wasAskedToStop;
 
+    /** The earliest time to kill that a request to stop has named. */
+    private long wantedKill = Long.MAX_VALUE;
+
+    /** The time to kill by the latest lease. */
+    private long leaseEnd;
+
+    /** Until then, the stop of a service may wait for its first command. */
+    private long firstCommandEnd;
+
+    private long stopBegan;
+
     /** Empty until the request is sent. */
     private Optional<GuardPipes> pipes = Optional.empty();
 
@@ -84,6 +95,7 @@ public final class GuardedProcess {
         this.spec = spec;
         this.deadlines = deadlines;
         this.lastStartAt = deadlines.stopAt();
+        this.leaseEnd = deadlines.killAt();
         this.listeners = listeners;
         this.uptimeClock = clock;
         this.time = time;
@@ -232,15 +244,27 @@ public final class GuardedProcess {
 
     /** Passes later deadlines to the guard. To be called periodically until {@link #stop}. */
     public synchronized void extendDeadlines(StopDeadlines later) {
-        if (later.killAt() >= deadlines.killAt() + MIN_EXTENSION) {
+        noteLease(later);
+        // After the pool has got a shorter lease, only the time to stop moves.
+        if (isLater(later.killAt(), deadlines.killAt()) || isLater(later.stopAt(), deadlines.stopAt())) {
             deadlines = later;
-            publishLeaseEnd();
             send("until " + deadlinesForGuard());
         }
     }
 
+    private static boolean isLater(long time, long known) {
+        return time >= known + MIN_EXTENSION;
+    }
+
+    private void noteLease(StopDeadlines lease) {
+        if (isLater(lease.killAt(), leaseEnd)) {
+            leaseEnd = lease.killAt();
+            publishLeaseEnd();
+        }
+    }
+
     private void publishLeaseEnd() {
-        spec.service().ifPresent(service -> service.noteLeaseEnd(asUptime(deadlines.killAt())));
+        spec.service().ifPresent(service -> service.noteLeaseEnd(asUptime(leaseEnd)));
     }
 
     private String deadlinesForGuard() {
@@ -262,12 +286,37 @@ public final class GuardedProcess {
     }
 
     /**
-     * Asks the program to stop, once. It is killed at {@code kill}, or earlier if a later call says so. The processes that
+     * Begins or continues a stop. Call it periodically, because the guard never learns a time to kill beyond the current lease.
+     *
+     * @param wanted when to kill if the lease lasts that long. The earliest of all calls counts
+     * @return the time to kill, as it stands now
+     */
+    public synchronized long stop(Optional<String> preferredSignal, long now, long wanted, StopDeadlines lease) {
+        if (!wasAskedToStop) {
+            stopBegan = now;
+        }
+        wantedKill = Math.min(wantedKill, wanted);
+        long kill = Math.min(wantedKill, lease.killAt());
+        boolean isPutOff = now < deadlines.killAt() && isLater(kill, deadlines.killAt());
+        if (!wasAskedToStop || kill < deadlines.killAt() || isPutOff) {
+            stop(preferredSignal, kill);
+        }
+        noteLease(lease);
+        long halfTime = Math.min(stopBegan + (wantedKill - stopBegan) / 2, lease.stopAt());
+        if (spec.service().isPresent() && isLater(halfTime, firstCommandEnd)) {
+            firstCommandEnd = halfTime;
+            send("first-stop-until " + asUptime(halfTime));
+        }
+        return deadlines.killAt();
+    }
+
+    /**
+     * Asks the program to stop, once. It is killed at {@code kill}, unless a later call names another time. The processes that
      * the first one has left behind may not know its stop signal, so they get TERM.
      *
      * @param preferredSignal signal to use if the user has configured none; empty: TERM
      */
-    public synchronized void stop(Optional<String> preferredSignal, long kill) {
+    synchronized void stop(Optional<String> preferredSignal, long kill) {
         Optional<String> signal = spec.stopSignal().or(() -> preferredSignal);
         stopWith(signal.filter(any -> isAlive()).orElse("TERM"), kill);
     }
@@ -404,6 +453,17 @@ public final class GuardedProcess {
     /** Whether any of its processes still ran when the stop began. */
     public synchronized boolean wasBackgroundCutOff() {
         return state.stopped() != StoppedPart.NOTHING;
+    }
+
+    /** Says what the stop has had to kill, for people. Call it when no work lives. For a service, it may ask systemd. */
+    public Optional<String> describeKill() {
+        GuardKills kills;
+        Duration stopTime;
+        synchronized (this) {
+            kills = state.kills();
+            stopTime = Duration.ofMillis(wasAskedToStop ? 10 * (uptimeClock.hundredths() - stopBegan) : 0);
+        }
+        return spec.service().isPresent() ? spec.service().get().describeKills(kills, stopTime) : kills.ofProgram();
     }
 
     /** Call it when the first process has exited. */

@@ -7,6 +7,7 @@ import dev.coordinator.cli.daemon.linux.RunRejectedException;
 import dev.coordinator.cli.daemon.service.FloatingAddress;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
+import dev.coordinator.cli.daemon.service.MemberPlan;
 import dev.coordinator.cli.daemon.service.ServicePlan;
 import java.io.File;
 import java.io.IOException;
@@ -15,8 +16,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -252,6 +255,25 @@ public final class GuardedService {
         } catch (IOException | OutOfMemoryError canStartNoProcess) {
             return false;
         }
+    }
+
+    /** Says what the guard has killed in a stop that took this time, and what a member's own time limit has cut short. */
+    Optional<String> describeKills(GuardKills byGuard, Duration stopTime) {
+        List<String> kills = new ArrayList<>();
+        byGuard.ofGroup(guarded).ifPresent(kills::add);
+        for (MemberPlan member : guarded.members()) {
+            boolean isNamed = member.units().stream()
+                    .anyMatch(unit ->
+                            unit.cgroup().filter(byGuard.cgroups()::contains).isPresent());
+            try {
+                if (!isNamed) {
+                    kills.addAll(member.member().killedAtOwnLimit(member, stopTime));
+                }
+            } catch (IOException | OutOfMemoryError noResponse) {
+                // The log of systemd or of the engine still has it.
+            }
+        }
+        return kills.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", kills));
     }
 
     /** Says why the end of the service is not proven, for people. */

@@ -40,6 +40,7 @@ final class GuardedState {
     private int status = STATUS_KILLED;
     private StoppedPart stopped = StoppedPart.NOTHING;
     private boolean hasLostGuard;
+    private GuardKills kills = GuardKills.NONE;
     private Optional<String> startFailure = Optional.empty();
 
     /** @param guardId the outer process of the guard */
@@ -67,6 +68,7 @@ final class GuardedState {
                 hasLostGuard = true;
                 supervisingProcess = guardId;
             }
+            case "killed" -> kills = kills.with(value);
             case "ended" -> noteOutcome(value);
             default -> throw new IllegalStateException("unknown report of the guard: " + word);
         }
@@ -103,6 +105,10 @@ final class GuardedState {
 
     void noteEnd() {
         phase = ProgramPhase.ENDED;
+    }
+
+    GuardKills kills() {
+        return kills;
     }
 
     ProgramPhase phase() {

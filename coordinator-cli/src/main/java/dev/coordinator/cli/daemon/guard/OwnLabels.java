@@ -14,6 +14,9 @@ import java.util.function.Consumer;
 /** The labels by which {@link SupervisedWork} reports its state. The user's labels come first. For one thread at a time. */
 public final class OwnLabels {
 
+    /** A change reads all labels, and writes them back. Several threads of one instance change some. */
+    private static final Object CHANGES = new Object();
+
     private final Membership membership;
     private final Consumer<String> alerts;
     private final Set<String> dropped = new HashSet<>();
@@ -25,8 +28,10 @@ public final class OwnLabels {
 
     public void set(String key, String value) {
         try {
-            if (!value.equals(membership.member().labels().getOrDefault(key, ""))) {
-                membership.update(membership.member().label(key, value));
+            synchronized (CHANGES) {
+                if (!value.equals(membership.member().labels().getOrDefault(key, ""))) {
+                    membership.update(membership.member().label(key, value));
+                }
             }
         } catch (IllegalArgumentException noRoom) {
             if (dropped.add(key)) {
@@ -38,13 +43,19 @@ public final class OwnLabels {
 
     /** Reports how long a start may take in all. Without a time, the label is removed, and leaves room for others. */
     public void setStillStarting(Optional<Duration> allowed) {
-        Member member = membership.member();
-        if (allowed.isPresent()) {
-            set(GroupLabels.STILL_STARTING, Long.toString(allowed.get().toSeconds()));
-        } else if (member.labels().containsKey(GroupLabels.STILL_STARTING)) {
-            Map<String, String> others = new TreeMap<>(member.labels());
-            others.remove(GroupLabels.STILL_STARTING);
-            membership.update(member.labels(others));
+        allowed.ifPresentOrElse(
+                time -> set(GroupLabels.STILL_STARTING, Long.toString(time.toSeconds())),
+                () -> remove(GroupLabels.STILL_STARTING));
+    }
+
+    public void remove(String key) {
+        synchronized (CHANGES) {
+            Member member = membership.member();
+            if (member.labels().containsKey(key)) {
+                Map<String, String> others = new TreeMap<>(member.labels());
+                others.remove(key);
+                membership.update(member.labels(others));
+            }
         }
     }
 }

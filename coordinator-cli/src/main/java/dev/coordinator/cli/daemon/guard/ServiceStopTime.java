@@ -24,13 +24,13 @@ public final class ServiceStopTime {
      * don't say what a service needs.
      */
     public static Optional<String> warning(MemberPlan plan, LeaseSettings lease) {
-        Duration allowed = lease.maxStopTime();
+        Duration allowed = lease.maxPlannedTime();
         if (!plan.hasOwnStopTimeout() || plan.stopTimeout().orElse(MAX_TTL).compareTo(allowed) <= 0) {
             return Optional.empty();
         }
         return Optional.of(plan.member().subject() + " may take "
-                + plan.stopTimeout().map(DurationText::write).orElse("any time") + " to stop, but with this lease it is"
-                + " killed after " + DurationText.rough(Math.max(0, allowed.toMillis()))
-                + ". A longer lease gives it more time, but a dead host is then replaced later.");
+                + plan.stopTimeout().map(DurationText::write).orElse("any time") + " to stop, but a planned move"
+                + " kills it after " + DurationText.rough(allowed.toMillis())
+                + ". Only a lease of several minutes gives it more time, but a dead host is then replaced later.");
     }
 }

@@ -9,8 +9,10 @@ import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.GetPoolRequest;
+import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolSettings;
+import dev.coordinator.v1.TimingSource;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Optional;
@@ -18,11 +20,12 @@ import java.util.Optional;
 /**
  * Time that a program has to stop. It is asked to stop early enough to be killed, and gone, before the lease ends.
  *
- * @param stop from TERM to KILL, if there is time; at least 0
+ * @param stop from TERM to KILL after a failure, if the lease lasts that long; at least 0
  * @param beforeLeaseEnd the same if the program is stopped because the lease ends; at most {@code stop}
+ * @param planned the same for a planned move or a shutdown. It may exceed the lease, which is renewed meanwhile
  * @param provisional whether the settings of the pool were unknown, so that its lease may be too short for this time
  */
-public record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean provisional) {
+public record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, Duration planned, boolean provisional) {
 
     /**
      * Time from KILL to the end of the lease: for waking up, sending the signal, and the kernel to end the processes.
@@ -34,38 +37,73 @@ public record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean pro
     /** Lower limit for pools with a very short safety margin, and for a first lease. */
     private static final Duration MIN_BEFORE_LEASE_END = Duration.ofSeconds(1);
 
+    /** What the default lease allows. No shorter lease takes that away from a planned stop. */
+    private static final Duration USUAL_MAX =
+            LeaseSettings.ofNewPool(Optional.empty()).maxStopTime();
+
     private static final int HUNDREDTH_MILLIS = 10;
 
-    public StopTimeBudget(Duration stop, Duration beforeLeaseEnd) {
-        this(stop, beforeLeaseEnd, false);
-    }
-
-    /** Uses the same time for both. */
+    /** Uses the same time for each kind of stop. */
     public StopTimeBudget(Duration stop) {
-        this(stop, stop);
+        this(stop, stop, stop, false);
     }
 
     /** Settings of a pool on which the duration and renewal of a lease depend. */
     public record LeaseSettings(Duration ttl, Duration margin, Duration interval) {
 
-        /** Settings of the pool; empty if no node responds, or the pool does not exist yet. */
-        public static Optional<LeaseSettings> of(CommandContext context, String pool) {
+        /**
+         * The settings that the pool has, or the longer lease that it will have when all its instances state this TTL.
+         *
+         * @return empty if no node responds, or the pool does not exist yet
+         */
+        public static Optional<LeaseSettings> expected(
+                CommandContext context, String pool, Optional<Duration> statedTtl) {
+            return read(context, pool, Consistency.CONSISTENCY_STALE).map(found -> expected(found, statedTtl));
+        }
+
+        static LeaseSettings expected(Pool pool, Optional<Duration> statedTtl) {
+            LeaseSettings current = of(pool);
+            boolean willGrow = pool.getTimingSource() != TimingSource.TIMING_SOURCE_OPERATOR
+                    && statedTtl
+                            .filter(stated -> stated.compareTo(current.ttl()) > 0)
+                            .isPresent();
+            return willGrow ? ofNewPool(statedTtl) : current;
+        }
+
+        /** The settings that the pool has now. */
+        public static Optional<LeaseSettings> current(CommandContext context, String pool) {
+            return read(context, pool, Consistency.CONSISTENCY_LINEARIZABLE).map(LeaseSettings::of);
+        }
+
+        private static Optional<Pool> read(CommandContext context, String pool, Consistency consistency) {
             try (ClusterClient cluster = context.clusterClient()) {
-                PoolSettings settings = cluster.read(
-                                PoolServiceGrpc.getGetPoolMethod(),
-                                GetPoolRequest.newBuilder()
-                                        .setPool(pool)
-                                        .setConsistency(Consistency.CONSISTENCY_STALE)
-                                        .build())
-                        .getPool()
-                        .getSettings();
-                return Optional.of(new LeaseSettings(
-                        Duration.ofMillis(settings.getLeaseTtlMs()),
-                        Duration.ofMillis(settings.getSafetyMarginMs()),
-                        Duration.ofMillis(settings.getCheckInIntervalMs())));
+                GetPoolRequest request = GetPoolRequest.newBuilder()
+                        .setPool(pool)
+                        .setConsistency(consistency)
+                        .build();
+                return Optional.of(cluster.read(PoolServiceGrpc.getGetPoolMethod(), request)
+                        .getPool());
             } catch (StatusRuntimeException | ClusterUnavailableException unknown) {
                 return Optional.empty();
             }
+        }
+
+        private static LeaseSettings of(Pool pool) {
+            PoolSettings settings = pool.getSettings();
+            return new LeaseSettings(
+                    Duration.ofMillis(settings.getLeaseTtlMs()),
+                    Duration.ofMillis(settings.getSafetyMarginMs()),
+                    Duration.ofMillis(settings.getCheckInIntervalMs()));
+        }
+
+        /** How long a renewal lasts for the primary. */
+        Duration length() {
+            return ttl.minus(margin);
+        }
+
+        /** The longest time of a planned stop. */
+        Duration maxPlannedTime() {
+            return max(maxStopTime(), USUAL_MAX);
         }
 
         /**
@@ -73,7 +111,7 @@ public record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean pro
          * late check-ins, each of which would otherwise stop the program.
          */
         Duration maxStopTime() {
-            return ttl.minus(margin).minus(interval).dividedBy(2).minus(RESERVE);
+            return length().minus(interval).dividedBy(2).minus(RESERVE);
         }
 
         /** The settings that a new pool gets: the defaults, or those of a stated lease. */
@@ -104,7 +142,8 @@ public record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean pro
     /** As above, with another default: the time that a service has of its own. */
     public static StopTimeBudget of(Optional<Duration> asked, Duration usual, Optional<LeaseSettings> leaseSettings) {
         if (leaseSettings.isEmpty()) {
-            return new StopTimeBudget(asked.orElse(usual), asked.orElse(min(usual, DEFAULT)), true);
+            return new StopTimeBudget(
+                    asked.orElse(usual), asked.orElse(min(usual, DEFAULT)), asked.orElse(min(usual, USUAL_MAX)), true);
         }
         Duration max = leaseSettings.get().maxStopTime();
         if (max.isNegative() || max.isZero()) {
@@ -123,19 +162,42 @@ public record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, boolean pro
         }
         Duration stop = min(usual, max);
         Duration margin = leaseSettings.get().margin();
-        return new StopTimeBudget(stop, min(stop, max(margin, MIN_BEFORE_LEASE_END)));
+        return new StopTimeBudget(
+                stop,
+                min(stop, max(margin, MIN_BEFORE_LEASE_END)),
+                min(usual, leaseSettings.get().maxPlannedTime()),
+                false);
     }
 
     /** Reduces the time to a third of a lease, if settings were unknown or have changed. */
     public StopTimeBudget cappedFor(Duration lease) {
         Duration third = lease.dividedBy(3).minus(RESERVE);
         Duration max = third.isNegative() ? Duration.ZERO : third;
-        return stop.compareTo(max) <= 0 ? this : new StopTimeBudget(max, min(beforeLeaseEnd, max), provisional);
+        return stop.compareTo(max) <= 0
+                ? this
+                : new StopTimeBudget(max, min(beforeLeaseEnd, max), planned, provisional);
+    }
+
+    /** Reduces the time only if the program would not start with a lease of this length. */
+    public StopTimeBudget fittedTo(Duration lease) {
+        return fitsInto(lease) ? this : cappedFor(lease);
+    }
+
+    /**
+     * Returns the time of a planned stop. It leaves a third of a handover's limit for the kill, the hook and the release, because the
+     * cluster cancels a handover that takes longer.
+     */
+    public Duration plannedWithin(Optional<Duration> handoverLimit) {
+        return max(
+                stop,
+                handoverLimit
+                        .map(limit -> min(planned, limit.multipliedBy(2).dividedBy(3)))
+                        .orElse(planned));
     }
 
     /** Lets a program that has started with a provisional time run as far into its lease as the known settings allow. */
     public StopTimeBudget correctedBy(StopTimeBudget known) {
-        return new StopTimeBudget(stop, min(beforeLeaseEnd, known.beforeLeaseEnd), provisional);
+        return new StopTimeBudget(stop, min(beforeLeaseEnd, known.beforeLeaseEnd), planned, provisional);
     }
 
     /**

@@ -144,10 +144,14 @@ public final class HostInstallCommand extends CliCommand {
                 .steps();
         reader.warnings().forEach(this::warn);
         InstalledInstances instances = new InstalledInstances(context, commands);
+        LoggedKills kills = new LoggedKills(commands, wanted.unit());
         execution.carryOut(steps);
         instances.reportRemoved().forEach(this::warn);
         JoinWait wait = new JoinWait(cluster, commands, wanted);
         JoinOutcome outcome = work.isDryRun() ? new JoinOutcome("", true, "") : wait.await();
+        if (!work.isDryRun() && !steps.isEmpty()) {
+            kills.read().forEach(this::warn);
+        }
         wait.warnings().forEach(clause -> warn(clause + "."));
         JsonObjectBuilder details = new JsonObjectBuilder()
                 .with("role", outcome.role())

@@ -5,11 +5,13 @@ import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.install.HostPlan.HostStep;
 import dev.coordinator.cli.daemon.install.HostUnit.UnitKind;
+import dev.coordinator.cli.daemon.service.FloatingAddress;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.ServiceOptions;
 import dev.coordinator.cli.daemon.service.SystemCommands;
 import dev.coordinator.cli.text.JsonObjectBuilder;
+import dev.coordinator.cli.text.SanitizedText;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -72,7 +74,11 @@ public final class HostUninstallCommand extends CliCommand {
         boolean wasInstalled =
                 new HostPlan(context.root(), commands).read(unit.settingsFile()).isPresent();
         InstalledInstances instances = new InstalledInstances(context, commands);
+        LoggedKills kills = new LoggedKills(commands, unit);
         execution.carryOut(steps);
+        if (!work.isDryRun() && !steps.isEmpty()) {
+            kills.read().forEach(kill -> context.printDiagnostic("Warning: " + SanitizedText.of(kill)));
+        }
         instances.reportRemoved().forEach(warning -> context.printDiagnostic("Warning: " + warning));
         String outcome =
                 unit.unit() + " is not installed." + new LeftoverGates(new HostPlan(context.root(), commands)).advice();
@@ -99,10 +105,15 @@ public final class HostUninstallCommand extends CliCommand {
         return Optional.of(group);
     }
 
+    private static String remarks(ManagedService group) {
+        return group.members(FloatingAddress.class).size() == group.members().size()
+                ? "This host no longer takes " + String.join(", ", group.subjects()) + "."
+                : "Removed the gate: " + group.subject() + " is stopped, but no lease controls it any more."
+                        + " If it starts at boot, it can run here beside the primary.";
+    }
+
     private static String remarks(HostUnit unit, Optional<ManagedService> service) {
-        return service.map(each ->
-                        "Removed the gate: " + each.subject() + " is stopped, but no lease controls it any more."
-                                + " If it starts at boot, it can run here beside the primary.")
+        return service.map(HostUninstallCommand::remarks)
                 .orElse("Removed " + unit.unit() + "."
                         + (unit.kind() == UnitKind.CRONTAB ? " Its crontab remains in " + unit.base() + "." : ""));
     }

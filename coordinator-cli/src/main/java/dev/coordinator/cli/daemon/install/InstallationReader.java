@@ -241,7 +241,7 @@ final class InstallationReader {
     /** The lease that the group will probably have. The pool may not exist yet. */
     private LeaseSettings leaseFor(ManagedService group, DaemonArguments arguments) {
         Optional<Duration> stated = arguments.value("--lease-ttl").map(new DurationConverter()::convert);
-        LeaseSettings lease = LeaseSettings.of(cluster, group.pool())
+        LeaseSettings lease = LeaseSettings.expected(cluster, group.pool(), Optional.empty())
                 .filter(current -> stated.isEmpty() || stated.get().equals(current.ttl()))
                 .orElse(LeaseSettings.ofNewPool(stated));
         if (!group.members(FloatingAddress.class).isEmpty() && lease.ttl().compareTo(FloatingAddress.MIN_TTL) < 0) {

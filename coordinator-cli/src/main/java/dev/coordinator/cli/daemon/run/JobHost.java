@@ -4,7 +4,7 @@ import com.google.common.io.MoreFiles;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.daemon.guard.ProgramGuard;
-import dev.coordinator.cli.daemon.guard.StopTimeBudget;
+import dev.coordinator.cli.daemon.guard.StopBudgets;
 import dev.coordinator.cli.daemon.linux.HostInfo;
 import dev.coordinator.cli.daemon.linux.RunRejectedException;
 import dev.coordinator.cli.daemon.run.SupervisedJob.JobSpec;
@@ -79,7 +79,7 @@ public final class JobHost implements AutoCloseable {
     /** Creates a job, which the caller starts. Its stop timeout is reduced if its lease turns out to be too short. */
     public SupervisedJob newJob(
             JobSpec spec, Optional<Duration> stopTimeout, Consumer<String> reporter, Consumer<String> alerts) {
-        return new SupervisedJob(this, spec, StopTimeBudget.of(stopTimeout, Optional.empty()), reporter, alerts);
+        return new SupervisedJob(this, spec, StopBudgets.of(stopTimeout, Optional.empty()), reporter, alerts);
     }
 
     /** Tells the log and the pool of the hosts if this host uses the stand-in of the guard. */

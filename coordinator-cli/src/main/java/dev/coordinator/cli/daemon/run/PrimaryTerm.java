@@ -6,7 +6,6 @@ import dev.coordinator.cli.daemon.guard.GuardedProcess;
 import dev.coordinator.cli.daemon.guard.OwnLabels;
 import dev.coordinator.cli.daemon.guard.ProcessSpec;
 import dev.coordinator.cli.daemon.guard.SignalScope;
-import dev.coordinator.cli.daemon.guard.StopTimeBudget;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.StopDeadlines;
 import dev.coordinator.cli.daemon.guard.SurvivorReport;
 import dev.coordinator.cli.daemon.guard.UptimeClock;
@@ -68,7 +67,8 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     private final Consumer<String> reporter;
     private final Consumer<String> alerts;
     private final Time time;
-    private final StopTimeBudget budget;
+    private final TermStopTimes stopTimes;
+    private final TermNotices notices;
     private final Membership membership;
     private final Epoch epoch;
     private final TermProcesses processes;
@@ -92,7 +92,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
             TermContext context,
             Membership membership,
             Epoch epoch,
-            StopTimeBudget budget,
+            TermStopTimes stopTimes,
             ProgramFiles files,
             DaemonReport daemons) {
         this.supervisor = supervisor;
@@ -103,7 +103,8 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         this.reporter = context.reporter();
         this.alerts = context.alerts();
         this.time = context.time();
-        this.budget = budget;
+        this.stopTimes = stopTimes;
+        this.notices = new TermNotices(membership, epoch, alerts);
         this.processes = new TermProcesses(
                 this,
                 runConfig.guard().get(),
@@ -156,6 +157,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
             pause(POLL_INTERVAL);
         }
         reporter.accept("Primary, epoch " + epoch + ".");
+        notices.forgetEarlierTerms();
         runConfig.readiness().beginTerm();
         runConfig.onPrimary().ifPresent(hook -> runOnPrimaryHook(hook.forLease(epoch.toString(), "GRANTED")));
     }
@@ -164,7 +166,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     private void end(boolean isLast) {
         String reason = stopReason.map(StopReason::name).orElse("");
         String ended = runConfig.job().isPresent() ? "The schedule has stopped" : "The program has ended";
-        reporter.accept(ended + ", epoch " + epoch + ": " + reason + ".");
+        reporter.accept(ended + ", epoch " + epoch + ": " + (failure.isPresent() ? "it has failed" : reason) + ".");
         runConfig.onStandby().ifPresent(hook -> runOnStandbyHook(hook.forLease(epoch.toString(), reason)));
         if (runConfig.job().isEmpty()) {
             runConfig
@@ -192,7 +194,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         Optional<GuardedProcess> ended =
                 keepTrying(() -> processes.runToEnd(hook, runConfig.hookTimeout()), NO_TIMEOUT);
         ended.filter(process -> process.exitStatus() != 0)
-                .ifPresent(process -> reporter.accept("The on-primary hook exited with " + process.exitStatus() + "."));
+                .ifPresent(process -> notices.hookFailed("on-primary hook exited with " + process.exitStatus()));
     }
 
     /** Runs the program, and restarts it if configured. Returns the exit status if the incarnation is to end. */
@@ -396,7 +398,18 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
 
     @Override
     public Duration stopTime() {
-        return budget.stop();
+        return stopTimes.afterFailure();
+    }
+
+    @Override
+    public long wantedKill(long now) {
+        return stopTimes.wantedKill(
+                now, stopReason.filter(StopReason::isPlanned).isPresent());
+    }
+
+    @Override
+    public void noteKill(String text) {
+        notices.killed(text, stopReason.isPresent());
     }
 
     @Override
@@ -440,10 +453,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
 
     @Override
     public StopDeadlines currentDeadlines() {
-        long now = uptimeClock.hundredths();
-        return Supervisor.held(membership, epoch)
-                .map(lease -> budget.correctedBy(supervisor.knownBudget()).deadlines(now, lease.remaining()))
-                .orElse(new StopDeadlines(now, now));
+        return stopTimes.ofLease(uptimeClock.hundredths());
     }
 
     @Override
@@ -476,7 +486,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
                         runConfig.guard().get(), hook, runConfig.hookTimeout(), this::wake, time));
             }
         } catch (IOException e) {
-            reporter.accept("The on-standby hook can't be run: " + e.getMessage());
+            notices.hookFailed("on-standby hook can't be run: " + e.getMessage());
         }
     }
 
@@ -488,9 +498,9 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         process.requireWorkingGuard();
         if (process.isAlive()) {
             process.killWithOrphans();
-            reporter.accept("The on-standby hook exceeded its time limit and was killed.");
+            notices.hookFailed("on-standby hook exceeded its time limit and was killed");
         } else if (process.exitStatus() != 0) {
-            reporter.accept("The on-standby hook exited with " + process.exitStatus() + ".");
+            notices.hookFailed("on-standby hook exited with " + process.exitStatus());
         }
     }
 

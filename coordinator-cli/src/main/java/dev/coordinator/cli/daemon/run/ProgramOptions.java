@@ -48,8 +48,8 @@ final class ProgramOptions {
             names = "--stop-timeout",
             order = 10,
             paramLabel = "DURATION",
-            description = "Time from the stop signal to KILL, which always comes before the lease ends. Default: 10s, "
-                    + "or less if the pool's lease is short.")
+            description = "Time from the stop signal to KILL, which always comes before the lease ends. Default: 10s. "
+                    + "After a failure, less if the pool's lease is short.")
     @Nullable
     private Duration stopTimeout;
 

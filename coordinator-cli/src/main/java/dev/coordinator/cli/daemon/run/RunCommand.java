@@ -13,7 +13,9 @@ import dev.coordinator.cli.daemon.guard.GuardedService;
 import dev.coordinator.cli.daemon.guard.ProcessSpec;
 import dev.coordinator.cli.daemon.guard.ProgramGuard;
 import dev.coordinator.cli.daemon.guard.ServiceStopTime;
+import dev.coordinator.cli.daemon.guard.StopBudgets;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget;
+import dev.coordinator.cli.daemon.guard.StopTimeBudget.LeaseSettings;
 import dev.coordinator.cli.daemon.guard.SupervisedWork;
 import dev.coordinator.cli.daemon.linux.HostInfo;
 import dev.coordinator.cli.daemon.linux.RunRejectedException;
@@ -43,6 +45,7 @@ import dev.coordinator.client.internal.job.JobAnnouncement;
 import dev.coordinator.client.internal.job.JobDefinition;
 import dev.coordinator.time.Time;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -249,7 +252,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         Optional<JobDefinition> job = job();
         Member announced = job.map(definition -> JobAnnouncement.addTo(member, List.of(definition)))
                 .orElse(member);
-        Supplier<StopTimeBudget> budget = Suppliers.memoize(this::budget);
+        Supplier<StopBudgets> budget = Suppliers.memoize(this::budget);
         Path wanted = stateRoot();
         restarts = FailedUnit.isShippedUnit(context) ? Optional.of(UnitRestarts.begin(wanted)) : Optional.empty();
         if (!SurroundingUnit.ofThisProcess(context::environmentVariable, commands)
@@ -265,18 +268,14 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         }
         try (StateDirectory directory = StateDirectory.open(root, pool, instance, this::report)) {
             return new RunExecution(context, announced, directory, setup.health(), setup.token(), this::report)
-                    .execute(
-                            setup.config().withProgramLock(directory.programLock()),
-                            unit,
-                            this::budget,
-                            log.get()::alert);
+                    .execute(setup.config().withProgramLock(directory.programLock()), unit, log.get()::alert);
         }
     }
 
     /** What depends on the root of the state directory, because processes get its paths in their environment. */
     private record Setup(Optional<TokenFileConfig> token, Optional<HealthChecker> health, RunConfig config) {}
 
-    private Setup setup(Path root, Optional<JobDefinition> job, Supplier<StopTimeBudget> budget) {
+    private Setup setup(Path root, Optional<JobDefinition> job, Supplier<StopBudgets> budget) {
         Optional<TokenFileConfig> token = resource.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new TokenFileConfig(resource, StateDirectory.tokenFile(root, pool, instance)));
@@ -313,7 +312,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
             Map<String, String> environment,
             Optional<JobDefinition> job,
             Optional<HealthChecker> health,
-            Supplier<StopTimeBudget> budget,
+            Supplier<StopBudgets> budget,
             Supplier<ProgramGuard> guard) {
         ProcessSpec program = service.map(
                         each -> ProcessSpec.of(each, ProcessSpec.instanceEnvironment(pool, instance, Optional.empty())))
@@ -389,14 +388,27 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         return needs;
     }
 
-    private StopTimeBudget budget() {
+    private StopBudgets budget() {
+        Duration statedTtl = memberOptions.member(pool, instance).leaseTtl();
         try {
-            return StopTimeBudget.of(
+            return new StopBudgets(
                     options.stopTimeout(),
                     service.map(each -> ServiceStopTime.wanted(each.plan())).orElse(StopTimeBudget.DEFAULT),
-                    StopTimeBudget.LeaseSettings.of(context, pool));
+                    LeaseSettings.expected(context, pool, Optional.of(statedTtl).filter(ttl -> !ttl.isZero())),
+                    () -> LeaseSettings.current(context, pool),
+                    RunCommand::readInBackground);
         } catch (IllegalArgumentException e) {
             throw new UsageException(pool + ": " + e.getMessage() + ".");
+        }
+    }
+
+    private static void readInBackground(Runnable reading) {
+        Thread thread = new Thread(reading, "coordctl-settings");
+        thread.setDaemon(true);
+        try {
+            thread.start();
+        } catch (OutOfMemoryError lacksThreads) {
+            // The work continues with a provisional time to stop.
         }
     }
 

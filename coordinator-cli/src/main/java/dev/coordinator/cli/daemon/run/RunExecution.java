@@ -5,7 +5,7 @@ import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.guard.ProcessSpec;
 import dev.coordinator.cli.daemon.guard.ProgramGuard;
-import dev.coordinator.cli.daemon.guard.StopTimeBudget;
+import dev.coordinator.cli.daemon.guard.StopBudgets;
 import dev.coordinator.cli.daemon.guard.SupervisedWork;
 import dev.coordinator.cli.daemon.linux.RunRejectedException;
 import dev.coordinator.cli.daemon.linux.Signals;
@@ -80,14 +80,8 @@ final class RunExecution {
      * Executes the command and returns the exit status.
      *
      * @param unit present if systemd expects notifications
-     * @param currentBudget asks the cluster for the settings of the pool
      */
-    int execute(
-            RunConfig runConfig,
-            Optional<UnitNotifier> unit,
-            Supplier<StopTimeBudget> currentBudget,
-            Consumer<String> alerts)
-            throws InterruptedException {
+    int execute(RunConfig runConfig, Optional<UnitNotifier> unit, Consumer<String> alerts) throws InterruptedException {
         Supervisor supervisor = new Supervisor(runConfig, reporter, alerts, time);
         Signals.handle(
                 runConfig.program().stopSignal(),
@@ -108,9 +102,6 @@ final class RunExecution {
             Membership membership = join(coordinator, incarnation, supervisor);
             guard.reportStandIn(membership, alerts);
             StandbyMonitor standby = new StandbyMonitor(membership, incarnation, true);
-            if (runConfig.budget().provisional()) {
-                standby.onRegistration = () -> learnBudget(supervisor, currentBudget);
-            }
             int status = supervise(supervisor, membership, standby);
             unit.ifPresent(UnitNotifier::stopping);
             return status;
@@ -213,32 +204,17 @@ final class RunExecution {
 
     private boolean mayBegin(Supervisor supervisor, RunConfig runConfig) throws InterruptedException {
         return directory.awaitEndOfEarlierPrograms(
-                        runConfig.budget().stop().plus(GUARD_TIMEOUT), supervisor::awaitEndingSignal, time)
+                        runConfig.budgets().known().stop().plus(GUARD_TIMEOUT), supervisor::awaitEndingSignal, time)
                 && runConfig
                         .program()
                         .service()
                         .map(service -> service.stopBeforeJoining(
                                 runConfig.guard().get(),
-                                runConfig.budget().stop(),
+                                runConfig.budgets().known().stop(),
                                 supervisor::awaitEndingSignal,
                                 reporter))
                         .orElse(true)
                 && (healthChecker.isEmpty() || healthChecker.get().awaitFirstSuccess(supervisor::awaitEndingSignal));
-    }
-
-    /** The start of the program doesn't wait for this. */
-    private void learnBudget(Supervisor supervisor, Supplier<StopTimeBudget> currentBudget) {
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        supervisor.learn(currentBudget.get());
-                    } catch (UsageException tooLongForTheLease) {
-                        // The supervisor has reduced that time already.
-                    }
-                },
-                "coordctl-settings");
-        thread.setDaemon(true);
-        thread.start();
     }
 
     private int supervise(Supervisor supervisor, Membership membership, Runnable monitor) {
@@ -277,7 +253,6 @@ final class RunExecution {
                 new CheckInFailureReporter(MIN_FAILURE_DURATION, reporter, time);
         private final long noteAt = time.nanoTime() + context.timeout().toNanos();
         private final Set<String> leaseNotices = new HashSet<>();
-        private Runnable onRegistration = () -> {};
         private boolean registered;
         private boolean noticePrinted;
         private Optional<KnownPrimary> reportedPrimary = Optional.empty();
@@ -298,7 +273,6 @@ final class RunExecution {
             if (!registered && membership.isRegistered()) {
                 registered = true;
                 directory.recordRegistration(incarnation);
-                onRegistration.run();
             }
             reportOtherPrimary();
             membership
@@ -386,7 +360,7 @@ final class RunExecution {
             SupervisedWork work,
             Optional<ScheduledProgram> job,
             StartReadiness readiness,
-            StopTimeBudget budget,
+            StopBudgets budgets,
             Supplier<ProgramGuard> guard,
             Path programLock,
             RunSurroundings surroundings) {
@@ -401,7 +375,7 @@ final class RunExecution {
                     work,
                     job,
                     readiness,
-                    budget,
+                    budgets,
                     guard,
                     lock,
                     surroundings);

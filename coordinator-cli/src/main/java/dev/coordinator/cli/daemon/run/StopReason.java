@@ -28,4 +28,9 @@ record StopReason(String name) {
     static StopReason of(StandbyReason reason) {
         return new StopReason(reason.name());
     }
+
+    /** Whether nothing has failed: the cluster moves the lease, or coordctl was asked to exit. */
+    boolean isPlanned() {
+        return equals(of(StandbyReason.STEP_DOWN)) || equals(of(StandbyReason.CLOSED));
+    }
 }

@@ -5,7 +5,7 @@ import dev.coordinator.cli.daemon.guard.Daemons;
 import dev.coordinator.cli.daemon.guard.Detachment;
 import dev.coordinator.cli.daemon.guard.Login;
 import dev.coordinator.cli.daemon.guard.ProcessSpec;
-import dev.coordinator.cli.daemon.guard.StopTimeBudget;
+import dev.coordinator.cli.daemon.guard.StopBudgets;
 import dev.coordinator.cli.daemon.guard.SurvivorReport;
 import dev.coordinator.cli.daemon.linux.RunRejectedException;
 import dev.coordinator.cli.daemon.run.RunExecution.RunConfig;
@@ -67,8 +67,7 @@ public final class SupervisedJob {
     private volatile boolean ended;
     private volatile Optional<String> survivorOfEarlierProcess = Optional.empty();
 
-    SupervisedJob(
-            JobHost host, JobSpec spec, StopTimeBudget budget, Consumer<String> reporter, Consumer<String> alerts) {
+    SupervisedJob(JobHost host, JobSpec spec, StopBudgets budget, Consumer<String> reporter, Consumer<String> alerts) {
         this.alerts = alerts;
         this.host = host;
         this.reporter = reporter;

@@ -15,6 +15,7 @@ import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.client.Registration;
 import dev.coordinator.client.StandbyReason;
 import dev.coordinator.client.Successor;
+import dev.coordinator.client.internal.LeaseTerms;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.time.Time;
 import java.time.Duration;
@@ -52,8 +53,6 @@ final class Supervisor implements PrimaryListener {
     private Runnable onEvent = () -> {};
     private Optional<DaemonReport> daemonReport = Optional.empty();
     private LeaseDurationEstimate leaseDurations = new LeaseDurationEstimate();
-    private StopTimeBudget budget;
-    private volatile StopTimeBudget knownBudget;
 
     /** @param alerts receives the messages that {@code --quiet} must not hide */
     Supervisor(RunConfig runConfig, Consumer<String> reporter, Consumer<String> alerts, Time time) {
@@ -65,8 +64,6 @@ final class Supervisor implements PrimaryListener {
         this.termContext = new PrimaryTerm.TermContext(
                 runConfig, signals, new DisguisedWork(reporter, time), new UptimeClock(time), reporter, alerts, time);
         this.reporter = reporter;
-        this.budget = runConfig.budget();
-        this.knownBudget = budget;
     }
 
     @Override
@@ -195,13 +192,20 @@ final class Supervisor implements PrimaryListener {
     }
 
     private void beginTermIfPossible(Membership membership, ProgramFiles files) {
+        Optional<Duration> length = LeaseTerms.of(membership).length();
         Optional<Lease> lease = grantedEpoch.flatMap(epoch -> held(membership, epoch));
         lease.ifPresent(leaseDurations::observe);
         awaitsLongerLease = lease.isPresent();
-        if (lease.isPresent() && !released.equals(grantedEpoch) && leavesTimeToRun(lease.get())) {
+        if (lease.isEmpty() || released.equals(grantedEpoch)) {
+            return;
+        }
+        StopTimeBudget budget = budgetFor(lease.get(), runConfig.budgets().forLease(length));
+        if (budget.fitsInto(lease.get().remaining())) {
             served = grantedEpoch;
+            Epoch epoch = lease.get().epoch();
+            TermStopTimes stopTimes = new TermStopTimes(runConfig.budgets(), budget, length, membership, epoch);
             currentTerm = Optional.of(new PrimaryTerm(
-                    this, termContext, membership, lease.get().epoch(), budget, files, daemonReport.orElseThrow()));
+                    this, termContext, membership, epoch, stopTimes, files, daemonReport.orElseThrow()));
         }
     }
 
@@ -254,37 +258,31 @@ final class Supervisor implements PrimaryListener {
         term.awaitLastReport();
     }
 
-    /**
-     * Whether the lease lasts long enough to start the program. Reduces the stop time if even a newly renewed lease is
-     * too short for the configured one.
-     */
-    private boolean leavesTimeToRun(Lease lease) {
-        budget = leaseDurations
+    /** Reduces the stop time if even a newly renewed lease is too short for the wanted one. */
+    private StopTimeBudget budgetFor(Lease lease, StopTimeBudget wanted) {
+        StopTimeBudget budget = leaseDurations
                 .latestRenewal()
-                .or(() -> usableFirstLease(lease))
-                .filter(length -> !runConfig.budget().fitsInto(length))
-                .map(runConfig.budget()::cappedFor)
-                .orElse(runConfig.budget());
-        boolean fitsLease = budget.fitsInto(lease.remaining());
+                .or(() -> usableFirstLease(lease, wanted))
+                .map(wanted::fittedTo)
+                .orElse(wanted);
         // A service may have a limit of many minutes, which says nothing about its needs.
         Duration needed = runConfig.program().service().isPresent()
-                ? Comparators.min(runConfig.budget().stop(), StopTimeBudget.DEFAULT)
-                : runConfig.budget().stop();
-        if (fitsLease && budget.stop().compareTo(needed) < 0) {
-            reporter.accept("The lease of the pool is short: the program has "
+                ? Comparators.min(wanted.stop(), StopTimeBudget.DEFAULT)
+                : wanted.stop();
+        if (budget.fitsInto(lease.remaining()) && budget.stop().compareTo(needed) < 0) {
+            reporter.accept("The lease of the pool is short: after a failure, the program has "
                     + DurationText.exact(budget.stop().toMillis()) + " to stop.");
         }
-        return fitsLease;
+        return budget;
     }
 
     /**
      * Remaining time of the first lease of an epoch, if the program may start without waiting for a renewal. Only once
      * in each epoch: a program that was stopped because its lease ends must not start again in what remains of it.
      */
-    private Optional<Duration> usableFirstLease(Lease lease) {
+    private Optional<Duration> usableFirstLease(Lease lease, StopTimeBudget wanted) {
         boolean isFirst = served.filter(lease.epoch()::equals).isEmpty();
-        return Optional.of(lease.remaining())
-                .filter(remaining -> isFirst && runConfig.budget().mayBeCappedFor(remaining));
+        return Optional.of(lease.remaining()).filter(remaining -> isFirst && wanted.mayBeCappedFor(remaining));
     }
 
     /** Why the term of this epoch must end, apart from the deadline of its lease. */
@@ -302,15 +300,6 @@ final class Supervisor implements PrimaryListener {
             return Optional.of(StopReason.of(standbyReason));
         }
         return isJobGone(membership) ? Optional.of(StopReason.JOB_REMOVED) : Optional.empty();
-    }
-
-    /** Notes the time to stop by the settings of the pool, which the first instance learns only after it has joined. */
-    void learn(StopTimeBudget known) {
-        knownBudget = known;
-    }
-
-    StopTimeBudget knownBudget() {
-        return knownBudget;
     }
 
     boolean isSuperseded() {

@@ -10,7 +10,6 @@ import dev.coordinator.cli.daemon.guard.ProcessSpec;
 import dev.coordinator.cli.daemon.guard.ProgramGuard;
 import dev.coordinator.cli.daemon.guard.ProgramRecords;
 import dev.coordinator.cli.daemon.guard.SignalScope;
-import dev.coordinator.cli.daemon.guard.StopTimeBudget;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.StopDeadlines;
 import dev.coordinator.cli.daemon.guard.SurvivorReport;
 import dev.coordinator.cli.daemon.guard.UptimeClock;
@@ -59,8 +58,14 @@ final class TermProcesses {
         /** Lets all processes stop, for this reason unless there is one already. */
         void stopFor(StopReason reason);
 
-        /** Time from TERM to KILL for a stop that begins now. */
+        /** Time from TERM to KILL if coordctl dies. */
         Duration stopTime();
+
+        /** When a stop that begins now ends with KILL, if the lease lasts that long. */
+        long wantedKill(long now);
+
+        /** Reports what was killed, and why. */
+        void noteKill(String text);
 
         /** Whether a second signal has asked to kill the processes at once. */
         boolean killsNow();
@@ -245,11 +250,8 @@ final class TermProcesses {
     /** Begins to stop a process, or takes the next step. */
     private void continueStop(GuardedProcess process) {
         long now = uptimeClock.hundredths();
-        long planned = process.killDeadline().orElse(now + StopTimeBudget.hundredths(term.stopTime()));
-        long kill = Math.min(
-                planned,
-                term.killsNow() ? now : Math.max(now, term.currentDeadlines().killAt()));
-        process.stop(term.endingSignal(), kill);
+        long wanted = term.killsNow() ? now : term.wantedKill(now);
+        long kill = process.stop(term.endingSignal(), now, wanted, term.currentDeadlines());
         if (now > kill + GUARD_GRACE) {
             process.enforceStop();
         }
@@ -280,6 +282,7 @@ final class TermProcesses {
     private void forget(GuardedProcess ended) {
         ended.awaitLastOutput();
         survivors.remove(ended);
+        ended.describeKill().ifPresent(term::noteKill);
     }
 
     /** Pauses, and looks after the runs in the background before and afterwards. */

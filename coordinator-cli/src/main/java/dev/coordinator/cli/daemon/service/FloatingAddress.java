@@ -27,6 +27,8 @@ public final class FloatingAddress implements GroupMember {
     /** With a shorter lease, no lifetime in whole seconds lasts from one renewal to the next. */
     public static final Duration MIN_TTL = Duration.ofSeconds(5);
 
+    static final String UNIT_PREFIX = "coordinator-ip-";
+
     private static final Pattern FORM = Pattern.compile("([\\p{XDigit}.:]+)(?:/(\\d{1,3}))?(?:@(\\w[\\w.-]{0,14}))?");
 
     private final InetAddress address;
@@ -89,7 +91,7 @@ public final class FloatingAddress implements GroupMember {
     }
 
     private String unit() {
-        return "coordinator-ip-" + subject() + ".service";
+        return UNIT_PREFIX + subject() + ".service";
     }
 
     @Override

@@ -40,6 +40,10 @@ public record GatedUnit(
         return isSlice() || definition.isPresent();
     }
 
+    public boolean holdsAddress() {
+        return name.startsWith(FloatingAddress.UNIT_PREFIX);
+    }
+
     private boolean isSlice() {
         return name.endsWith(".slice");
     }

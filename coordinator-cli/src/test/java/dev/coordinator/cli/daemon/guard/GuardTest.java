@@ -149,6 +149,7 @@ final class GuardTest {
 
             assertThat(awaitStatus(process)).isEqualTo(143);
             assertThat(isAlive(awaitId("daemon"))).isTrue();
+            assertThat(process.describeKill()).isEmpty();
         }
 
         @Test
@@ -698,6 +699,26 @@ final class GuardTest {
             ProcessHandle.of(child).ifPresent(ProcessHandle::destroy);
 
             assertThat(awaitStatus(process)).isEqualTo(128 + fatal);
+        }
+
+        @Test
+        void aRenewalPutsTheKillOffButNeverBeyondTheLeaseAndTheKillIsReported() throws Exception {
+            GuardedProcess process = start(STUBBORN);
+            awaitId("ready");
+            long now = clock.hundredths();
+            long wanted = now + LONG;
+
+            assertThat(process.stop(Optional.empty(), now, wanted, new StopDeadlines(now, now + 200)))
+                    .isEqualTo(now + 200);
+            assertThat(process.stop(Optional.empty(), now, wanted, new StopDeadlines(now, now + 300)))
+                    .isEqualTo(now + 300);
+
+            assertThat(awaitStatus(process)).isEqualTo(137);
+            assertThat(clock.hundredths()).isGreaterThanOrEqualTo(now + 299);
+            assertThat(process.describeKill().orElseThrow()).startsWith("processes that had not stopped within");
+            assertThat(process.stop(Optional.empty(), now + 300, wanted, new StopDeadlines(now, wanted)))
+                    .as("after a renewal that comes too late")
+                    .isEqualTo(now + 300);
         }
 
         @Test

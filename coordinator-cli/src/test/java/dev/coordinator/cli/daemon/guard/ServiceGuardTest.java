@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -101,6 +102,7 @@ final class ServiceGuardTest {
 
             awaitKill();
             setPopulated(false);
+            assertThat(guard.nextReport()).hasValue("killed leftovers " + cgroup);
             assertThat(guard.nextReport()).hasValue("ended 137 program");
         }
     }
@@ -116,6 +118,39 @@ final class ServiceGuardTest {
 
             assertThat(hasKilled()).isFalse();
             assertThat(inHundredths(0)).isGreaterThanOrEqualTo(halfTime);
+        }
+    }
+
+    @Test
+    void aProjectKeepsItsHalfOfAPlannedStopThatOutlastsTheLease() throws IOException {
+        more.addAll(List.of("first-stop /bin/sh", "first-stop -c", "first-stop exec sleep 100"));
+
+        try (GuardPipes guard = startService()) {
+            long halfTime = inHundredths(300);
+            guard.send("stop 15 " + (halfTime + 100));
+            guard.send("first-stop-until " + halfTime);
+            awaitStops(1);
+
+            assertThat(inHundredths(0)).isGreaterThanOrEqualTo(halfTime - 1);
+        }
+    }
+
+    @Test
+    void theBackstopLearnsOfAKillThatIsPutOff() throws IOException {
+        Path recorded = folder.resolve("gate/.kill-time");
+        try (GuardPipes guard = startService()) {
+            guard.send("stop 15 " + inHundredths(LONG / 2));
+            awaitStops(1);
+            byte[] first = Files.readAllBytes(recorded);
+
+            guard.send("stop 15 " + inHundredths(LONG));
+            await("the later time").until(() -> !Arrays.equals(Files.readAllBytes(recorded), first));
+
+            guard.send("stop 15 0");
+            awaitKill();
+            setPopulated(false);
+            finishStop(0);
+            assertThat(guard.nextReport().orElseThrow()).matches("killed \\d+ .*/web.service");
         }
     }
 
@@ -147,6 +182,7 @@ final class ServiceGuardTest {
         setPopulated(false);
         finishStop(0);
         assertThat(backstop.waitFor()).isZero();
+        assertThat(backstop.getErrorStream()).hasContent("primary-guard: Killed: the processes in " + cgroup + ".");
     }
 
     @ParameterizedTest
@@ -186,6 +222,7 @@ final class ServiceGuardTest {
             finishStop(0);
             await("the kill of the second member").until(() -> Files.size(worker.resolve("cgroup.kill")) > 0);
             Files.writeString(worker.resolve("cgroup.events"), "populated 0\n");
+            assertThat(guard.nextReport()).hasValue("killed leftovers " + worker);
             assertThat(guard.nextReport()).hasValue("ended 137 program");
         }
         assertThat(worker.resolve("removals")).hasContent("populated 0\npopulated 0");

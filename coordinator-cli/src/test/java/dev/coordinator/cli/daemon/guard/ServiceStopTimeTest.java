@@ -22,12 +22,13 @@ final class ServiceStopTimeTest {
     @Test
     void theWarningNamesTheCostOfALongerLeaseButNoTtl() throws IOException {
         assertThat(warning("5min", 120))
-                .hasValue("db.service may take 5m to stop, but with this lease it is killed after 42s. A longer"
-                        + " lease gives it more time, but a dead host is then replaced later.");
+                .hasValue("db.service may take 5m to stop, but a planned move kills it after 42s. Only a"
+                        + " lease of several minutes gives it more time, but a dead host is then replaced later.");
     }
 
     @ParameterizedTest
-    @CsvSource({"5min, 635, true", "5min, 636, false", "infinity, 10800, true", "1min 30s, 120, false"})
+    @CsvSource({"5min, 635, true", "5min, 636, false", "infinity, 10800, true", "1min 30s, 120, false", "30s, 40, false"
+    })
     void onlyALimitOfItsOwnThatTheLeaseCutsShortIsAReasonToWarn(String limit, int ttlSeconds, boolean warns)
             throws IOException {
         assertThat(warning(limit, ttlSeconds).isPresent()).isEqualTo(warns);

@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.LeaseSettings;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.StopDeadlines;
+import dev.coordinator.v1.Pool;
+import dev.coordinator.v1.PoolSettings;
+import dev.coordinator.v1.TimingSource;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StopTimeBudgetTest {
 
@@ -30,15 +35,61 @@ class StopTimeBudgetTest {
         assertThat(budget.deadlines(5_000, Duration.ofMillis(100)).killAt()).isLessThanOrEqualTo(5_000);
     }
 
+    /** The times are in milliseconds. An empty TTL stands for unknown settings. */
+    @ParameterizedTest
+    @CsvSource({
+        // TTL, the work's own time, after a failure, before the lease ends, planned
+        "120000,  10000,  10000, 10000,  10000",
+        "120000,  90000,  38750, 12000,  38750",
+        " 10000,  10000,   3000,  1000,  10000",
+        " 10000,  90000,   3000,  1000,  38750",
+        "  5000,  90000,   1375,  1000,  38750",
+        "  5000,    500,    500,   500,    500",
+        "600000, 300000, 194750, 60000, 194750",
+        "      ,  90000,  90000, 10000,  38750",
+    })
+    void aShortLeaseShortensEachStopButAPlannedOne(Long ttl, long own, long stop, long beforeLeaseEnd, long planned) {
+        Optional<LeaseSettings> lease =
+                Optional.ofNullable(ttl).map(millis -> LeaseSettings.ofNewPool(Optional.of(Duration.ofMillis(millis))));
+
+        assertThat(StopTimeBudget.of(Optional.empty(), Duration.ofMillis(own), lease))
+                .isEqualTo(new StopTimeBudget(
+                        Duration.ofMillis(stop),
+                        Duration.ofMillis(beforeLeaseEnd),
+                        Duration.ofMillis(planned),
+                        ttl == null));
+    }
+
     @Test
-    void theDefaultIsTenSecondsOrLessIfTheLeaseRequiresIt() {
-        assertThat(StopTimeBudget.of(Optional.empty(), Optional.of(DEFAULTS)))
-                .isEqualTo(new StopTimeBudget(Duration.ofSeconds(10), Duration.ofSeconds(10)));
-        assertThat(StopTimeBudget.of(Optional.empty(), Optional.of(SHORT)))
-                .isEqualTo(new StopTimeBudget(Duration.ofMillis(600), Duration.ofMillis(600)));
-        assertThat(StopTimeBudget.of(Optional.empty(), Optional.of(settings(20_000, 2_000, 1_000))))
-                .isEqualTo(new StopTimeBudget(Duration.ofMillis(8_250), Duration.ofSeconds(2)));
-        assertThat(StopTimeBudget.of(Optional.empty(), Optional.empty()).stop()).isEqualTo(Duration.ofSeconds(10));
+    void aStopTimeoutHoldsForEachKindOfStop() {
+        assertThat(StopTimeBudget.of(Optional.of(Duration.ofMillis(500)), Optional.of(SHORT)))
+                .isEqualTo(new StopTimeBudget(Duration.ofMillis(500)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60000, 10000", "9000, 6000", "300, 600"})
+    void aPlannedStopEndsBeforeItsHandoverIsCancelledButIsNoShorterThanOneAfterAFailure(long limit, long planned) {
+        assertThat(StopTimeBudget.of(Optional.empty(), Optional.of(SHORT))
+                        .plannedWithin(Optional.of(Duration.ofMillis(limit))))
+                .isEqualTo(Duration.ofMillis(planned));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "TIMING_SOURCE_APPLICATION, 60, 60",
+        "TIMING_SOURCE_APPLICATION, 5, 10",
+        "TIMING_SOURCE_OPERATOR, 60, 10"
+    })
+    void aStopTimeoutMayCountOnALongerStatedLeaseUnlessAnOperatorOverridesIt(
+            TimingSource source, long stated, long expected) {
+        Pool pool = Pool.newBuilder()
+                .setTimingSource(source)
+                .setSettings(PoolSettings.newBuilder().setLeaseTtlMs(10_000))
+                .build();
+
+        assertThat(LeaseSettings.expected(pool, Optional.of(Duration.ofSeconds(stated)))
+                        .ttl())
+                .hasSeconds(expected);
     }
 
     @Test

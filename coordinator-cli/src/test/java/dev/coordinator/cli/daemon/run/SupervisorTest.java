@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.guard.ProcessSpec;
+import dev.coordinator.cli.daemon.guard.StopBudgets;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget;
+import dev.coordinator.cli.daemon.guard.StopTimeBudget.LeaseSettings;
 import dev.coordinator.cli.daemon.guard.TestGuards;
 import dev.coordinator.cli.daemon.run.RunExecution.RunConfig;
 import dev.coordinator.cli.daemon.startcheck.ProcessNeed;
@@ -14,6 +16,7 @@ import dev.coordinator.cli.daemon.startcheck.StartChecker;
 import dev.coordinator.cli.daemon.startcheck.StartReadiness;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Lease;
+import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.StandbyReason;
 import dev.coordinator.testing.ForwardingTime;
@@ -231,8 +234,8 @@ class SupervisorTest {
         assertThat(term).isEmpty();
     }
 
-    private static StopTimeBudget ofUnknownPool() {
-        return StopTimeBudget.of(Optional.empty(), Optional.empty());
+    private static StopBudgets ofUnknownPool() {
+        return StopBudgets.of(Optional.empty(), Optional.empty());
     }
 
     private static Duration renewedEvery300Millis(long length) {
@@ -254,6 +257,12 @@ class SupervisorTest {
                         released.set(true);
                         return null;
                     }
+                    if (method.getName().equals("member")) {
+                        return Member.of("orders", "a");
+                    }
+                    if (method.getName().equals("update")) {
+                        return null;
+                    }
                     assertThat(method.getName()).isEqualTo("lease");
                     return Optional.of(new Lease(EPOCH, left.get()));
                 });
@@ -262,11 +271,14 @@ class SupervisorTest {
     }
 
     private Supervisor supervisor(String script, Duration toStop, Time source) {
-        return supervisor(script, new StopTimeBudget(toStop), source);
+        return supervisor(
+                script,
+                StopBudgets.of(Optional.of(toStop), Optional.of(LeaseSettings.ofNewPool(Optional.empty()))),
+                source);
     }
 
     /** Supervisor of a program that first records its process id. */
-    private Supervisor supervisor(String script, StopTimeBudget budget, Time source) {
+    private Supervisor supervisor(String script, StopBudgets budget, Time source) {
         ProcessSpec program = ProcessSpec.shellCommand("echo $$ >>'" + started() + "'; " + script, Map.of());
         RestartPolicy never = new RestartPolicy(
                 RestartPolicy.Mode.NEVER, Duration.ZERO, Duration.ZERO, 0, RandomGenerator.getDefault());

@@ -1,0 +1,77 @@
+package dev.coordinator.cli.daemon.guard;
+
+import dev.coordinator.cli.daemon.guard.StopTimeBudget.LeaseSettings;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * Source of the {@link StopTimeBudget} for the lease that a pool has now. A response shows only the length of the lease. If that
+ * doesn't fit the known settings, the budget is provisional until they have been read again. Safe for use by any thread.
+ */
+public final class StopBudgets {
+
+    private final Optional<Duration> asked;
+    private final Duration usual;
+    private final Supplier<Optional<LeaseSettings>> reader;
+    private final Executor background;
+    private final StopTimeBudget provisional;
+
+    private StopTimeBudget known;
+    private Optional<Duration> knownLength;
+    private Optional<Duration> latestLength = Optional.empty();
+
+    /**
+     * @param asked the user's time
+     * @param usual the time that the work has by default
+     * @param reader asks the cluster
+     * @throws IllegalArgumentException as {@link StopTimeBudget#of} does for the first settings
+     */
+    public StopBudgets(
+            Optional<Duration> asked,
+            Duration usual,
+            Optional<LeaseSettings> first,
+            Supplier<Optional<LeaseSettings>> reader,
+            Executor background) {
+        this.asked = asked;
+        this.usual = usual;
+        this.reader = reader;
+        this.background = background;
+        this.provisional = StopTimeBudget.of(asked, usual, Optional.empty());
+        this.known = StopTimeBudget.of(asked, usual, first);
+        this.knownLength = first.map(LeaseSettings::length);
+    }
+
+    /** For a program that never asks for more settings than these. */
+    public static StopBudgets of(Optional<Duration> asked, Optional<LeaseSettings> settings) {
+        return new StopBudgets(asked, StopTimeBudget.DEFAULT, settings, Optional::empty, Runnable::run);
+    }
+
+    /** By the latest settings that were read. */
+    public synchronized StopTimeBudget known() {
+        return known;
+    }
+
+    /** It never waits for the cluster. */
+    public synchronized StopTimeBudget forLease(Optional<Duration> length) {
+        boolean isNew = !length.equals(latestLength);
+        latestLength = length;
+        if (length.isEmpty() || length.equals(knownLength)) {
+            return known;
+        }
+        if (isNew) {
+            background.execute(() -> reader.get().ifPresent(this::learn));
+        }
+        return provisional;
+    }
+
+    private synchronized void learn(LeaseSettings settings) {
+        try {
+            known = StopTimeBudget.of(asked, usual, Optional.of(settings));
+            knownLength = Optional.of(settings.length());
+        } catch (IllegalArgumentException tooLongForTheLease) {
+            // The provisional time stays, which the supervisor reduces.
+        }
+    }
+}

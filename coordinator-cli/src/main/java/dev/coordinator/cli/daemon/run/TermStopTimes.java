@@ -1,0 +1,73 @@
+package dev.coordinator.cli.daemon.run;
+
+import dev.coordinator.cli.daemon.guard.StopBudgets;
+import dev.coordinator.cli.daemon.guard.StopTimeBudget;
+import dev.coordinator.cli.daemon.guard.StopTimeBudget.StopDeadlines;
+import dev.coordinator.client.Epoch;
+import dev.coordinator.client.Membership;
+import dev.coordinator.client.internal.LeaseTerms;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The times at which the work of one term is asked to stop, and killed. They follow a change of the pool's lease. Points in time
+ * are hundredths of a second of the uptime. For one thread at a time.
+ */
+final class TermStopTimes {
+
+    private final StopBudgets budgets;
+    private final Membership membership;
+    private final Epoch epoch;
+
+    private StopTimeBudget budget;
+    private Optional<Duration> leaseLength;
+
+    /** @param first fits the lease with which the term begins, and which has this length */
+    TermStopTimes(
+            StopBudgets budgets,
+            StopTimeBudget first,
+            Optional<Duration> leaseLength,
+            Membership membership,
+            Epoch epoch) {
+        this.budgets = budgets;
+        this.budget = first;
+        this.leaseLength = leaseLength;
+        this.membership = membership;
+        this.epoch = epoch;
+    }
+
+    /** Deadlines by the current lease; without a lease, now. */
+    StopDeadlines ofLease(long now) {
+        // Before the lease is read: the budget of a longer lease must not meet the rest of a short one.
+        StopTimeBudget current = currentBudget();
+        return Supervisor.held(membership, epoch)
+                .map(lease -> current.deadlines(now, lease.remaining()))
+                .orElse(new StopDeadlines(now, now));
+    }
+
+    /** Time from TERM to KILL after a failure. */
+    Duration afterFailure() {
+        return currentBudget().stop();
+    }
+
+    /** When a stop that begins now should end with KILL. Only a planned one counts on further renewals. */
+    long wantedKill(long now, boolean isPlanned) {
+        if (isPlanned) {
+            return now
+                    + StopTimeBudget.hundredths(currentBudget()
+                            .plannedWithin(LeaseTerms.of(membership).handoverLimit()));
+        }
+        return Math.min(
+                now + StopTimeBudget.hundredths(afterFailure()), ofLease(now).killAt());
+    }
+
+    private StopTimeBudget currentBudget() {
+        Optional<Duration> length = LeaseTerms.of(membership).length();
+        StopTimeBudget wanted = budgets.forLease(length);
+        if (!length.equals(leaseLength)) {
+            leaseLength = length;
+            budget = length.map(wanted::fittedTo).orElse(wanted);
+        }
+        return budget.correctedBy(wanted);
+    }
+}
