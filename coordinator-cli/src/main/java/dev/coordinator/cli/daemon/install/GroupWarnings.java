@@ -168,6 +168,11 @@ final class GroupWarnings {
             found.add("--on-standby doesn't run if coordctl is killed, so what it should undo can stay on two hosts."
                     + (addresses == 0 ? " For an address, use --floating-ip." : ""));
         }
+        if (isGiven.test("--on-primary") && addresses > 0) {
+            found.add(
+                    "--on-primary runs before this host has the address. For a script that needs it, use a member: see"
+                            + " 'A script that needs the address' in the manual.");
+        }
         if (isGiven.test("--health-command") && addresses < group.members().size()) {
             found.add(
                     "--health-command must succeed while " + group.subject()

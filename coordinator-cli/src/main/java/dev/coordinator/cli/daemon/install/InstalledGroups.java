@@ -70,7 +70,8 @@ final class InstalledGroups {
             } else if (group.key().equals(wanted.key()) || group.pool().equals(wanted.pool())) {
                 throw new UsageException(
                         "This host is already in the pool " + group.pool() + ", with " + group.subject()
-                                + ". To add a member, name all of them. For a separate lease, choose another --pool.");
+                                + ". To add a member, name all of them. For a separate lease, choose another --pool."
+                                + " To replace all members, first run: coordctl uninstall --pool " + group.pool());
             }
         }
         return replaced;

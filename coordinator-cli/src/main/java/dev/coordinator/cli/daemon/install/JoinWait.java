@@ -96,7 +96,9 @@ final class JoinWait {
         boolean isPrimary = joined.role().equals("primary");
         String place = isPrimary ? "here" : "on " + primary;
         if (verdict.state() == SightedState.RUNNING) {
-            String subject = installed.service().orElseThrow().service().subject();
+            // Another host may still have other members.
+            String subject =
+                    isPrimary ? installed.service().orElseThrow().service().subject() : "the service";
             return new JoinOutcome(
                     joined.role(), true, describeRole(primary) + ": " + subject + " runs " + place + ".");
         }

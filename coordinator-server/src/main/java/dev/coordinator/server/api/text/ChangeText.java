@@ -231,7 +231,9 @@ public final class ChangeText {
             return "";
         }
         if (change.outageMillis() > 0) {
-            return "no working primary for " + DurationText.rough(change.outageMillis());
+            // After a reported failure, the cluster knows neither when that began, nor whether the successor works.
+            return (change.cause() == ChangeCause.UNELECTABLE ? "no primary for " : "no working primary for ")
+                    + DurationText.rough(change.outageMillis());
         }
         long vacant = change.vacantForMillis();
         if (vacant == 0) {

@@ -1,10 +1,12 @@
 package dev.coordinator.server.api.text;
 
+import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.ReportedJobs.ProblemKind;
 import dev.coordinator.lease.ReportedJobs.ReportedProblem;
 import dev.coordinator.v1.Severity;
+import dev.coordinator.v1.internal.GroupLabels;
 import dev.coordinator.v1.internal.ReportedWork;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,6 +85,24 @@ final class HostFindings {
                                 + " correct what the host reports. Then restart coordctl there"));
     }
 
+    /** The view has the labels of the primary, and of the hosts of a group. */
+    void checkHooks() {
+        Map<InstanceId, Map<String, String>> labels = new LinkedHashMap<>();
+        pool.primary().ifPresent(primary -> labels.put(primary.instance(), primary.labels()));
+        pool.groupHosts().forEach(host -> labels.put(host.id(), host.labels()));
+        String text = labels.entrySet().stream()
+                .filter(host -> host.getValue().containsKey(GroupLabels.HOOK_FAILED))
+                .limit(MAX_HOST_TEXTS)
+                .map(host -> "on " + host.getKey() + ": " + host.getValue().get(GroupLabels.HOOK_FAILED))
+                .collect(Collectors.joining("; "));
+        if (!text.isEmpty()) {
+            found.warn(
+                    PoolCheck.HOOK_FAILED,
+                    "a hook has failed " + text,
+                    "see the log of coordctl there; this finding ends with that host's next term, or a restart of its coordctl");
+        }
+    }
+
     void checkGroup(long wallMillis) {
         if (pool.groupHosts().isEmpty()) {
             return;
@@ -151,7 +171,7 @@ final class HostFindings {
     /** A host also sends some facts as doubts, for clusters with older rules. */
     private static boolean repeatsFact(ReportedProblem problem, ReportedJobs report) {
         return problem.kind() == ProblemKind.START_DOUBTED
-                && Stream.of(ProblemKind.START_REFUSED, ProblemKind.TERM_FAILED)
+                && Stream.of(ProblemKind.START_REFUSED, ProblemKind.TERM_FAILED, ProblemKind.PART_DOWN)
                         .anyMatch(fact -> report.problems().contains(new ReportedProblem(fact, problem.text())));
     }
 

@@ -30,6 +30,7 @@ enum PoolCheck {
     NO_SUCCESSOR(8, "successor", "no successor"),
     START_DOUBTED(8, "start-doubted", "start in doubt"),
     TERM_FAILED(8, "term-failed", "last term failed"),
+    HOOK_FAILED(9, "hook-failed", "hook failed"),
     MANY_INSTANCES(9, "seats", "too many instances"),
     DRAINING(10, "drain", "draining"),
     GROUP_STARTING(10, "group-starting", "starting"),

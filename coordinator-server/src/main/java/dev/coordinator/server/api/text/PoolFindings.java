@@ -7,6 +7,7 @@ import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseState;
 import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
 import dev.coordinator.lease.MissingHosts;
+import dev.coordinator.lease.PoolJobs;
 import dev.coordinator.lease.PoolSetting;
 import dev.coordinator.lease.PoolSettings;
 import dev.coordinator.lease.PoolView;
@@ -86,6 +87,7 @@ public final class PoolFindings {
         HostFindings hosts = new HostFindings(pool, findings.found);
         hosts.checkHosts();
         hosts.checkGroup(wallMillis);
+        hosts.checkHooks();
         JobStatus.hostDifference(pool)
                 .ifPresent(text ->
                         findings.found.warn(PoolCheck.JOB_DIFFERS, "hosts of one crontab: " + text, DIFFERS_REMEDY));
@@ -230,7 +232,9 @@ public final class PoolFindings {
         if (pool.successors() == 0) {
             found.warn(
                     PoolCheck.NO_SUCCESSOR,
-                    "no successor: if " + primary + " fails, no instance takes over",
+                    hasStandbyWithFault(primary)
+                            ? "no healthy successor: if " + primary + " fails, only a host with a fault can take over"
+                            : "no successor: if " + primary + " fails, no instance takes over",
                     "start another instance; to see why the others can't: coordctl instances " + name);
             missingFor(LONG_ABSENCE_MILLIS)
                     .ifPresent(missing -> found.warn(
@@ -251,6 +255,13 @@ public final class PoolFindings {
                             + DurationText.rough(pool.leaseRemainingMillis()),
                     "check that it is running and reaches the nodes: coordctl instances " + name);
         }
+    }
+
+    /** A host whose link or preferred check fails is unelectable, but takes over when the pool stays vacant. */
+    private boolean hasStandbyWithFault(InstanceId primary) {
+        return pool.groupHosts().stream()
+                .map(PoolJobs.LabelledInstance::id)
+                .anyMatch(host -> !host.equals(primary) && pool.jobs().questionsStartOf(host));
     }
 
     /** One interval, its jitter of a tenth, and the half interval after which an instance counts as stale. */

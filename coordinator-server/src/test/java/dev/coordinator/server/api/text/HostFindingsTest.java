@@ -188,6 +188,36 @@ final class HostFindingsTest {
     }
 
     @Test
+    void aFailedHookIsAWarning() {
+        LeaseServiceGrpc.newBlockingStub(guarded.showing("hosts"))
+                .checkIn(checkIn("orders", "a", 7, ++seq)
+                        .putLabels(GroupLabels.HOOK_FAILED, "the on-primary hook exited with 2")
+                        .build());
+
+        assertThat(finding("hook-failed").getSeverity()).isEqualTo(Severity.SEVERITY_WARNING);
+        assertThat(finding("hook-failed").getText()).endsWith("on a: the on-primary hook exited with 2");
+    }
+
+    @Test
+    void aPreferredCheckThatFailsEverywhereIsShownOnceForThePrimaryAndTheStandbyStillCounts() {
+        guarded.node.log.finalizeUpgrade();
+        report("a", HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN, HOST_PROBLEM_KIND_START_DOUBTED);
+
+        LeaseServiceGrpc.newBlockingStub(guarded.showing("hosts"))
+                .checkIn(checkIn("orders", "b", 7, ++seq)
+                        .setElectable(false)
+                        .putLabels(GroupLabels.STARTED_EPOCH, "0")
+                        .setJobReport(JobReport.newBuilder()
+                                .addProblems(HostProblem.newBuilder()
+                                        .setKind(HOST_PROBLEM_KIND_START_DOUBTED)
+                                        .setText("the health command exited with 1")))
+                        .build());
+
+        assertThat(finding("start-doubted").getText()).contains("on b").doesNotContain("on a");
+        assertThat(finding("successor").getText()).endsWith("only a host with a fault can take over");
+    }
+
+    @Test
     void anInstanceShowsEachKindOfProblem() {
         guarded.node.log.finalizeUpgrade();
         for (int number = 1; number <= ProblemKind.values().length; number++) {
