@@ -207,7 +207,7 @@ groups:
           summary: "{{ $labels.job }}: {{ $value }} instances report {{ $labels.kind }}"
           description: >-
             A part of a primary's group doesn't work, or a host would refuse to start its group. coordctl doctor names the
-            hosts and the reasons. See docs/guide/jobs.md#findings.
+            hosts and the reasons. See docs/reference/doctor.md#thresholds.
 
       - alert: CoordinatorJobsOverdue
         expr: max by (job) (coordinator_job_findings{kind="overdue"}) > 0
