@@ -106,6 +106,7 @@ final class ArchitectureTest {
             "daemon.startcheck",
             "daemon.guard",
             "daemon.state",
+            "daemon.compose",
             "daemon.service",
             "daemon.agent",
             "daemon.cycle",

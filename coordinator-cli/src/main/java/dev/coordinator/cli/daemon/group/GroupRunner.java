@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import dev.coordinator.cli.daemon.compose.ComposeProject;
 import dev.coordinator.cli.daemon.group.GroupEffect.AskMember;
 import dev.coordinator.cli.daemon.group.GroupEffect.FailTerm;
 import dev.coordinator.cli.daemon.group.GroupEffect.InspectGroup;
@@ -29,7 +30,6 @@ import dev.coordinator.cli.daemon.guard.GuardedService;
 import dev.coordinator.cli.daemon.guard.SupervisedWork;
 import dev.coordinator.cli.daemon.liveness.HangDetector;
 import dev.coordinator.cli.daemon.liveness.HealthChecker;
-import dev.coordinator.cli.daemon.service.ComposeProject;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.startcheck.StartReadiness;
 import dev.coordinator.cli.text.SanitizedText;

@@ -3,7 +3,7 @@ package dev.coordinator.cli.daemon.install;
 import com.google.common.collect.Streams;
 import dev.coordinator.cli.command.DurationConverter;
 import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.daemon.service.ServiceOptions;
+import dev.coordinator.cli.daemon.group.ServiceOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.coordinator.cli.daemon.install;
 
 import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.daemon.service.ComposeProject;
+import dev.coordinator.cli.daemon.compose.ComposeProject;
+import dev.coordinator.cli.daemon.group.ServiceOptions;
 import dev.coordinator.cli.daemon.service.EngineContainer;
 import dev.coordinator.cli.daemon.service.GroupMember;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
-import dev.coordinator.cli.daemon.service.ServiceOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.coordinator.cli.daemon.install;
 import com.google.common.collect.Range;
 import dev.coordinator.cli.command.DurationConverter;
 import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.daemon.service.ProjectMounts;
+import dev.coordinator.cli.daemon.compose.ProjectMounts;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.common.text.DurationText;
 import java.nio.file.Path;

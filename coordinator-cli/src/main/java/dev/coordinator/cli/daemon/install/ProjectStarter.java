@@ -1,6 +1,6 @@
 package dev.coordinator.cli.daemon.install;
 
-import dev.coordinator.cli.daemon.service.ComposeProject;
+import dev.coordinator.cli.daemon.compose.ComposeProject;
 import dev.coordinator.cli.daemon.service.GatedUnit;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.UnitProperties;

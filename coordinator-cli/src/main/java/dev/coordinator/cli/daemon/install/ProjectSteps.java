@@ -1,10 +1,10 @@
 package dev.coordinator.cli.daemon.install;
 
-import dev.coordinator.cli.daemon.service.ComposeProject;
+import dev.coordinator.cli.daemon.compose.ComposeProject;
+import dev.coordinator.cli.daemon.compose.ProjectChanges;
+import dev.coordinator.cli.daemon.compose.ProjectMounts;
 import dev.coordinator.cli.daemon.service.GatedUnit;
 import dev.coordinator.cli.daemon.service.HostCommands;
-import dev.coordinator.cli.daemon.service.ProjectChanges;
-import dev.coordinator.cli.daemon.service.ProjectMounts;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import dev.coordinator.cli.text.SanitizedText;
 import java.io.IOException;

@@ -59,7 +59,7 @@ public final class CgroupTree {
         return path;
     }
 
-    Path ofService(String slice, String unit) {
+    public Path ofService(String slice, String unit) {
         return ofSlice(slice).resolve(escaped(unit));
     }
 
@@ -74,7 +74,7 @@ public final class CgroupTree {
         return RESERVED.matcher(name).matches() ? "_" + name : name;
     }
 
-    static boolean hasProcess(Path cgroup) {
+    public static boolean hasProcess(Path cgroup) {
         return read(cgroup, "cgroup.events").contains("populated 1");
     }
 

@@ -8,12 +8,12 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /** The engines whose containers can be managed. Both must run as root, on this host. */
-enum ContainerEngine {
+public enum ContainerEngine {
     /** Its context could name a daemon on another machine. */
     DOCKER(List.of("--context", "default")),
     PODMAN(List.of());
 
-    static final String STOPPED = "Docker is stopped";
+    public static final String STOPPED = "Docker is stopped";
 
     private static final int SHORT_ID_LENGTH = 12;
 
@@ -23,11 +23,11 @@ enum ContainerEngine {
         this.localOptions = ImmutableList.copyOf(localOptions);
     }
 
-    String program() {
+    public String program() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    List<String> command(String... arguments) {
+    public List<String> command(String... arguments) {
         return Stream.of(List.of(program()), localOptions, List.of(arguments))
                 .flatMap(List::stream)
                 .toList();
@@ -49,12 +49,12 @@ enum ContainerEngine {
     }
 
     /** The slice of a container or project. A further dash would put it inside that of another one. */
-    static String sliceOf(String name) {
+    public static String sliceOf(String name) {
         return "coordinator-" + name.replaceAll("[^\\w.]", "_") + ".slice";
     }
 
     /** @param kind "image", "network" or "volume" */
-    boolean has(String kind, String name, HostCommands commands) throws IOException {
+    public boolean has(String kind, String name, HostCommands commands) throws IOException {
         try {
             commands.run(HostCommands.QUICK, command(kind, "inspect", "--", name));
             return true;
@@ -65,14 +65,14 @@ enum ContainerEngine {
     }
 
     /** Throws the failure of an {@code inspect}, unless it says that the object doesn't exist. */
-    static void requireMissing(HostCommands.CommandFailedException failure) throws IOException {
+    public static void requireMissing(HostCommands.CommandFailedException failure) throws IOException {
         if (!failure.errors().matches("(?is).*(no such (image|network|volume|container|object)|not found).*")) {
             throw failure;
         }
     }
 
     /** Describes several objects of one kind, in the given order. */
-    List<EngineData> inspect(String kind, List<String> names, HostCommands commands) throws IOException {
+    public List<EngineData> inspect(String kind, List<String> names, HostCommands commands) throws IOException {
         List<String> command = Stream.concat(command(kind, "inspect", "--").stream(), names.stream())
                 .toList();
         return names.isEmpty()
@@ -80,12 +80,12 @@ enum ContainerEngine {
                 : EngineData.ofJson(commands.run(HostCommands.QUICK, command)).items();
     }
 
-    static String shortId(String id) {
+    public static String shortId(String id) {
         return Ascii.truncate(id.replaceFirst("^sha256:", ""), SHORT_ID_LENGTH, "");
     }
 
     /** Any question to a Docker that the operator has stopped would start it again, through its socket. */
-    boolean isStopped(HostCommands commands) throws IOException {
+    public boolean isStopped(HostCommands commands) throws IOException {
         if (this != DOCKER) {
             return false;
         }
@@ -95,7 +95,7 @@ enum ContainerEngine {
         return hasRun && daemon.is("ActiveState", "inactive", "deactivating");
     }
 
-    static void requireSystemdDriverOfDocker(HostCommands commands) throws IOException {
+    public static void requireSystemdDriverOfDocker(HostCommands commands) throws IOException {
         String driver = commands.run(HostCommands.QUICK, DOCKER.command("info", "--format", "{{.CgroupDriver}}"))
                 .strip();
         if (!driver.equals("systemd")) {

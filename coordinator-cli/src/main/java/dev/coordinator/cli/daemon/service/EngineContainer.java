@@ -29,7 +29,7 @@ public final class EngineContainer implements GroupMember {
     private volatile Map<String, String> images = Map.of();
 
     /** @param chosen empty: the engine that has a container of this name */
-    EngineContainer(String name, Optional<ContainerEngine> chosen, HostCommands commands) {
+    public EngineContainer(String name, Optional<ContainerEngine> chosen, HostCommands commands) {
         this.name = name;
         this.chosen = chosen;
 

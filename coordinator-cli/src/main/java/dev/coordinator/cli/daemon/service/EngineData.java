@@ -23,7 +23,7 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /** Part of what Docker prints as JSON, or Compose as YAML. A part that is missing, or has another shape, is empty. */
-final class EngineData {
+public final class EngineData {
 
     private final JsonElement value;
 
@@ -39,7 +39,7 @@ final class EngineData {
         }
     }
 
-    static EngineData ofYaml(String text) throws IOException {
+    public static EngineData ofYaml(String text) throws IOException {
         try {
             return new EngineData(new Compose(LoadSettings.builder().build())
                     .composeString(text)
@@ -70,7 +70,7 @@ final class EngineData {
                 : JsonNull.INSTANCE;
     }
 
-    EngineData at(String... path) {
+    public EngineData at(String... path) {
         JsonElement part = value;
         for (String key : path) {
             part = part instanceof JsonObject object && object.has(key) ? object.get(key) : JsonNull.INSTANCE;
@@ -78,30 +78,30 @@ final class EngineData {
         return new EngineData(part);
     }
 
-    boolean has(String... path) {
+    public boolean has(String... path) {
         return !at(path).value.isJsonNull();
     }
 
-    String text(String... path) {
+    public String text(String... path) {
         return at(path).value instanceof JsonPrimitive scalar ? scalar.getAsString() : "";
     }
 
-    boolean isTrue(String... path) {
+    public boolean isTrue(String... path) {
         return Boolean.parseBoolean(text(path));
     }
 
-    int number(String... path) {
+    public int number(String... path) {
         return Objects.requireNonNullElse(Ints.tryParse(text(path)), 0);
     }
 
-    List<EngineData> items(String... path) {
+    public List<EngineData> items(String... path) {
         return at(path).value instanceof JsonArray array
                 ? array.asList().stream().map(EngineData::new).toList()
                 : List.of();
     }
 
     /** Sorted by their keys. */
-    Map<String, EngineData> entries(String... path) {
+    public Map<String, EngineData> entries(String... path) {
         Map<String, EngineData> entries = new TreeMap<>();
         if (at(path).value instanceof JsonObject object) {
             object.asMap().forEach((key, part) -> entries.put(key, new EngineData(part)));

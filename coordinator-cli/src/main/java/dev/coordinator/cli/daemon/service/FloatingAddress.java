@@ -38,7 +38,7 @@ public final class FloatingAddress implements GroupMember {
     private volatile Optional<String> device;
 
     /** @throws UsageException unless the text has the form {@code ADDRESS[/PREFIX][@DEVICE]} */
-    FloatingAddress(String text, Path root, HostCommands commands) {
+    public FloatingAddress(String text, Path root, HostCommands commands) {
         Matcher parts = FORM.matcher(text);
         if (!parts.matches() || !InetAddresses.isInetAddress(parts.group(1))) {
             throw new UsageException("--floating-ip must be an address such as 192.0.2.10/24, 2001:db8::10/64 or"

@@ -22,11 +22,11 @@ public record GatedUnit(
 
     public static final String DROP_IN = "zz-coordctl-gate.conf";
 
-    static GatedUnit slice(String name, String subject, CgroupTree cgroups) {
+    public static GatedUnit slice(String name, String subject, CgroupTree cgroups) {
         return new GatedUnit(name, subject, Optional.of(cgroups.ofSlice(name)), false, Optional.empty());
     }
 
-    static GatedUnit provided(String name, String subject, String definition, CgroupTree cgroups) {
+    public static GatedUnit provided(String name, String subject, String definition, CgroupTree cgroups) {
         return new GatedUnit(
                 name, subject, Optional.of(cgroups.ofService("system.slice", name)), false, Optional.of(definition));
     }

@@ -6,7 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /** One member of a {@link ManagedService}. Each method may wait for a daemon, but only for a limited time. */
-public sealed interface GroupMember permits FloatingAddress, SystemdUnit, EngineContainer, ComposeProject {
+public interface GroupMember {
+
+    /** Returns a service, timer or socket of systemd. */
+    static GroupMember ofUnit(String unit, HostCommands commands) {
+        return new SystemdUnit(unit, commands);
+    }
 
     /** For people: "mosquitto.service", or "the container web". No other member of this host has the same. */
     String subject();
@@ -20,6 +25,11 @@ public sealed interface GroupMember permits FloatingAddress, SystemdUnit, Engine
     /** The slice of its containers. */
     default Optional<String> slice() {
         return Optional.empty();
+    }
+
+    /** Whether it is a project of Compose. */
+    default boolean isProject() {
+        return false;
     }
 
     /**

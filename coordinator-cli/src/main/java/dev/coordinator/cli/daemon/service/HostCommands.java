@@ -57,11 +57,11 @@ public interface HostCommands {
             return status == 126 || status == 127;
         }
 
-        boolean wasKilled() {
+        public boolean wasKilled() {
             return status >= FIRST_STATUS_OF_SIGNAL;
         }
 
-        String errors() {
+        public String errors() {
             return errors;
         }
     }

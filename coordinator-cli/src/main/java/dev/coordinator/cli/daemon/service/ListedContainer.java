@@ -11,7 +11,7 @@ import java.util.List;
  * @param folder of its project
  * @param service its name within the project
  */
-record ListedContainer(String name, String slice, String folder, String project, String service) {
+public record ListedContainer(String name, String slice, String folder, String project, String service) {
 
     private static final String FORMAT = "{{.Name}}\t{{.HostConfig.CgroupParent}}" + label("project.working_dir")
             + label("project") + label("service");
@@ -20,7 +20,7 @@ record ListedContainer(String name, String slice, String folder, String project,
         return "\t{{index .Config.Labels \"com.docker.compose." + name + "\"}}";
     }
 
-    static List<ListedContainer> of(ContainerEngine engine, HostCommands commands) throws IOException {
+    public static List<ListedContainer> of(ContainerEngine engine, HostCommands commands) throws IOException {
         List<ListedContainer> found = new ArrayList<>();
         for (String id : commands.run(HostCommands.QUICK, engine.command("ps", "--all", "--quiet"))
                 .lines()

@@ -20,7 +20,7 @@ public final class ManagedService {
     private volatile Optional<CgroupTree> knownCgroups = Optional.empty();
 
     /** @param members in the order of their start, so the addresses come first */
-    ManagedService(String pool, List<GroupMember> members, Path root, HostCommands commands) {
+    public ManagedService(String pool, List<GroupMember> members, Path root, HostCommands commands) {
         this.pool = pool;
         this.members = List.copyOf(members);
         this.root = root;

@@ -37,7 +37,7 @@ public record ServicePlan(ServiceGate gate, List<MemberPlan> members) {
      * queued, systemd sends TERM to all containers. Docker takes that for a crash, and its restart blocks Compose for 30 s.
      */
     public List<String> unitsToStopBeforeSlice() {
-        if (members.stream().noneMatch(each -> each.member() instanceof ComposeProject)) {
+        if (members.stream().noneMatch(each -> each.member().isProject())) {
             return List.of();
         }
         return unitsToStop().stream()

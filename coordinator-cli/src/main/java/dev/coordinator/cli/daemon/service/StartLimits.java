@@ -16,7 +16,7 @@ public record StartLimits(Duration inspection, List<Duration> commands, Duration
 
     static StartLimits of(List<MemberPlan> members) {
         Duration inspection = members.stream()
-                .filter(each -> each.member() instanceof ComposeProject)
+                .filter(each -> each.member().isProject())
                 .map(MemberPlan::startTimeout)
                 .findFirst()
                 .orElse(USUAL_INSPECTION);

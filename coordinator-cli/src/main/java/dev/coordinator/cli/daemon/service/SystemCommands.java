@@ -66,7 +66,7 @@ public final class SystemCommands implements HostCommands {
     }
 
     /** Makes the end of a sentence from the output of a program. */
-    static String shortened(String output) {
+    public static String shortened(String output) {
         String line = CharMatcher.whitespace().trimAndCollapseFrom(output, ' ');
         return CharMatcher.is('.').trimTrailingFrom(Ascii.truncate(line, MAX_SHOWN_ERROR, "…"));
     }

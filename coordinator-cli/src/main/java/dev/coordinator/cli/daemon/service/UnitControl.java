@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Start and state of one unit of systemd. */
-final class UnitControl {
+public final class UnitControl {
 
     /** systemd has its own limit for each unit, and the end of the lease interrupts the wait. */
     static final Duration START_LIMIT = Duration.ofDays(1);
@@ -21,13 +21,13 @@ final class UnitControl {
     private final String unit;
     private final HostCommands commands;
 
-    UnitControl(String unit, HostCommands commands) {
+    public UnitControl(String unit, HostCommands commands) {
         this.unit = unit;
         this.commands = commands;
     }
 
     /** Returns the {@code TimeoutStartUSec} among these properties, or else our own limit. */
-    static Duration startTimeout(UnitProperties unit) {
+    public static Duration startTimeout(UnitProperties unit) {
         return unit.time("TimeoutStartUSec").orElse(START_LIMIT);
     }
 
@@ -35,7 +35,7 @@ final class UnitControl {
         start(START_LIMIT);
     }
 
-    void start(Duration limit) throws IOException {
+    public void start(Duration limit) throws IOException {
         resetFailed();
         try {
             commands.run(limit, List.of("systemctl", "start", "--", unit));
@@ -54,7 +54,7 @@ final class UnitControl {
     }
 
     /** The mount points among these units that have failed or are still awaited. */
-    static List<String> lateAmong(List<String> units, HostCommands commands) throws IOException {
+    public static List<String> lateAmong(List<String> units, HostCommands commands) throws IOException {
         List<String> late = new ArrayList<>();
         for (String required : units) {
             if (required.endsWith(".mount") && !required.equals("-.mount")) {
@@ -81,7 +81,7 @@ final class UnitControl {
         }
     }
 
-    ServiceState state() throws IOException {
+    public ServiceState state() throws IOException {
         UnitProperties now = properties();
         return new ServiceState(
                 now.is("ActiveState", "inactive", "failed") && now.is("Job", "", "0"),

@@ -13,7 +13,7 @@ public final class UnsafeServiceException extends IOException {
     }
 
     /** For a refusal by another program, whose message has the remedy. */
-    UnsafeServiceException(String reason, HostCommands.CommandFailedException cause) {
+    public UnsafeServiceException(String reason, HostCommands.CommandFailedException cause) {
         super(reason, cause);
     }
 }

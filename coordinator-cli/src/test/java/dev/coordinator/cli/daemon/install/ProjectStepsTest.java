@@ -4,9 +4,9 @@ import static dev.coordinator.cli.daemon.install.InstallPlannerTest.carryOut;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.coordinator.cli.daemon.compose.ComposeProject;
+import dev.coordinator.cli.daemon.compose.FakeDocker;
 import dev.coordinator.cli.daemon.install.Installation.InspectedService;
-import dev.coordinator.cli.daemon.service.ComposeProject;
-import dev.coordinator.cli.daemon.service.FakeDocker;
 import dev.coordinator.cli.daemon.service.FakeHost;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.service;
 
+import dev.coordinator.cli.daemon.group.ServiceOptions;
 import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -102,7 +103,7 @@ public final class FakeHost implements HostCommands {
     }
 
     /** Removes an image, network or volume. */
-    void prune(String name) {
+    public void prune(String name) {
         missing.add(name);
     }
 

@@ -1,6 +1,7 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.base.Splitter;
+import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

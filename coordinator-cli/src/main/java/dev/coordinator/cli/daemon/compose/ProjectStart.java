@@ -1,6 +1,9 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.collect.Streams;
+import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.SystemCommands;
+import dev.coordinator.cli.daemon.service.UnitControl;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.time.Time;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.compose;
 
 import java.io.File;
 import java.io.IOException;

@@ -1,7 +1,9 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
+import dev.coordinator.cli.daemon.service.ContainerEngine;
+import dev.coordinator.cli.daemon.service.HostCommands;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,10 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.compose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.coordinator.cli.daemon.service.FakeHost;
+import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,13 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.group;
 
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.daemon.compose.ComposeProject;
+import dev.coordinator.cli.daemon.service.ContainerEngine;
+import dev.coordinator.cli.daemon.service.EngineContainer;
+import dev.coordinator.cli.daemon.service.FloatingAddress;
+import dev.coordinator.cli.daemon.service.GroupMember;
+import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.text.SanitizedText;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -88,7 +95,7 @@ public final class ServiceOptions {
         addresses.forEach(address -> members.add(new FloatingAddress(address, root, commands)));
         for (String unit : units) {
             requireName("--unit", unit, UNIT, "letters, digits and _:.@\\-");
-            members.add(new SystemdUnit(UNIT_TYPE.matcher(unit).matches() ? unit : unit + ".service", commands));
+            members.add(GroupMember.ofUnit(UNIT_TYPE.matcher(unit).matches() ? unit : unit + ".service", commands));
         }
         project.ifPresent(folder -> members.add(addresses.size() + unitsBeforeProject, projectIn(folder, commands)));
         if (container != null) {

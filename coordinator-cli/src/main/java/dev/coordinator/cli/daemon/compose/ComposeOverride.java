@@ -1,5 +1,6 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.compose;
 
+import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import dev.coordinator.common.io.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

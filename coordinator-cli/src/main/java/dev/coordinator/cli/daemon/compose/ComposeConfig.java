@@ -1,7 +1,8 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
+import dev.coordinator.cli.daemon.service.EngineData;
 import dev.coordinator.common.text.DurationText;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,9 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.collect.Streams;
+import dev.coordinator.cli.daemon.service.ContainerEngine;
+import dev.coordinator.cli.daemon.service.EngineData;
+import dev.coordinator.cli.daemon.service.HostCommands;
 import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,5 +1,8 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.compose;
 
+import dev.coordinator.cli.daemon.service.ContainerEngine;
+import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.compose;
 
+import dev.coordinator.cli.daemon.service.EngineData;
+import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.time.Duration;

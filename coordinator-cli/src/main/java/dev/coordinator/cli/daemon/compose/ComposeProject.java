@@ -1,6 +1,18 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.collect.Sets;
+import dev.coordinator.cli.daemon.service.CgroupTree;
+import dev.coordinator.cli.daemon.service.ContainerEngine;
+import dev.coordinator.cli.daemon.service.GatedUnit;
+import dev.coordinator.cli.daemon.service.GroupMember;
+import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.ListedContainer;
+import dev.coordinator.cli.daemon.service.ManagedService;
+import dev.coordinator.cli.daemon.service.MemberPlan;
+import dev.coordinator.cli.daemon.service.ServiceState;
+import dev.coordinator.cli.daemon.service.UnitControl;
+import dev.coordinator.cli.daemon.service.UnitProperties;
+import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +45,7 @@ public final class ComposeProject implements GroupMember {
     private volatile List<ProjectContainer> ungated = List.of();
 
     /** @param folder absolute, and without characters that systemd would interpret */
-    ComposeProject(Path folder, HostCommands commands) {
+    public ComposeProject(Path folder, HostCommands commands) {
         this.folder = folder;
         this.commands = commands;
         this.slice = ContainerEngine.sliceOf(String.valueOf(folder.getFileName()));
@@ -59,6 +71,11 @@ public final class ComposeProject implements GroupMember {
     @Override
     public Optional<String> slice() {
         return Optional.of(slice);
+    }
+
+    @Override
+    public boolean isProject() {
+        return true;
     }
 
     public Path folder() {

@@ -1,8 +1,10 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Streams;
 import com.google.common.primitives.Ints;
+import dev.coordinator.cli.daemon.service.ContainerEngine;
+import dev.coordinator.cli.daemon.service.HostCommands;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,10 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Sets;
+import dev.coordinator.cli.daemon.service.ContainerEngine;
+import dev.coordinator.cli.daemon.service.EngineData;
+import dev.coordinator.cli.daemon.service.HostCommands;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,5 +1,8 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.compose;
 
+import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.UnitControl;
+import dev.coordinator.cli.daemon.service.UnitProperties;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,7 +1,9 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.compose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.cli.daemon.service.FakeHost;
+import dev.coordinator.cli.daemon.service.ServiceState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
