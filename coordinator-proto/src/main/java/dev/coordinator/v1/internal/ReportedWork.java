@@ -98,8 +98,23 @@ public final class ReportedWork {
 
     /** The {@link #doubt} as a clause that names the instance. */
     public Optional<String> warning() {
-        String verdict = refusal().isPresent() ? " would refuse the start: " : " may fail to start: ";
-        return doubt().map(reason -> instance.getInstanceId() + verdict + reason);
+        return doubt().map(reason -> instance.getInstanceId() + " " + verdictOn(reason) + ": " + reason);
+    }
+
+    private String verdictOn(String doubt) {
+        if (refusal().isPresent()) {
+            return "would refuse the start";
+        }
+        if (texts(HostProblemKind.HOST_PROBLEM_KIND_TERM_FAILED).contains(doubt)) {
+            return "has failed when it was last primary, and only its next start can show a repair";
+        }
+        return isGapInGate(instance.getLabelsMap(), doubt) ? "can run work without the lease" : "may fail to start";
+    }
+
+    /** Whether a doubt only repeats the label {@link GroupLabels#OUTSIDE_GATE}, which may be shortened. */
+    public static boolean isGapInGate(Map<String, String> labels, String doubt) {
+        String gap = labels.getOrDefault(GroupLabels.OUTSIDE_GATE, "");
+        return !gap.isEmpty() && (doubt.startsWith(gap) || gap.startsWith(doubt));
     }
 
     private Optional<String> first(HostProblemKind kind) {

@@ -43,8 +43,9 @@ final class ComposeOverride {
     private final List<String> options;
 
     private final ComposeConfig config;
+    private volatile Optional<ComposeConfig> allProfiles = Optional.empty();
 
-    /** @throws UnsafeServiceException if Compose rejects the project, or a service can't be put into the slice */
+    /** @throws UnsafeServiceException if Compose rejects the project, or no start could put a service into the slice */
     ComposeOverride(ComposeProgram compose, ProjectFolder folder, String slice) throws IOException {
         this.compose = compose;
         this.folder = folder;
@@ -71,9 +72,9 @@ final class ComposeOverride {
         }
         this.options = working;
         this.config = read;
-        requireNone(config.servicesOutside(slice).stream()
-                .filter(service -> !canSupply(config, service))
-                .toList());
+        if (!folder.hasKnownFiles()) {
+            requireGate();
+        }
     }
 
     private static Path overrideOf(ProjectFolder folder, String mainFile) {
@@ -100,7 +101,16 @@ final class ComposeOverride {
         return file.isPresent() && !project.service(service).has("cgroup_parent");
     }
 
-    private void requireNone(List<String> outside) throws UnsafeServiceException {
+    /** The active services that lack the line, and can't get it from this file. */
+    private List<String> unsupplied() {
+        return config.servicesOutside(slice).stream()
+                .filter(service -> !canSupply(config, service))
+                .toList();
+    }
+
+    /** @throws UnsafeServiceException if the operator's own {@code up} would start a service outside the slice, even after an update */
+    void requireGate() throws UnsafeServiceException {
+        List<String> outside = unsupplied();
         if (!outside.isEmpty()) {
             throw refusal(outside);
         }
@@ -126,10 +136,38 @@ final class ComposeOverride {
         if (!options.isEmpty()) {
             return Optional.of(file.orElseThrow() + " no longer fits its project. Run 'coordctl install' again");
         }
-        return Optional.of(config.servicesOutside(slice))
-                .filter(outside -> !outside.isEmpty())
-                .map(outside -> "the project " + folder.path() + " has services outside its gate: "
-                        + String.join(", ", outside) + ". Run 'coordctl install' again");
+        return config.servicesOutside(slice).stream().anyMatch(service -> canSupply(config, service))
+                ? gap()
+                : Optional.empty();
+    }
+
+    /** Names the services that the operator's own {@code up} would start outside the slice. */
+    Optional<String> gap() {
+        List<String> outside = config.servicesOutside(slice);
+        if (outside.isEmpty() || !options.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "the project " + folder.path() + " has services outside its gate: " + String.join(", ", outside)
+                        + (unsupplied().isEmpty()
+                                ? ". Run 'coordctl install' again"
+                                : ". Give each the line 'cgroup_parent: " + slice + "'"));
+    }
+
+    /** Whether Compose can read the project without options. */
+    boolean fits() {
+        return options.isEmpty();
+    }
+
+    /** Returns the file if coordctl has written it. It needs no inspection. */
+    static Optional<Path> ownFile(Path folder, String slice) throws IOException {
+        for (String name : ProjectFolder.DEFAULT_FILES) {
+            Path file = folder.resolve(ProjectFolder.overrideOf(name));
+            if (!servicesIfOwn(file, slice).isEmpty()) {
+                return Optional.of(file);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the file if {@link #update} would change it. */
@@ -145,6 +183,13 @@ final class ComposeOverride {
                 .toList();
     }
 
+    /** Whether the operator has given the line to all active services, and not to this one. It may be meant for all hosts. */
+    boolean isLeftOutsideByChoice(String service) throws IOException {
+        return !config.startedServices().contains(service)
+                && config.servicesOutside(slice).stream().noneMatch(config.startedServices()::contains)
+                && leftOutside().contains(service);
+    }
+
     private Set<String> wanted() throws IOException {
         ComposeConfig all = withAllProfiles();
         return all.services().stream()
@@ -152,7 +197,14 @@ final class ComposeOverride {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private ComposeConfig withAllProfiles() throws IOException {
+    ComposeConfig withAllProfiles() throws IOException {
+        if (allProfiles.isEmpty()) {
+            allProfiles = Optional.of(readAllProfiles());
+        }
+        return allProfiles.get();
+    }
+
+    private ComposeConfig readAllProfiles() throws IOException {
         try {
             return config.isOfCompose1()
                     ? config

@@ -31,6 +31,12 @@ final class ComposeProgram {
                 .toList();
     }
 
+    /** Returns a {@link #command} that reads these files. */
+    static List<String> withFiles(String files, List<String> command) {
+        return Stream.concat(Stream.of("env", "COMPOSE_FILE=" + files), command.stream())
+                .toList();
+    }
+
     /** Debian 12 has only Compose 1, which is a program of its own. */
     List<String> words() throws IOException {
         if (words.isEmpty()) {
@@ -65,7 +71,9 @@ final class ComposeProgram {
                 throw failure;
             }
             throw new UnsafeServiceException(
-                    "Compose can't read the project " + folder + ": " + failure.errors(), failure);
+                    "Compose can't read the project " + folder + DiscreetCommands.causeIn(failure.errors())
+                            + "; 'docker compose config' shows the reason",
+                    failure);
         }
     }
 

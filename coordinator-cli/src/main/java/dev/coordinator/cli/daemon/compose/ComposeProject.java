@@ -14,6 +14,7 @@ import dev.coordinator.cli.daemon.service.UnitControl;
 import dev.coordinator.cli.daemon.service.UnitProperties;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,34 +24,50 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Project of Docker Compose. Its containers share one slice, which has the gate, and a unit runs {@code up} and {@code stop}. */
+/**
+ * Project of Docker Compose: the containers with its label. Its slice has the gate, and a unit runs {@code up} and {@code stop}.
+ * The messages of its exceptions may leave the host: see {@link DiscreetCommands}.
+ */
 public final class ComposeProject implements GroupMember {
 
+    static final String RUNTIME_FOLDERS = "/run/coordctl-compose/";
+
+    private static final String UNGATED_IDS = "outside-gate";
     private static final ContainerEngine DOCKER = ContainerEngine.DOCKER;
 
     /** Compose has a limit for each container, and systemd must not cut that short. It is also the default for a start. */
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(10);
 
+    /** From this release on, Docker omits a field of images without which Compose 1 can't replace a container. */
+    private static final int FIRST_DOCKER_WITHOUT_COMPOSE_1 = 26;
+
     private final Path folder;
+    private final Path root;
     private final HostCommands commands;
     private final String slice;
     private final ComposeProgram compose;
+    private final UngatedContainers ungated;
     private volatile Optional<ComposeOverride> inspected = Optional.empty();
+    private volatile int dockerVersion;
     private volatile Map<String, String> images = Map.of();
+    private volatile Map<String, String> imageContents = Map.of();
     private volatile ProjectHealth health;
     private volatile boolean isChecked;
+    private volatile boolean awaitsNextRun;
     private volatile Optional<CgroupTree> cgroupTree = Optional.empty();
 
-    /** {@code up} by hand creates such a container if it runs before the override file knows the service. */
-    private volatile List<ProjectContainer> ungated = List.of();
-
-    /** @param folder absolute, and without characters that systemd would interpret */
-    public ComposeProject(Path folder, HostCommands commands) {
+    /**
+     * @param folder absolute, and without characters that systemd would interpret
+     * @param root of the file system, for the files of coordctl and of the kernel
+     */
+    public ComposeProject(Path folder, Path root, HostCommands commands) {
         this.folder = folder;
-        this.commands = commands;
+        this.root = root;
+        this.commands = new DiscreetCommands(commands);
         this.slice = ContainerEngine.sliceOf(String.valueOf(folder.getFileName()));
-        this.compose = new ComposeProgram(folder, commands);
-        this.health = new ProjectHealth(slice, commands);
+        this.compose = new ComposeProgram(folder, this.commands);
+        this.ungated = new UngatedContainers(slice, runtimeFolder().resolve(UNGATED_IDS), root);
+        this.health = new ProjectHealth(this.commands);
     }
 
     @Override
@@ -86,6 +103,25 @@ public final class ComposeProject implements GroupMember {
         return "coordinator-compose-" + name().replaceAll("[^\\w.]", "_") + ".service";
     }
 
+    private Path runtimeFolder() {
+        return root.resolve(RUNTIME_FOLDERS.substring(1) + slice);
+    }
+
+    private String runtimeDropIn() {
+        return "/run/systemd/system/" + unit() + ".d/coordctl-files.conf";
+    }
+
+    /** The files in {@code /run} that its starts and looks may have left. */
+    public List<String> runtimeFiles() {
+        return List.of(runtimeDropIn(), RUNTIME_FOLDERS + slice + "/" + UNGATED_IDS);
+    }
+
+    /** Returns the override file of coordctl, unless other hosts may share the folder. It needs no inspection. */
+    public Optional<Path> removableOverride() throws IOException {
+        Optional<Path> file = ComposeOverride.ownFile(folder, slice);
+        return file.isEmpty() || ProjectStorage.isShared(folder.toString(), commands) ? Optional.empty() : file;
+    }
+
     /** Returns a command of Compose for this project. */
     public List<String> command(String... arguments) throws IOException {
         return compose.command(arguments);
@@ -116,7 +152,7 @@ public final class ComposeProject implements GroupMember {
 
     private synchronized void check() throws IOException {
         ProjectFolder files = ProjectFolder.read(folder);
-        ContainerEngine.requireSystemdDriverOfDocker(commands);
+        dockerVersion = ContainerEngine.requireSystemdDriverOfDocker(commands);
         ComposeOverride override = new ComposeOverride(compose, files, slice);
         ComposeConfig config = override.config();
         if (config.services().isEmpty()) {
@@ -157,6 +193,28 @@ public final class ComposeProject implements GroupMember {
         return inspected.orElseThrow().outdatedFile();
     }
 
+    /** @throws UnsafeServiceException unless its files can put the operator's own {@code up} behind the gate too */
+    public void requireGateInFiles() throws UnsafeServiceException {
+        inspected.orElseThrow().requireGate();
+    }
+
+    /** @throws UnsafeServiceException if Compose could stop its containers, but not create them again */
+    public void requireFittingCompose() throws UnsafeServiceException {
+        if (hasOutdatedCompose()) {
+            throw new UnsafeServiceException(
+                    "Compose 1 can't replace containers with Docker " + dockerVersion,
+                    "Nothing was changed. Install Compose 2: the package docker-compose-v2 of Ubuntu, or"
+                            + " docker-compose-plugin of Docker");
+        }
+    }
+
+    /** An operator may have set an earlier version of the API, which still has the field. */
+    private boolean hasOutdatedCompose() {
+        return config().isOfCompose1()
+                && dockerVersion >= FIRST_DOCKER_WITHOUT_COMPOSE_1
+                && !config().folder().settings().containsKey("COMPOSE_API_VERSION");
+    }
+
     /** Whether a service gets its gate only from the override file of coordctl. */
     public boolean needsOverride() {
         return inspected.orElseThrow().isNeeded();
@@ -179,11 +237,29 @@ public final class ComposeProject implements GroupMember {
         return ProjectImages.of(config(), commands).toPull();
     }
 
+    /** Whether a service has a container that no gate can refuse. */
+    public boolean hasUngatedContainer() throws IOException {
+        return ProjectContainer.of(config(), commands).stream()
+                .anyMatch(
+                        each -> !each.isIn(slice) && config().startedServices().contains(each.service()));
+    }
+
+    /** Creates its containers from the images that the host has, and starts none. */
+    public void createContainers(Duration limit) throws IOException {
+        new LeftoverContainers(inspected.orElseThrow(), slice, commands).clear();
+        try (StartOverride files = new StartOverride(
+                runtimeFolder().resolve("install"), slice, config(), new ImageUpdates(config(), commands).services())) {
+            for (List<String> command : creation()) {
+                commands.run(limit, files.applyTo(command));
+            }
+        }
+    }
+
     /**
      * The commands that create its containers, and start none. Even with {@code --no-start}, Compose 1 waits for the conditions of
      * dependencies, for ever. Its command {@code create} doesn't, but needs an {@code up} for the networks and volumes.
      */
-    public List<List<String>> creation() throws IOException {
+    List<List<String>> creation() throws IOException {
         if (!config().isOfCompose1() || !config().hasConditions()) {
             return List.of(command("up", "--no-start"));
         }
@@ -206,28 +282,27 @@ public final class ComposeProject implements GroupMember {
 
     @Override
     public Optional<String> doubt() throws IOException {
-        if (DOCKER.isStopped(commands)) {
+        if (!isChecked) {
             return Optional.of(ContainerEngine.STOPPED);
         }
-        ComposeConfig config = config();
-        List<String> services = config.startedServices();
-        ungated = ProjectContainer.of(config, commands).stream()
-                .filter(each -> !each.isIn(slice)
-                        && services.contains(each.service())
-                        && config.folder().isAt(each.folder()))
-                .toList();
-        return lack().or(inspected.orElseThrow()::fault).or(this::ungatedContainer);
+        return doubtAfterInstallation().or(inspected.orElseThrow()::fault).or(this::gapInGate);
     }
 
     @Override
     public Optional<String> doubtAfterInstallation() throws IOException {
-        return lack();
+        Optional<String> lack = lack();
+        if (lack.isEmpty() && hasOutdatedCompose()) {
+            return Optional.of(subject() + " has Compose 1, which can't replace containers with Docker " + dockerVersion
+                    + ". Install Compose 2, run 'coordctl install' again, and restart coordctl");
+        }
+        return lack;
     }
 
     /** {@code prune} takes all of a standby for unused. Compose creates the rest again. */
     private Optional<String> lack() throws IOException {
         ProjectImages found = ProjectImages.of(config(), commands);
         images = found.ids();
+        imageContents = found.contents();
         List<String> lacking = new ArrayList<>();
         Sets.union(found.toPull(), found.toBuild()).forEach(image -> lacking.add("the image " + image));
         for (String kind : List.of("network", "volume")) {
@@ -241,36 +316,63 @@ public final class ComposeProject implements GroupMember {
         return Optional.of(subject() + " lacks " + String.join(", ", lacking)).filter(text -> !lacking.isEmpty());
     }
 
-    private Optional<String> ungatedContainer() {
-        return ungated.stream()
-                .filter(each -> each.isUp() || each.startsWithDocker())
-                .map(each -> "the container " + each.name()
-                        + " is outside the gate, so it can run on a standby. Create it again with Compose")
-                .findFirst();
+    @Override
+    public void lookOutsideGate() throws IOException {
+        if (!DOCKER.isStopped(commands)) {
+            ungated.observe(
+                    ProjectContainer.withOneOffs(config(), commands),
+                    inspected.orElseThrow(),
+                    cgroupTree.orElseThrow());
+        }
     }
 
     @Override
     public boolean runsOutsideGate() {
-        return ungated.stream().anyMatch(this::hasProcess);
-    }
-
-    private boolean hasProcess(ProjectContainer container) {
-        return CgroupTree.hasProcess(
-                cgroupTree.orElseThrow().ofService("system.slice", "docker-" + container.id() + ".scope"));
+        return ungated.hasProcess();
     }
 
     @Override
-    public void stopOutsideGate() throws IOException {
-        for (ProjectContainer container : ungated) {
-            if (hasProcess(container)) {
-                commands.run(HostCommands.QUICK, DOCKER.command("stop", container.id()));
-            }
+    public Optional<String> gapInGate() {
+        return inspected.flatMap(ComposeOverride::gap).or(ungated::fault);
+    }
+
+    /** Containers outside the slice may count, because {@link #lastStop} stops them. */
+    @Override
+    public boolean livesWithoutCgroup() {
+        return awaitsNextRun || ungated.hasProcess();
+    }
+
+    @Override
+    public List<String> lastStop(List<String> command) {
+        return ungated.stopCommand(config(), cgroupTree.orElseThrow(), command);
+    }
+
+    /** Its name is unknown while Compose can't read it, so it takes the containers of its slice and of its folder. */
+    @Override
+    public boolean stopUninspected() throws IOException {
+        List<String> ids = DOCKER.isStopped(commands)
+                ? List.of()
+                : ProjectContainer.ofAllProjects(commands).stream()
+                        .filter(each -> each.isUp()
+                                && (each.isIn(slice) || each.folder().equals(folder.toString())))
+                        .map(ProjectContainer::id)
+                        .toList();
+        if (!ids.isEmpty()) {
+            commands.run(
+                    HostCommands.QUICK,
+                    Stream.concat(DOCKER.command("stop").stream(), ids.stream()).toList());
         }
+        return !ids.isEmpty();
     }
 
     @Override
     public Map<String, String> images() {
         return images;
+    }
+
+    @Override
+    public Map<String, String> imageContents() {
+        return imageContents;
     }
 
     @Override
@@ -280,32 +382,61 @@ public final class ComposeProject implements GroupMember {
 
     @Override
     public void start(MemberPlan plan, boolean isLast) throws IOException {
+        long startNanos = commands.time().nanoTime();
+        awaitsNextRun = false;
         if (!isChecked) {
             check();
         }
-        if (inspected.orElseThrow().fault().isPresent()) {
-            updateOverride();
+        ComposeOverride files = repairedOverride();
+        ComposeConfig config = files.config();
+        new LeftoverContainers(files, slice, commands).clear();
+        ImageUpdates updates = new ImageUpdates(config, commands);
+        updates.attempt(compose, plan.startTimeout().dividedBy(2));
+        try (StartOverride own = new StartOverride(runtimeFolder(), slice, config, updates.services())) {
+            own.applyTo(root.resolve(runtimeDropIn().substring(1)), commands);
+            new ProjectStart(unit(), compose, config, commands).run(plan.startTimeout(), startNanos);
         }
-        new ProjectStart(unit(), compose, config(), commands).run(plan.startTimeout());
-        health = new ProjectHealth(slice, commands);
+        health = new ProjectHealth(commands);
+    }
+
+    /** The start needs the override file only to be readable. The operator's commands also need its lines. */
+    private ComposeOverride repairedOverride() throws IOException {
+        ComposeOverride found = inspected.orElseThrow();
+        if (found.fault().isEmpty()) {
+            return found;
+        }
+        try {
+            ComposeOverride updated = found.update();
+            inspected = Optional.of(updated);
+            return updated;
+        } catch (IOException notWritten) {
+            if (!found.fits() || notWritten instanceof InterruptedIOException) {
+                throw notWritten;
+            }
+            return found;
+        }
     }
 
     /** A container that fails is only reported, because it may be unimportant. It is left to its restart policy. */
     @Override
     public ServiceState state() throws IOException {
-        ServiceState ofUnit = new UnitControl(unit(), commands).state();
-        if (!ofUnit.isReady()) {
-            return ofUnit;
+        List<ProjectContainer> containers = List.of();
+        try {
+            ServiceState ofUnit = new UnitControl(unit(), commands).state();
+            if (!ofUnit.isReady()) {
+                return ofUnit;
+            }
+            Optional<String> docker = ContainerEngine.invocationOfDocker(commands);
+            if (docker.isEmpty()) {
+                return new ServiceState(
+                        false, false, ofUnit.restarts(), ofUnit.detail(), List.of(ContainerEngine.STOPPED));
+            }
+            ProjectHealth.ProjectLook look = health.look(config(), docker.get());
+            containers = look.containers();
+            ungated.observe(containers, inspected.orElseThrow(), cgroupTree.orElseThrow());
+            return new ServiceState(false, look.isReady(), ofUnit.restarts(), ofUnit.detail(), look.faults());
+        } finally {
+            awaitsNextRun = containers.stream().anyMatch(ProjectContainer::awaitsNextRun);
         }
-        ProjectHealth.ProjectLook look = DOCKER.isStopped(commands)
-                ? new ProjectHealth.ProjectLook(false, List.of(ContainerEngine.STOPPED))
-                : health.look(config());
-        return new ServiceState(
-                false,
-                look.isReady(),
-                ofUnit.restarts(),
-                ofUnit.detail(),
-                Stream.concat(inspected.orElseThrow().fault().stream(), look.faults().stream())
-                        .toList());
     }
 }

@@ -2,11 +2,11 @@ package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Streams;
-import com.google.common.primitives.Ints;
 import dev.coordinator.cli.daemon.service.ContainerEngine;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,37 +36,36 @@ final class CrashHistory {
 
     void observe(ProjectContainer container, HostCommands commands) throws IOException {
         if (container.restarts() > restarts) {
-            lastStatus = container.isRunning() ? lastExit(container, commands) : Optional.of(container.exitStatus());
-            // Some workers exit with 0 from time to time, and rely on their restart.
-            if (uptime.compareTo(SHORT_RUN) < 0 || lastStatus.orElse(0) != 0) {
-                crashes += container.restarts() - restarts;
+            int added = container.restarts() - restarts;
+            List<Integer> statuses = added == 1 && !container.isRunning()
+                    ? List.of(container.exitStatus())
+                    : ContainerEngine.DOCKER.lastExits(container.id(), added, commands);
+            lastStatus =
+                    container.isRunning() ? Streams.findLast(statuses.stream()) : Optional.of(container.exitStatus());
+            // Some workers exit with 0, and rely on their restart. A long run without a known status may be such a one.
+            int failed = uptime.compareTo(SHORT_RUN) < 0
+                    ? added - Collections.frequency(statuses, 0)
+                    : statuses.size() - Collections.frequency(statuses, 0);
+            if (failed > 0) {
+                crashes += failed;
                 proof = Comparators.min(SHORT_RUN.plus(uptime.multipliedBy(2)), LONGEST_PROOF);
             }
         }
         uptime = container.uptime(commands.time().instant());
         boolean wasStartedByHand = container.restarts() < restarts;
-        if (wasStartedByHand || uptime.compareTo(proof) >= 0) {
+        if (wasStartedByHand || hasSucceeded() || uptime.compareTo(proof) >= 0) {
             crashes = 0;
             proof = FIRST_PROOF;
         }
         restarts = container.restarts();
     }
 
-    /** Once a container runs again, only the recent events have its exit status. */
-    private static Optional<Integer> lastExit(ProjectContainer container, HostCommands commands) throws IOException {
-        List<String> events = ContainerEngine.DOCKER.command(
-                "events",
-                "--since=5m",
-                "--until=0s",
-                "--format={{.Actor.Attributes.exitCode}}",
-                "--filter=container=" + container.id(),
-                "--filter=event=die");
-        return Streams.findLast(commands.run(HostCommands.QUICK, events).lines())
-                .map(Ints::tryParse);
+    boolean isSteady() {
+        return hasSucceeded() || uptime.compareTo(Comparators.min(proof, LONGEST_UNSTEADY)) >= 0;
     }
 
-    boolean isSteady() {
-        return uptime.compareTo(Comparators.min(proof, LONGEST_UNSTEADY)) >= 0;
+    private boolean hasSucceeded() {
+        return lastStatus.equals(Optional.of(0));
     }
 
     /** The end of a sentence about the container. */

@@ -64,7 +64,8 @@ public final class ProjectChanges {
         for (ProjectContainer container : renamed.isEmpty() ? own : renamed) {
             if (config.startedServices().contains(container.service())) {
                 container.files().stream()
-                        .filter(file -> !config.folder().mayRead(file))
+                        .filter(file ->
+                                !config.folder().mayRead(file) && !file.contains(ComposeProject.RUNTIME_FOLDERS))
                         .forEach(file -> differences.add("Compose would no longer read " + file));
                 differences.addAll(ofMounts(container));
                 ofVariables(container).ifPresent(differences::add);

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Iterables;
 import dev.coordinator.cli.daemon.service.ContainerEngine;
 import dev.coordinator.cli.daemon.service.EngineData;
 import dev.coordinator.cli.daemon.service.HostCommands;
@@ -10,13 +11,19 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 
-/** Container of a service of Compose, as {@code docker inspect} shows it. Those of {@code compose run} don't count. */
+/** Container of Compose, as {@code docker inspect} shows it. */
 record ProjectContainer(EngineData data) {
 
     private static final String LABEL = "com.docker.compose.";
     private static final int MAX_ATTEMPTS = 3;
 
+    /** Those of the services of a project. */
     static List<ProjectContainer> of(ComposeConfig config, HostCommands commands) throws IOException {
+        return ofServices(withOneOffs(config, commands));
+    }
+
+    /** Also those of {@code compose run}. */
+    static List<ProjectContainer> withOneOffs(ComposeConfig config, HostCommands commands) throws IOException {
         return withLabel(
                 config.project()
                         .map(name -> "project=" + name)
@@ -25,16 +32,19 @@ record ProjectContainer(EngineData data) {
     }
 
     static List<ProjectContainer> ofAllProjects(HostCommands commands) throws IOException {
-        return withLabel("project", commands);
+        return ofServices(withLabel("project", commands));
     }
 
+    static List<ProjectContainer> ofServices(List<ProjectContainer> containers) {
+        return containers.stream()
+                .filter(each -> !each.label("oneoff").equals("True"))
+                .toList();
+    }
+
+    /** An image that Compose has built gives the label of its project also to {@code docker run}, but not the label "oneoff". */
     private static List<ProjectContainer> withLabel(String label, HostCommands commands) throws IOException {
         List<String> list = ContainerEngine.DOCKER.command(
-                "ps",
-                "--all",
-                "--quiet",
-                "--filter=label=" + LABEL + "oneoff=False",
-                "--filter=label=" + LABEL + label);
+                "ps", "--all", "--quiet", "--filter=label=" + LABEL + "oneoff", "--filter=label=" + LABEL + label);
         for (int attempt = 1; ; attempt++) {
             List<String> ids = commands.run(HostCommands.QUICK, list).lines().toList();
             try {
@@ -84,6 +94,17 @@ record ProjectContainer(EngineData data) {
         return data.text("Config", "Labels", LABEL + name);
     }
 
+    boolean hasLabelOf(ComposeConfig config) {
+        return config.project()
+                .map(project()::equals)
+                .orElseGet(() -> config.folder().isAt(folder()));
+    }
+
+    /** For one with the label. Projects in two folders can share a name, and leave each other alone if their services differ. */
+    boolean belongsTo(ComposeConfig config) {
+        return config.services().contains(service()) || config.folder().isAt(folder());
+    }
+
     boolean isIn(String slice) {
         return data.text("HostConfig", "CgroupParent").equals(slice);
     }
@@ -99,6 +120,11 @@ record ProjectContainer(EngineData data) {
     /** Whether it runs, is paused, or waits for its automatic restart. */
     boolean isUp() {
         return List.of("running", "paused", "restarting").contains(status());
+    }
+
+    /** Whether its last run has succeeded, and Docker is about to begin the next one. */
+    boolean awaitsNextRun() {
+        return status().equals("restarting") && exitStatus() == 0;
     }
 
     /** Whether Docker starts it at a boot, even if it was stopped. */
@@ -134,10 +160,14 @@ record ProjectContainer(EngineData data) {
         return List.of("starting", "unhealthy").contains(health());
     }
 
-    /** The status of its last health check, or 0. Its output may have passwords. */
+    /** The status of its last health check, or 0. It is negative if the check has not exited. */
     int probeStatus() {
-        List<EngineData> probes = data.items("State", "Health", "Log");
-        return probes.isEmpty() ? 0 : probes.get(probes.size() - 1).number("ExitCode");
+        return lastProbe().number("ExitCode");
+    }
+
+    /** Its output may have passwords. */
+    EngineData lastProbe() {
+        return Iterables.getLast(data.items("State", "Health", "Log"), data.at("State", "Health", "Log"));
     }
 
     /** A clock that was set back must not make it young again. */

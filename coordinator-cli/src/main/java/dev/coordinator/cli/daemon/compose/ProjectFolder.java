@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -25,6 +26,13 @@ record ProjectFolder(Path path, Path realPath, List<String> files, Map<String, S
 
     static final List<String> DEFAULT_FILES =
             List.of("compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml");
+
+    /** Compose 2 reads the first one that exists. */
+    private static final List<String> OVERRIDE_FILES = List.of(
+            "compose.override.yml",
+            "compose.override.yaml",
+            "docker-compose.override.yml",
+            "docker-compose.override.yaml");
 
     private static final Pattern SETTING = Pattern.compile(
             "(?m)^\\uFEFF?\\h*(?:export\\h+)?(COMPOSE_\\w+)\\h*[=:]\\h*(['\"]?)(.*?)\\2(?:\\h+#.*)?\\h*$");
@@ -64,6 +72,27 @@ record ProjectFolder(Path path, Path realPath, List<String> files, Map<String, S
         return files.size() == 1 && !settings.containsKey("COMPOSE_FILE")
                 ? Optional.of(files.get(0))
                 : Optional.empty();
+    }
+
+    /** Whether it is certain which files Compose reads. */
+    boolean hasKnownFiles() {
+        return mainFile().isPresent()
+                || settings.getOrDefault("COMPOSE_FILE", "").matches("[^$`\"\\\\]+");
+    }
+
+    /** Returns the value of {@code COMPOSE_FILE} with which Compose reads the same files as now, and then this one. */
+    Optional<String> filesWith(Path last) {
+        if (!hasKnownFiles()) {
+            return Optional.empty();
+        }
+        List<String> read = new ArrayList<>();
+        read.add(mainFile().orElseGet(() -> settings.getOrDefault("COMPOSE_FILE", "")));
+        OVERRIDE_FILES.stream()
+                .filter(name -> mainFile().isPresent() && Files.exists(path.resolve(name)))
+                .findFirst()
+                .ifPresent(read::add);
+        read.add(last.toString());
+        return Optional.of(String.join(settings.getOrDefault("COMPOSE_PATH_SEPARATOR", ":"), read));
     }
 
     /** The name of the file that Compose reads after this one. */

@@ -25,7 +25,7 @@ final class ProjectHealth {
 
     private static final Duration LIST_INTERVAL = Duration.ofSeconds(20);
 
-    private final String slice;
+    private final ContainerEnds ends;
     private final HostCommands commands;
     private final Time time;
     private final Map<String, CrashHistory> histories = new HashMap<>();
@@ -43,17 +43,23 @@ final class ProjectHealth {
     private long listedAtNanos;
     private boolean hasBeenReady;
 
-    ProjectHealth(String slice, HostCommands commands) {
-        this.slice = slice;
+    ProjectHealth(HostCommands commands) {
+        this.ends = new ContainerEnds(commands);
         this.commands = commands;
         this.time = commands.time();
     }
 
-    /** @param faults a clause for each container that doesn't work */
-    record ProjectLook(boolean isReady, List<String> faults) {}
+    /**
+     * @param faults a clause for each container that doesn't work
+     * @param containers all that have the label of the project
+     */
+    record ProjectLook(boolean isReady, List<String> faults, List<ProjectContainer> containers) {}
 
-    synchronized ProjectLook look(ComposeConfig config) throws IOException {
-        List<ProjectContainer> containers = containers(config);
+    /** @param invocationOfDocker changes whenever Docker starts */
+    synchronized ProjectLook look(ComposeConfig config, String invocationOfDocker) throws IOException {
+        List<ProjectContainer> all = containers(config);
+        List<ProjectContainer> containers = ProjectContainer.ofServices(all);
+        ends.observe(containers, invocationOfDocker);
         List<String> ids = containers.stream().map(ProjectContainer::id).toList();
         List<String> services = config.startedServices();
         expected.addAll(
@@ -75,8 +81,8 @@ final class ProjectHealth {
         faults.addAll(lasting(absences, config, containers));
         isReady &= faults.isEmpty() && absences.isEmpty();
         hasBeenReady |= isReady;
-        knownIds = isReady ? ids : List.of();
-        return new ProjectLook(isReady, faults);
+        knownIds = isReady ? all.stream().map(ProjectContainer::id).toList() : List.of();
+        return new ProjectLook(isReady, faults, all);
     }
 
     /** While all is well, most looks need only one process. */
@@ -89,18 +95,22 @@ final class ProjectHealth {
             }
         }
         listedAtNanos = time.nanoTime();
-        return ProjectContainer.of(config, commands);
+        return ProjectContainer.withOneOffs(config, commands);
     }
 
-    private Optional<String> faultOf(ProjectContainer container) {
-        if (!container.isIn(slice)) {
-            return Optional.of("runs outside the gate. Run 'coordctl install' again, and then 'up -d'");
-        }
+    private static Optional<String> faultOf(ProjectContainer container) {
         if (container.health().equals("unhealthy")) {
-            return Optional.of("is unhealthy: its health check "
-                    + (container.probeStatus() > 0 ? "exits with " + container.probeStatus() : "doesn't complete"));
+            return Optional.of("is unhealthy: its health check " + failureOfProbe(container));
         }
         return container.status().equals("paused") ? Optional.of("is paused") : Optional.empty();
+    }
+
+    private static String failureOfProbe(ProjectContainer container) {
+        if (container.probeStatus() > 0) {
+            return "exits with " + container.probeStatus();
+        }
+        String output = container.lastProbe().text("Output");
+        return output.contains("exec failed") ? "can't be run" + DiscreetCommands.causeIn(output) : "doesn't complete";
     }
 
     private boolean awaitsProbe(ProjectContainer container) {
@@ -110,7 +120,7 @@ final class ProjectHealth {
     }
 
     /** Returns a clause for each service whose container is stopped or missing. */
-    private Map<String, String> absences(ComposeConfig config, List<ProjectContainer> containers) {
+    private Map<String, String> absences(ComposeConfig config, List<ProjectContainer> containers) throws IOException {
         Map<String, String> absences = new TreeMap<>();
         for (String service : config.startedServices()) {
             List<ProjectContainer> own = containers.stream()
@@ -124,7 +134,11 @@ final class ProjectHealth {
                 if (container.status().equals("exited")
                         && container.exitStatus() == 0
                         && (container.mayBeOneShot() || config.isAwaited(service))) {
-                    completed.add(service);
+                    if (ends.wasStopped(container)) {
+                        absences.putIfAbsent(service, about(container, "was stopped"));
+                    } else {
+                        completed.add(service);
+                    }
                 } else if (!container.isUp()) {
                     absences.putIfAbsent(service, about(container, endOf(container)));
                 }
@@ -162,11 +176,10 @@ final class ProjectHealth {
 
     private static String endOf(ProjectContainer container) {
         EngineData state = container.data().at("State");
-        String reason = state.isTrue("OOMKilled") ? "out of memory" : state.text("Error");
         return (container.status().equals("created")
                         ? "has not started"
                         : "has exited with status " + container.exitStatus())
-                + (reason.isEmpty() ? "" : ": " + reason);
+                + (state.isTrue("OOMKilled") ? ": out of memory" : DiscreetCommands.causeIn(state.text("Error")));
     }
 
     private static String about(ProjectContainer container, String fault) {

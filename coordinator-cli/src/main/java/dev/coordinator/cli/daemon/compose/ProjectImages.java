@@ -1,8 +1,10 @@
 package dev.coordinator.cli.daemon.compose;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import dev.coordinator.cli.daemon.service.ContainerEngine;
+import dev.coordinator.cli.daemon.service.EngineData;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import java.io.IOException;
 import java.util.HashMap;
@@ -12,13 +14,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * The images with which a project would start on this host.
  *
- * @param ids by service. Images that Compose builds are left out, because they differ between any two hosts
+ * @param present by service
+ * @param built the services whose image Compose builds
  */
-record ProjectImages(Map<String, String> ids, Set<String> toPull, Set<String> toBuild) {
+record ProjectImages(Map<String, EngineData> present, Set<String> built, Set<String> toPull, Set<String> toBuild) {
 
     static ProjectImages of(ComposeConfig config, HostCommands commands) throws IOException {
         Map<String, String> names = new TreeMap<>();
@@ -31,13 +35,31 @@ record ProjectImages(Map<String, String> ids, Set<String> toPull, Set<String> to
                 }
             });
         }
-        Map<String, String> found = idsOf(names.values().stream().distinct().toList(), commands);
-        Map<String, String> ids = new TreeMap<>();
-        Set<String> toPull = new TreeSet<>();
-        names.values().removeAll(built);
-        names.forEach((service, name) -> Optional.ofNullable(found.get(name))
-                .ifPresentOrElse(id -> ids.put(service, id), () -> toPull.add(name)));
-        return new ProjectImages(ids, toPull, Sets.difference(built, found.keySet()));
+        Map<String, EngineData> found = find(names.values().stream().distinct().toList(), commands);
+        Map<String, EngineData> present = new TreeMap<>();
+        names.forEach((service, name) ->
+                Optional.ofNullable(found.get(name)).ifPresent(image -> present.put(service, image)));
+        Set<String> missing = Sets.difference(new TreeSet<>(names.values()), found.keySet());
+        return new ProjectImages(
+                present,
+                Maps.filterValues(names, built::contains).keySet(),
+                Sets.difference(missing, built),
+                Sets.intersection(missing, built));
+    }
+
+    /** The short ids, by service. */
+    Map<String, String> ids() {
+        return describe(image -> ContainerEngine.shortId(image.text("Id")));
+    }
+
+    Map<String, String> contents() {
+        return describe(ContainerEngine::contentId);
+    }
+
+    /** Images that Compose builds are left out, because they differ between any two hosts. */
+    private Map<String, String> describe(Function<EngineData, String> description) {
+        return new TreeMap<>(Maps.transformValues(
+                Maps.filterKeys(present, service -> !built.contains(service)), description::apply));
     }
 
     private static Optional<String> nameOf(String service, ComposeConfig config) {
@@ -53,21 +75,19 @@ record ProjectImages(Map<String, String> ids, Set<String> toPull, Set<String> to
     }
 
     /** One process is enough, unless an image is missing. */
-    private static Map<String, String> idsOf(List<String> names, HostCommands commands) throws IOException {
-        Map<String, String> ids = new HashMap<>();
+    private static Map<String, EngineData> find(List<String> names, HostCommands commands) throws IOException {
+        Map<String, EngineData> found = new HashMap<>();
         try {
             Streams.forEachPair(
-                    names.stream(),
-                    ContainerEngine.DOCKER.inspect("image", names, commands).stream(),
-                    (name, image) -> ids.put(name, ContainerEngine.shortId(image.text("Id"))));
+                    names.stream(), ContainerEngine.DOCKER.inspect("image", names, commands).stream(), found::put);
         } catch (HostCommands.CommandFailedException failure) {
             ContainerEngine.requireMissing(failure);
             if (names.size() > 1) {
                 for (String name : names) {
-                    ids.putAll(idsOf(List.of(name), commands));
+                    found.putAll(find(List.of(name), commands));
                 }
             }
         }
-        return ids;
+        return found;
     }
 }

@@ -61,6 +61,19 @@ public final class ProjectMounts {
         return text.toString();
     }
 
+    /** The mount points above these paths that have a unit, and are neither mounted nor mounted on demand. */
+    public static List<String> unmounted(List<String> paths, HostCommands commands) throws IOException {
+        List<String> unmounted = new ArrayList<>();
+        for (String name :
+                paths.stream().flatMap(ProjectMounts::unitsOf).distinct().toList()) {
+            UnitProperties mount = UnitProperties.of(commands, name, "LoadState,ActiveState,TriggeredBy,Where");
+            if (mount.is("LoadState", "loaded") && !mount.is("ActiveState", "active") && mount.is("TriggeredBy", "")) {
+                unmounted.add(mount.get("Where"));
+            }
+        }
+        return unmounted;
+    }
+
     void start(Duration limit) throws IOException {
         for (String mount : needed()) {
             try {

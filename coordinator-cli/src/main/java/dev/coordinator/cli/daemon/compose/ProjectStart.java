@@ -2,7 +2,6 @@ package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.collect.Streams;
 import dev.coordinator.cli.daemon.service.HostCommands;
-import dev.coordinator.cli.daemon.service.SystemCommands;
 import dev.coordinator.cli.daemon.service.UnitControl;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.time.Time;
@@ -47,9 +46,9 @@ final class ProjectStart {
         this.time = commands.time();
     }
 
-    void run(Duration limit) throws IOException {
-        long startNanos = time.nanoTime();
-        Optional<String> failure = attempt(limit);
+    /** @param startNanos the time from which the limit counts */
+    void run(Duration limit, long startNanos) throws IOException {
+        Optional<String> failure = attempt(limit.minus(time.since(startNanos)));
         long patientSinceNanos = time.nanoTime();
         List<ProjectContainer> containers = List.of();
         while (failure.isPresent()) {
@@ -122,7 +121,8 @@ final class ProjectStart {
                     "--output=cat");
             return Streams.findLast(
                             log.lines().filter(line -> !PROGRESS.matcher(line).matches()))
-                    .map(line -> "Compose reports: " + SystemCommands.shortened(line));
+                    .map(line -> "Compose has failed" + DiscreetCommands.causeIn(line)
+                            + ". See on that host: journalctl --unit " + unit);
         } catch (InterruptedIOException e) {
             throw e;
         } catch (IOException noJournal) {

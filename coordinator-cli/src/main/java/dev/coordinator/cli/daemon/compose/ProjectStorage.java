@@ -71,12 +71,12 @@ public final class ProjectStorage {
     private boolean isLocal(ProjectMount mount) throws IOException {
         Optional<String> path = pathOf(mount);
         if (path.isPresent()) {
-            return !WITHOUT_DATA.matcher(path.get()).matches() && !isShared(path.get());
+            return !WITHOUT_DATA.matcher(path.get()).matches() && !isShared(path.get(), commands);
         }
         return driverOf(mount).map(VolumeDriver::keepsDataHere).orElse(true);
     }
 
-    private boolean isShared(String path) throws IOException {
+    static boolean isShared(String path, HostCommands commands) throws IOException {
         File existing = new File(path);
         while (!existing.exists()) {
             existing = Objects.requireNonNull(existing.getParentFile());

@@ -45,6 +45,21 @@ final class ProjectWarnings {
                 "These services mount the socket of Docker",
                 config.startedServices().stream().filter(this::controlsDocker).toList(),
                 "A container that they create has no gate, and continues after a move.");
+        addList(
+                "These services have pre_start, which runs outside the gate",
+                servicesWith("pre_start"),
+                "It also runs at an 'up' on a standby, and can outlive the lease. Use a one-shot service in its place, and name"
+                        + " that in depends_on, with 'condition: service_completed_successfully'.");
+        addList(
+                "These services have a provider, which runs outside the gate",
+                config.services().stream()
+                        .filter(service -> config.service(service).has("provider"))
+                        .toList(),
+                "It also runs at an 'up' on a standby, and what it starts continues after a move.");
+        addList(
+                "These services have a pull_policy that replaces their image at a start",
+                ImageUpdates.servicesOf(config),
+                "So a failover can change their version. To prevent that, remove pull_policy.");
         Map<String, String> images = ProjectImages.of(config, commands).ids();
         containers.forEach(container -> addReplacement(container, images));
         addStrangers();
@@ -57,9 +72,16 @@ final class ProjectWarnings {
         }
     }
 
+    private List<String> servicesWith(String key) {
+        return config.startedServices().stream()
+                .filter(service -> config.service(service).has(key))
+                .toList();
+    }
+
     private boolean controlsDocker(String service) {
-        return config.mounts(service).stream()
-                .anyMatch(mount -> mount.source().matches("(/var)?/run(/docker\\.sock)?"));
+        return config.service(service).isTrue("use_api_socket")
+                || config.mounts(service).stream()
+                        .anyMatch(mount -> mount.source().matches("(/var)?/run(/docker\\.sock)?"));
     }
 
     private void addReplacement(ProjectContainer container, Map<String, String> images) {
@@ -87,7 +109,8 @@ final class ProjectWarnings {
                         || !config.project().orElse(container.project()).equals(container.project()))
                 .forEach(container ->
                         warnings.add("The container " + container.name() + " doesn't move with the project " + folder
-                                + ". To include it, add it to the Compose file. If you start the project with options, set"
+                                + ". If it is left from an earlier version, remove it with 'docker rm'. To include it, add it to the Compose file."
+                                + " If you start the project with options, set"
                                 + " COMPOSE_PROFILES, COMPOSE_FILE or COMPOSE_PROJECT_NAME in its file .env."));
     }
 }

@@ -19,6 +19,9 @@ sealed interface GroupEvent {
     /** It has a failure if the term has ended because the work has failed. */
     record TermEnded(Optional<String> failure) implements GroupEvent {}
 
+    /** The operator may have repaired the host. */
+    record InspectionRequested() implements GroupEvent {}
+
     record Inspected(Optional<StartObstacle> obstacle) implements GroupEvent {}
 
     /** The result of {@code PrepareStart} or {@code StartMember}. It also comes if the command was interrupted. */

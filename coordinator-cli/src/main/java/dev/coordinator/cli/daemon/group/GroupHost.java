@@ -13,6 +13,11 @@ interface GroupHost {
 
     Optional<StartObstacle> inspect();
 
+    /** Whether {@code install} has asked for an inspection since the last call. It never hangs. */
+    default boolean takeInspectionRequest() {
+        return false;
+    }
+
     /** Inspects the group again, just before its start. Returns the error. */
     Optional<String> prepareStart();
 

@@ -30,6 +30,9 @@ final class GroupMembership {
 
     private static final int MAX_LABEL_LENGTH = 256;
 
+    /** The contents of the images matter least, so they leave room for the labels that report a fault. */
+    private static final int MAX_LABELS_BEFORE_CONTENTS = 12;
+
     private final Membership membership;
     private final JobChannel channel;
     private final ElectionVeto veto;
@@ -98,6 +101,18 @@ final class GroupMembership {
         labels.set(
                 GroupLabels.IMAGES,
                 imagesLabel(group.members().stream().flatMap(member -> member.images().entrySet().stream())));
+        String gap = group.members().stream()
+                .flatMap(member -> member.gapInGate().stream())
+                .findFirst()
+                .orElse("");
+        labels.set(GroupLabels.OUTSIDE_GATE, Ascii.truncate(SanitizedText.of(gap), MAX_LABEL_LENGTH, ""));
+        Map<String, String> present = membership.member().labels();
+        if (present.size() <= MAX_LABELS_BEFORE_CONTENTS || present.containsKey(GroupLabels.IMAGE_CONTENTS)) {
+            labels.set(
+                    GroupLabels.IMAGE_CONTENTS,
+                    imagesLabel(
+                            group.members().stream().flatMap(member -> member.imageContents().entrySet().stream())));
+        }
     }
 
     /** Takes as many as a label can hold. A label that is refused would keep its outdated value. */

@@ -18,6 +18,7 @@ import dev.coordinator.cli.daemon.group.GroupEvent.BackstopEnded;
 import dev.coordinator.cli.daemon.group.GroupEvent.GuardStarts;
 import dev.coordinator.cli.daemon.group.GroupEvent.GuardStops;
 import dev.coordinator.cli.daemon.group.GroupEvent.Inspected;
+import dev.coordinator.cli.daemon.group.GroupEvent.InspectionRequested;
 import dev.coordinator.cli.daemon.group.GroupEvent.LivenessFailed;
 import dev.coordinator.cli.daemon.group.GroupEvent.LivenessPassed;
 import dev.coordinator.cli.daemon.group.GroupEvent.LookDue;
@@ -154,7 +155,7 @@ public final class GroupRunner implements SupervisedWork {
     private synchronized void loop() {
         try {
             while (joined.isPresent()) {
-                step(new LookDue());
+                step(host.takeInspectionRequest() ? new InspectionRequested() : new LookDue());
                 time.waitOn(this, Elapsed.atLeast(INTERVAL, reportedAt, now()) ? INTERVAL : REPORT_INTERVAL);
             }
         } catch (InterruptedException closed) {

@@ -9,6 +9,7 @@ import dev.coordinator.cli.daemon.group.GroupEvent.BackstopEnded;
 import dev.coordinator.cli.daemon.group.GroupEvent.GuardStarts;
 import dev.coordinator.cli.daemon.group.GroupEvent.GuardStops;
 import dev.coordinator.cli.daemon.group.GroupEvent.Inspected;
+import dev.coordinator.cli.daemon.group.GroupEvent.InspectionRequested;
 import dev.coordinator.cli.daemon.group.GroupEvent.LivenessFailed;
 import dev.coordinator.cli.daemon.group.GroupEvent.LivenessPassed;
 import dev.coordinator.cli.daemon.group.GroupEvent.LookDue;
@@ -84,6 +85,7 @@ final class GroupStateMachine {
 
     private Optional<Duration> inspectingSince = Optional.empty();
     private Duration nextInspection = Duration.ZERO;
+    private boolean isInspectionRequested;
     private Optional<StartObstacle> obstacle = Optional.empty();
 
     private Optional<PublishReport> published = Optional.empty();
@@ -109,7 +111,8 @@ final class GroupStateMachine {
         givingWay
                 .update(now, facts.pool(), facts.handicaps(), failedTerm.isPresent())
                 .ifPresent(this::alert);
-        if (inspectingSince.isEmpty() && now.compareTo(nextInspection) >= 0) {
+        if (inspectingSince.isEmpty() && (isInspectionRequested || now.compareTo(nextInspection) >= 0)) {
+            isInspectionRequested = false;
             inspectingSince = Optional.of(now);
             effects.add(new InspectGroup());
         }
@@ -130,6 +133,8 @@ final class GroupStateMachine {
             becomeStopping();
         } else if (event instanceof TermEnded end) {
             endTerm(end.failure());
+        } else if (event instanceof InspectionRequested) {
+            isInspectionRequested = true;
         } else if (event instanceof Inspected result) {
             noteInspection(now, result.obstacle());
         } else if (event instanceof StartCommandReturned result) {

@@ -97,23 +97,24 @@ public final class ServiceOptions {
             requireName("--unit", unit, UNIT, "letters, digits and _:.@\\-");
             members.add(GroupMember.ofUnit(UNIT_TYPE.matcher(unit).matches() ? unit : unit + ".service", commands));
         }
-        project.ifPresent(folder -> members.add(addresses.size() + unitsBeforeProject, projectIn(folder, commands)));
+        project.ifPresent(
+                folder -> members.add(addresses.size() + unitsBeforeProject, projectIn(folder, root, commands)));
         if (container != null) {
             requireName("--container", container, CONTAINER, "letters, digits and _.-");
             members.add(new EngineContainer(
-                    container, Optional.ofNullable(engine).map(ServiceOptions::engineNamed), commands));
+                    container, Optional.ofNullable(engine).map(ServiceOptions::engineNamed), root, commands));
         }
         requireFewAndDistinct(members);
         return members.isEmpty() ? Optional.empty() : Optional.of(new ManagedService("", members, root, commands));
     }
 
-    private static ComposeProject projectIn(Path folder, HostCommands commands) {
+    private static ComposeProject projectIn(Path folder, Path root, HostCommands commands) {
         if (folder.toString().length() > MAX_NAME
                 || !FOLDER.matcher(folder.toString()).matches()) {
             throw new UsageException("--compose must be a folder below /, with a path of at most " + MAX_NAME
                     + " characters and without %, \" and \\, not '" + SanitizedText.of(folder.toString()) + "'.");
         }
-        return new ComposeProject(folder, commands);
+        return new ComposeProject(folder, root, commands);
     }
 
     private static void requireFewAndDistinct(List<GroupMember> members) {

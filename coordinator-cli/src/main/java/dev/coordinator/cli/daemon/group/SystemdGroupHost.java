@@ -6,8 +6,10 @@ import dev.coordinator.cli.daemon.group.GroupFacts.MemberFacts;
 import dev.coordinator.cli.daemon.group.GroupFacts.PoolFacts;
 import dev.coordinator.cli.daemon.guard.GuardedService;
 import dev.coordinator.cli.daemon.liveness.HealthChecker;
+import dev.coordinator.cli.daemon.service.EngineContainer;
 import dev.coordinator.cli.daemon.service.FloatingAddress;
 import dev.coordinator.cli.daemon.service.GatedUnit;
+import dev.coordinator.cli.daemon.service.GroupMember;
 import dev.coordinator.cli.daemon.service.MemberPlan;
 import dev.coordinator.cli.daemon.service.ServicePlan;
 import dev.coordinator.cli.daemon.service.ServiceState;
@@ -49,7 +51,9 @@ final class SystemdGroupHost implements GroupHost {
         Optional<String> processes = member.processIds();
         boolean hasProcess = processes.isPresent() || member.units().stream().anyMatch(GatedUnit::hasProcess);
         return new MemberFacts(
-                hasProcess || member.member().runsOutsideGate(), hasProcess || member.needsNoProcess(), processes);
+                hasProcess || member.member().runsOutsideGate(),
+                hasProcess || member.needsNoProcess() || member.member().livesWithoutCgroup(),
+                processes);
     }
 
     private List<HostHandicap> handicaps() {
@@ -77,11 +81,31 @@ final class SystemdGroupHost implements GroupHost {
     @Override
     public Optional<StartObstacle> inspect() {
         try {
-            guarded.inspect();
+            try {
+                guarded.inspect();
+            } finally {
+                lookOutsideGate();
+            }
             return guarded.service().doubts().stream().findFirst().map(doubt -> new StartObstacle(doubt, false));
         } catch (IOException | RuntimeException | OutOfMemoryError e) { // Java reports a lack of threads as this error.
             return Optional.of(new StartObstacle(String.valueOf(e.getMessage()), e instanceof UnsafeServiceException));
         }
+    }
+
+    /** A standby must stop what runs, most of all if the inspection refuses the group. */
+    private void lookOutsideGate() {
+        for (GroupMember member : guarded.service().members()) {
+            try {
+                member.lookOutsideGate();
+            } catch (IOException daemonDoesNotRespond) {
+                // The earlier look stays. The inspection reports the daemon.
+            }
+        }
+    }
+
+    @Override
+    public boolean takeInspectionRequest() {
+        return guarded.service().inspectionRequest().toFile().delete();
     }
 
     @Override
@@ -123,11 +147,12 @@ final class SystemdGroupHost implements GroupHost {
     @Override
     public Optional<String> stopStrayWork() {
         boolean hasEnded = guarded.runBackstop();
-        for (MemberPlan each : guarded.plan().members()) {
+        // The backstop doesn't wait for a single container outside its slice.
+        for (EngineContainer container : guarded.service().members(EngineContainer.class)) {
             try {
-                each.member().stopOutsideGate();
+                boolean unused = container.runsOutsideGate() && container.stopUninspected();
             } catch (IOException | RuntimeException | OutOfMemoryError e) {
-                return Optional.of(each.member().subject() + " can't be stopped: " + e.getMessage());
+                return Optional.of(container.subject() + " can't be stopped: " + e.getMessage());
             }
         }
         return hasEnded ? Optional.empty() : Optional.of(guarded.whyNotEnded());

@@ -175,7 +175,8 @@ public final class GuardedService {
                 "stop",
                 "--");
         List<String> lastStop = commandFor(addresses, "/bin/bash", "-p", addressScript.toString(), "--remove");
-        return new GuardRequest(guarded, firstStop(), unitStop, lastStop, notifySocket, variables, stopTime);
+        return new GuardRequest(
+                guarded, firstStop(), unitStop, guarded.lastStop(lastStop), notifySocket, variables, stopTime);
     }
 
     /** Returns no command if there is nothing to do. */

@@ -5,6 +5,7 @@ import com.google.common.collect.Streams;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.daemon.compose.ComposeProject;
+import dev.coordinator.cli.daemon.compose.ProjectMounts;
 import dev.coordinator.cli.daemon.guard.ServiceStopTime;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.LeaseSettings;
@@ -73,6 +74,12 @@ final class GroupWarnings {
                     ProjectStarter.of(project, new HostPlan(cluster.root(), commands), commands)) {
                 warnings.add(starter.unit() + " also runs Compose for " + project.subject()
                         + ". It fails on a standby, and can stop the project on the primary. Run: " + starter.remedy());
+            }
+            for (String mount : ProjectMounts.unmounted(
+                    projectOptions.required(project.storage().paths()), commands)) {
+                warnings.add(
+                        mount + " isn't mounted, and " + project.subject() + " doesn't start unless it can mount it."
+                                + " If it may run without that, add: --optional-mount " + mount);
             }
         }
         for (FloatingAddress address : group.members(FloatingAddress.class)) {

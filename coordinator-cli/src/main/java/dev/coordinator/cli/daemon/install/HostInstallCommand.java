@@ -146,6 +146,9 @@ public final class HostInstallCommand extends CliCommand {
         InstalledInstances instances = new InstalledInstances(context, commands);
         execution.carryOut(steps);
         instances.reportRemoved().forEach(this::warn);
+        if (!work.isDryRun()) {
+            wanted.service().ifPresent(each -> requestInspection(each.service()));
+        }
         JoinWait wait = new JoinWait(cluster, commands, wanted);
         JoinOutcome outcome = work.isDryRun() ? new JoinOutcome("", true, "") : wait.await();
         wait.warnings().forEach(clause -> warn(clause + "."));
@@ -159,6 +162,15 @@ public final class HostInstallCommand extends CliCommand {
             context.printError(outcome.text());
         }
         return (outcome.isWorking() ? ExitStatus.OK : ExitStatus.FAILED).code();
+    }
+
+    /** Otherwise a coordctl that keeps running would report for a while what has just been repaired. */
+    private static void requestInspection(ManagedService group) {
+        try {
+            Files.write(group.inspectionRequest(), new byte[0]);
+        } catch (IOException notRunning) {
+            // It inspects the group when it starts.
+        }
     }
 
     private InstallRequest request(Optional<ManagedService> service, String connection) {

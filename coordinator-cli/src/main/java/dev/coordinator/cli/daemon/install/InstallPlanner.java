@@ -93,6 +93,11 @@ final class InstallPlanner {
                 project.get().createContainers();
             }
         }
+        if (project.isPresent()
+                && isActive
+                && !wanted.service().orElseThrow().plan().gate().isOpen()) {
+            project.get().replaceUngatedContainers();
+        }
         if (!loaded.is("UnitFileState", "enabled")) {
             plan.run("Enable " + unit.unit(), "systemctl", "enable", "--", unit.unit());
         }
@@ -149,6 +154,7 @@ final class InstallPlanner {
         requireOwnSettings(unit);
         stop(unit);
         gates.remove(earlier, wanted.plan().unitsToStop());
+        removeProjectFiles(earlier, wanted.service().subjects());
         if (!unit.equals(HostUnit.of(wanted.service()))) {
             removeFiles(unit);
         }
@@ -162,11 +168,25 @@ final class InstallPlanner {
         if (!unitsChange && (unit.kind() == UnitKind.SERVICE || unit.kind() == UnitKind.PROGRAM)) {
             unitsChange = gates.remove(new LeftoverGates(plan).rulesOf(unit.name(), service, plan));
         }
+        if (service.isPresent() && unitsChange) {
+            removeProjectFiles(service.get(), List.of());
+        }
         unitsChange |= removeFiles(unit);
         if (unitsChange) {
             reloadSystemd();
         }
         return plan;
+    }
+
+    private void removeProjectFiles(ManagedService group, List<String> keptSubjects) throws IOException {
+        for (ComposeProject project : group.members(ComposeProject.class)) {
+            if (!keptSubjects.contains(project.subject())) {
+                project.runtimeFiles().forEach(plan::remove);
+                // Compose would reject it as soon as the operator removes a service.
+                project.removableOverride()
+                        .ifPresent(file -> plan.add("Remove " + file, () -> Files.deleteIfExists(file)));
+            }
+        }
     }
 
     private void stop(HostUnit unit) throws IOException {

@@ -4,6 +4,7 @@ import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.install.HostPlan.HostStep;
+import dev.coordinator.cli.daemon.service.HostCommands.CommandFailedException;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.common.io.ProcessUser;
@@ -34,7 +35,7 @@ final class PlanExecution {
         try {
             return change.run();
         } catch (UnsafeServiceException refused) {
-            context.printError(refused.getMessage() + ".");
+            context.printError(describe(refused) + ".");
             return ExitStatus.PRECONDITION.code();
         } catch (IOException e) {
             context.printError(describe(e) + ".");
@@ -94,6 +95,15 @@ final class PlanExecution {
     private static String describe(IOException e) {
         return e instanceof FileSystemException file && file.getReason() == null
                 ? e.getMessage() + ": " + e.getClass().getSimpleName()
-                : String.valueOf(e.getMessage());
+                : e.getMessage() + withheldFrom(e);
+    }
+
+    /** What Docker and Compose print is kept out of messages, which may reach the cluster. The operator of this host may see it. */
+    private static String withheldFrom(IOException e) {
+        Throwable source = e instanceof UnsafeServiceException ? e.getCause() : e;
+        return source instanceof CommandFailedException failure
+                        && !String.valueOf(e.getMessage()).contains(failure.errors())
+                ? ": " + failure.errors()
+                : "";
     }
 }

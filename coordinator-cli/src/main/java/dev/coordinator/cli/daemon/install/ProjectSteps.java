@@ -37,6 +37,7 @@ final class ProjectSteps {
 
     /** These steps come first: if one fails, the application still runs. */
     void prepare() throws IOException {
+        project.requireGateInFiles();
         for (String image : project.imagesToPull()) {
             plan.run(
                     "Pull the image " + image, ComposeProject.pullCommand(image).toArray(String[]::new));
@@ -95,8 +96,18 @@ final class ProjectSteps {
     }
 
     void createContainers() throws IOException {
+        project.requireFittingCompose();
         runAll("Stop the containers with the former name of " + project.subject(), changes.retirement());
-        runAll("Create the containers of " + project.subject(), project.creation());
+        plan.add(
+                "Create the containers of " + project.subject(),
+                () -> project.createContainers(HostPlan.COMMAND_LIMIT));
+    }
+
+    /** For a standby that stays as it is otherwise. Docker would start such containers at a boot. */
+    void replaceUngatedContainers() throws IOException {
+        if (project.hasUngatedContainer()) {
+            createContainers();
+        }
     }
 
     private void runAll(String description, List<List<String>> all) {

@@ -48,6 +48,20 @@ public final class CgroupTree {
         return mount.resolve(controlGroup.replaceFirst("^/+", ""));
     }
 
+    /** The cgroup that has all slices. */
+    public Path top() {
+        return top;
+    }
+
+    /** Returns the cgroup of a process, given by its folder in {@code /proc}. */
+    public Optional<Path> ofProcess(Path process) {
+        return read(process, "cgroup")
+                .lines()
+                .filter(line -> line.startsWith("0::"))
+                .map(line -> below(mount, line.substring("0::".length())))
+                .findFirst();
+    }
+
     /** A slice {@code a-b.slice} lies in {@code a.slice}. */
     Path ofSlice(String slice) {
         Path path = top;

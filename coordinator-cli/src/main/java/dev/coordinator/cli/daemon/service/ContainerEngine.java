@@ -1,10 +1,18 @@
 package dev.coordinator.cli.daemon.service;
 
 import com.google.common.base.Ascii;
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Ints;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The engines whose containers can be managed. Both must run as root, on this host. */
@@ -84,24 +92,79 @@ public enum ContainerEngine {
         return Ascii.truncate(id.replaceFirst("^sha256:", ""), SHORT_ID_LENGTH, "");
     }
 
-    /** Any question to a Docker that the operator has stopped would start it again, through its socket. */
-    public boolean isStopped(HostCommands commands) throws IOException {
-        if (this != DOCKER) {
-            return false;
-        }
-        UnitProperties daemon =
-                UnitProperties.of(commands, "docker.service", "ActiveState,InactiveExitTimestampMonotonic");
-        boolean hasRun = !daemon.is("InactiveExitTimestampMonotonic", "", "0");
-        return hasRun && daemon.is("ActiveState", "inactive", "deactivating");
+    /**
+     * Returns a short hash of what an image has and runs. Its id won't do: that of one image differs between Docker's classic store
+     * and the store of containerd.
+     */
+    public static String contentId(EngineData image) {
+        String content = Stream.of(
+                        image.items("RootFS", "Layers"),
+                        List.of(image.at("Created")),
+                        image.items("Config", "Entrypoint"),
+                        image.items("Config", "Cmd"),
+                        image.items("Config", "Env"))
+                .map(part -> part.stream().map(EngineData::text).toList())
+                .toList()
+                .toString();
+        return shortId(
+                Hashing.sha256().hashString(content, StandardCharsets.UTF_8).toString());
     }
 
-    public static void requireSystemdDriverOfDocker(HostCommands commands) throws IOException {
-        String driver = commands.run(HostCommands.QUICK, DOCKER.command("info", "--format", "{{.CgroupDriver}}"))
-                .strip();
+    /** Returns the exit statuses of the latest runs of a container that have ended. The engine may have forgotten some. */
+    public List<Integer> lastExits(String container, int count, HostCommands commands) throws IOException {
+        List<String> events = switch (this) {
+            case DOCKER ->
+                command(
+                        "events",
+                        "--since=5m",
+                        "--until=0s",
+                        "--format={{.Actor.Attributes.exitCode}}",
+                        "--filter=container=" + container,
+                        "--filter=event=die");
+            case PODMAN ->
+                command(
+                        "events",
+                        "--since=5m",
+                        "--stream=false",
+                        "--format={{.ContainerExitCode}}",
+                        "--filter=container=" + container,
+                        "--filter=event=died");
+        };
+        List<Integer> all = commands.run(HostCommands.QUICK, events)
+                .lines()
+                .flatMap(line -> Stream.ofNullable(Ints.tryParse(line)))
+                .toList();
+        return all.subList(Math.max(0, all.size() - count), all.size());
+    }
+
+    /** Any question to a Docker that the operator has stopped would start it again, through its socket. */
+    public boolean isStopped(HostCommands commands) throws IOException {
+        return this == DOCKER && invocationOfDocker(commands).isEmpty();
+    }
+
+    /** Returns a text that changes whenever Docker starts; empty if it {@link #isStopped}. */
+    public static Optional<String> invocationOfDocker(HostCommands commands) throws IOException {
+        UnitProperties daemon = UnitProperties.of(
+                commands, "docker.service", "ActiveState,InactiveExitTimestampMonotonic,InvocationID");
+        boolean hasRun = !daemon.is("InactiveExitTimestampMonotonic", "", "0");
+        return hasRun && daemon.is("ActiveState", "inactive", "deactivating")
+                ? Optional.empty()
+                : Optional.of(daemon.get("InvocationID"));
+    }
+
+    /** Returns the major version of Docker, or 0 if it names none. */
+    public static int requireSystemdDriverOfDocker(HostCommands commands) throws IOException {
+        List<String> facts = Splitter.on(CharMatcher.anyOf("|."))
+                .splitToList(commands.run(
+                                HostCommands.QUICK,
+                                DOCKER.command("info", "--format", "{{.CgroupDriver}}|{{.ServerVersion}}"))
+                        .strip());
+        String driver = facts.get(0);
         if (!driver.equals("systemd")) {
             throw new UnsafeServiceException(
                     "Docker uses the cgroup driver " + driver + ", which ignores the gate",
                     "Set \"exec-opts\": [\"native.cgroupdriver=systemd\"] in /etc/docker/daemon.json");
         }
+        return Objects.requireNonNullElse(Ints.tryParse(Iterables.get(facts, 1, "")), 0);
     }
 }

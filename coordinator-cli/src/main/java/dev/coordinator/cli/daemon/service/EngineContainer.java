@@ -3,12 +3,14 @@ package dev.coordinator.cli.daemon.service;
 import com.google.common.base.Splitter;
 import com.google.common.primitives.Ints;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * A container of Docker or Podman. Its own cgroup has the container's id in its name, which changes when it is recreated. So
@@ -21,18 +23,26 @@ public final class EngineContainer implements GroupMember {
 
     private final String name;
     private final Optional<ContainerEngine> chosen;
-
+    private final Path root;
     private final HostCommands commands;
     private volatile Optional<ContainerEngine> found = Optional.empty();
     private volatile Optional<Integer> stopSeconds = Optional.empty();
     private volatile boolean isChecked;
     private volatile Map<String, String> images = Map.of();
+    private volatile Map<String, String> contents = Map.of();
+    private volatile ContainerRestarts restarts = new ContainerRestarts();
+    private volatile boolean awaitsRestart;
+
+    /** The folder in {@code /proc} of its process, if the latest look has found that outside the slice. */
+    private volatile Optional<Path> ungatedProcess = Optional.empty();
+
+    private volatile boolean isOutsideSlice;
 
     /** @param chosen empty: the engine that has a container of this name */
-    public EngineContainer(String name, Optional<ContainerEngine> chosen, HostCommands commands) {
+    public EngineContainer(String name, Optional<ContainerEngine> chosen, Path root, HostCommands commands) {
         this.name = name;
         this.chosen = chosen;
-
+        this.root = root;
         this.commands = commands;
     }
 
@@ -98,9 +108,10 @@ public final class EngineContainer implements GroupMember {
                     name + " is the id of a container, which changes when that is recreated",
                     "Use --container " + actualName);
         }
-        requireCgroupsOfSystemd(engine);
         String slice = ContainerEngine.sliceOf(name);
-        if (!facts.get(1).equals(slice)) {
+        isOutsideSlice = !facts.get(1).equals(slice);
+        requireCgroupsOfSystemd(engine);
+        if (isOutsideSlice) {
             throw new UnsafeServiceException(
                     "The container " + name + " is outside its slice, so no gate can refuse its start",
                     "Create it again with '--cgroup-parent " + slice + "', or in Compose with 'cgroup_parent: " + slice
@@ -111,7 +122,49 @@ public final class EngineContainer implements GroupMember {
                     "The container " + name + " is removed when it stops", "Create it again without --rm");
         }
         stopSeconds = Optional.of(Objects.requireNonNullElse(Ints.tryParse(facts.get(3)), USUAL_STOP_SECONDS));
-        images = Map.of(name, ContainerEngine.shortId(facts.get(4)));
+        noteImage(engine, facts.get(4));
+    }
+
+    private void noteImage(ContainerEngine engine, String id) throws IOException {
+        Map<String, String> latest = Map.of(name, ContainerEngine.shortId(id));
+        if (!latest.equals(images)) {
+            try {
+                contents = engine.inspect("image", List.of(id), commands).stream()
+                        .collect(Collectors.toMap(image -> name, ContainerEngine::contentId));
+            } catch (HostCommands.CommandFailedException removed) {
+                contents = Map.of();
+            }
+            images = latest;
+        }
+    }
+
+    @Override
+    public Map<String, String> imageContents() {
+        return contents;
+    }
+
+    @Override
+    public void lookOutsideGate() throws IOException {
+        ungatedProcess = isOutsideSlice && !engine().isStopped(commands)
+                ? Optional.of(
+                        root.resolve("proc/" + show(engine(), "{{.State.Pid}}").get(0)))
+                : Optional.empty();
+    }
+
+    @Override
+    public boolean runsOutsideGate() {
+        return ungatedProcess.filter(process -> process.toFile().exists()).isPresent();
+    }
+
+    @Override
+    public boolean stopUninspected() throws IOException {
+        boolean runs = !engine().isStopped(commands)
+                && List.of("running", "restarting")
+                        .contains(show(engine(), "{{.State.Status}}").get(0));
+        if (runs) {
+            commands.run(HostCommands.QUICK, engine().command("stop", name));
+        }
+        return runs;
     }
 
     @Override
@@ -187,23 +240,44 @@ public final class EngineContainer implements GroupMember {
         if (!isChecked) {
             check(engine());
         }
+        restarts = new ContainerRestarts();
+        awaitsRestart = false;
         commands.run("systemctl", "start", "--", ContainerEngine.sliceOf(name));
         commands.run(START_TIMEOUT, engine().startCommand(name));
     }
 
     @Override
     public ServiceState state() throws IOException {
+        try {
+            return askEngine();
+        } catch (IOException e) {
+            awaitsRestart = false;
+            throw e;
+        }
+    }
+
+    private ServiceState askEngine() throws IOException {
         if (engine().isStopped(commands)) {
             throw new IOException(ContainerEngine.STOPPED); // With live-restore, the container still runs.
         }
         List<String> now = show(engine(), "{{.State.Status}}", "{{.RestartCount}}", "{{.State.ExitCode}}");
+        awaitsRestart = now.get(0).equals("restarting") && now.get(2).equals("0");
+        int crashes = restarts.crashes(
+                Objects.requireNonNullElse(Ints.tryParse(now.get(1)), 0),
+                count -> engine().lastExits(name, count, commands));
         // While Compose replaces a container, it is "removing" and then "created".
         return new ServiceState(
                 !List.of("running", "restarting", "paused", "stopping", "removing", "created")
                         .contains(now.get(0)),
-                now.get(0).equals("running"),
-                Objects.requireNonNullElse(Ints.tryParse(now.get(1)), 0),
+                now.get(0).equals("running") || awaitsRestart,
+                crashes,
                 "status " + now.get(2));
+    }
+
+    /** After short runs, Docker waits up to a minute before the next one. */
+    @Override
+    public boolean livesWithoutCgroup() {
+        return awaitsRestart;
     }
 
     /** Docker takes the networks of a stopped container for unused, so {@code prune} removes them. Podman doesn't. */

@@ -54,13 +54,38 @@ public interface GroupMember {
         return Map.of();
     }
 
-    /** Whether a part runs that the latest {@link #doubt} has found outside its cgroups. It reads only files of the kernel. */
+    /** The same with a {@linkplain ContainerEngine#contentId hash of the content} in place of each id. */
+    default Map<String, String> imageContents() {
+        return Map.of();
+    }
+
+    /** Looks for parts outside its cgroups. It needs an inspection that has passed, but that need not be the latest one. */
+    default void lookOutsideGate() throws IOException {}
+
+    /** Whether a part runs that a look has found outside its cgroups. It reads only files of the kernel. */
     default boolean runsOutsideGate() {
         return false;
     }
 
-    /** Stops those parts, which no guard can reach. */
-    default void stopOutsideGate() throws IOException {}
+    /** Says what can start without the lease, although its own start is behind the gate. It doesn't wait. */
+    default Optional<String> gapInGate() {
+        return Optional.empty();
+    }
+
+    /** Whether it is alive although its cgroups may be empty, by its latest {@link #state}. It doesn't wait. */
+    default boolean livesWithoutCgroup() {
+        return false;
+    }
+
+    /** Returns the command with which the guard completes each stop, given the one that it would run otherwise. */
+    default List<String> lastStop(List<String> command) {
+        return command;
+    }
+
+    /** Stops what runs of it, without a guard or an inspection. Returns whether anything has run. */
+    default boolean stopUninspected() throws IOException {
+        return false;
+    }
 
     /** Warnings for {@code install}, after an inspection: about what belongs to it, but is outside the lease. */
     default List<String> warnings() throws IOException {

@@ -52,6 +52,17 @@ public interface HostCommands {
             this.errors = errors;
         }
 
+        private CommandFailedException(String message, CommandFailedException original) {
+            super(message);
+            this.status = original.status;
+            this.errors = original.errors;
+        }
+
+        /** Returns the same failure with a message that may leave the host. */
+        public CommandFailedException withMessage(String message) {
+            return new CommandFailedException(message, this);
+        }
+
         /** Whether a shell has not found its program, or may not run it. */
         public boolean couldNotRun() {
             return status == 126 || status == 127;
@@ -61,6 +72,7 @@ public interface HostCommands {
             return status >= FIRST_STATUS_OF_SIGNAL;
         }
 
+        /** What the program has printed. */
         public String errors() {
             return errors;
         }

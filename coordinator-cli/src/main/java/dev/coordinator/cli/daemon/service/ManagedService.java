@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.service;
 
+import com.google.common.collect.Lists;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -116,6 +117,32 @@ public final class ManagedService {
         for (GatedUnit unit : plan.units()) {
             unit.requireRule(gate(), root, commands);
         }
+    }
+
+    /**
+     * Stops the members that run, for a host whose coordctl can't begin because the inspection refuses the group.
+     *
+     * @return a sentence for each member that has run, or can't be stopped
+     */
+    public List<String> stopUninspected() {
+        List<String> results = new ArrayList<>();
+        for (GroupMember member : Lists.reverse(members)) {
+            try {
+                if (member instanceof SystemdUnit
+                        ? new UnitControl(member.subject(), commands).stopIfActive()
+                        : member.stopUninspected()) {
+                    results.add("Stopped " + member.subject() + ", which has run without a lease.");
+                }
+            } catch (IOException e) {
+                results.add("Warning: " + member.subject() + " can't be stopped: " + e.getMessage() + ".");
+            }
+        }
+        return results;
+    }
+
+    /** A file by which {@code install} asks the running coordctl to inspect the group at once. */
+    public Path inspectionRequest() {
+        return root.resolve(RUNTIME_FOLDERS.substring(1) + key() + "/inspect");
     }
 
     /** The {@linkplain GroupMember#doubt doubts} of the members. */

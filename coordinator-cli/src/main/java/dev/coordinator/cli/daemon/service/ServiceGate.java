@@ -25,6 +25,11 @@ public record ServiceGate(String name) {
         return folder() + "/lease";
     }
 
+    /** The file in which the guard records when it will kill. */
+    public String killTime() {
+        return folder() + "/.kill-time";
+    }
+
     /** Whether {@code force-start} has opened it. */
     public boolean isForced() {
         try {

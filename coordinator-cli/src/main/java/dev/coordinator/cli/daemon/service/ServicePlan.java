@@ -63,6 +63,15 @@ public record ServicePlan(ServiceGate gate, List<MemberPlan> members) {
         return members.stream().flatMap(member -> member.engineStop().stream()).toList();
     }
 
+    /** Returns the last command of a stop, given that for the addresses. Each may be empty. */
+    public List<String> lastStop(List<String> ofAddresses) {
+        List<String> command = ofAddresses;
+        for (MemberPlan plan : members) {
+            command = plan.member().lastStop(command);
+        }
+        return command;
+    }
+
     /** How long the members may take to stop, one after the other; empty: without a limit. */
     public Optional<Duration> stopTimeout() {
         return members.stream()

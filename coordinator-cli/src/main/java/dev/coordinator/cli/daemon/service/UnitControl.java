@@ -15,6 +15,9 @@ public final class UnitControl {
     /** systemd has its own limit for each unit, and the end of the lease interrupts the wait. */
     static final Duration START_LIMIT = Duration.ofDays(1);
 
+    /** systemd continues a stop that takes longer. */
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
+
     private static final Pattern FAILED_COMMAND =
             Pattern.compile("path=(.+?) ; .* ; ignore_errors=no ; .* ; status=([1-9][\\w/]*)");
 
@@ -70,6 +73,15 @@ public final class UnitControl {
     void queueStart() throws IOException {
         resetFailed();
         commands.run("systemctl", "start", "--no-block", "--", unit);
+    }
+
+    /** Returns whether it was active. */
+    boolean stopIfActive() throws IOException {
+        boolean isActive = !UnitProperties.of(commands, unit, "ActiveState").is("ActiveState", "inactive", "failed");
+        if (isActive) {
+            commands.run(STOP_LIMIT, List.of("systemctl", "stop", "--", unit));
+        }
+        return isActive;
     }
 
     /** Starts that the gate has refused may have used up the unit's limit of starts. */

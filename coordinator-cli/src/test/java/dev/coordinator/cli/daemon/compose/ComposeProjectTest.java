@@ -3,33 +3,40 @@ package dev.coordinator.cli.daemon.compose;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.coordinator.cli.daemon.group.ServiceOptions;
 import dev.coordinator.cli.daemon.service.FakeHost;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.ServicePlan;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
+import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 /** The gate of a project, and what its inspection finds. */
 final class ComposeProjectTest {
 
     private final FakeHost host;
     private final FakeDocker docker;
+    private final Path root;
     private final Path override;
 
     ComposeProjectTest(@TempDir Path root) throws IOException {
         this.host = new FakeHost(root);
         this.docker = new FakeDocker(host, root);
+        this.root = root;
         this.override = docker.folder().resolve("compose.override.yaml");
         docker.define("{name: shop, services: {web: {}}}");
     }
@@ -49,7 +56,8 @@ final class ComposeProjectTest {
     void aStartGatesAddedServicesAndForgetsRemovedOnes() throws IOException {
         docker.started();
         docker.define("{name: shop, services: {web: {}, mailer: {}, tool: {profiles: [x]}}}");
-        assertThat(docker.inspected().state().partsDown()).anyMatch(part -> part.contains("outside its gate: mailer."));
+        assertThat(docker.inspected().gapInGate().orElseThrow())
+                .endsWith("outside its gate: mailer. Run 'coordctl install' again");
         assertThat(override).content().doesNotContain("mailer");
 
         assertThat(docker.started().doubt()).isEmpty();
@@ -76,31 +84,194 @@ final class ComposeProjectTest {
         Files.writeString(docker.folder().resolve(file), line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         docker.define("{services: {web: {}, db: {}, cache: {cgroup_parent: other.slice}}}");
 
-        assertThatThrownBy(docker::inspected)
+        assertThatThrownBy(docker.inspected()::requireGateInFiles)
                 .isInstanceOf(UnsafeServiceException.class)
                 .hasMessageEndingWith("'cgroup_parent: coordinator-shop.slice' to each of these services: cache, db");
     }
 
     @Test
-    void nothingStartsIfComposeIgnoresTheFile() {
+    void anOverrideThatComposeIgnoresIsTakenBack() throws IOException {
         host.respond(" config", command -> "services: {web: {}}");
 
-        assertThatThrownBy(docker::started).hasMessageContaining("outside its slice");
+        assertThatThrownBy(docker.inspected()::updateOverride).hasMessageContaining("outside its slice");
         assertThat(override).doesNotExist();
     }
 
-    @Test
-    void aContainerOutsideTheGateIsFoundAndCanBeStopped() throws IOException {
+    @ParameterizedTest
+    @CsvSource({
+        "compose.override.yaml, 'services: {web: {}}', compose.yaml:compose.override.yaml",
+        "docker-compose.override.yml, 'services: {web: {}}', compose.yaml:docker-compose.override.yml",
+        ".env, COMPOSE_FILE=a.yml:b.yml, a.yml:b.yml"
+    })
+    void aStartIsBehindTheGateWhateverTheOperatorsFilesSay(String file, String text, String files) throws IOException {
+        Files.writeString(docker.folder().resolve(file), text);
+        Path own = root.resolve("run/coordctl-compose/coordinator-shop.slice");
+        List<String> readByUnit = new ArrayList<>();
+        host.respond("systemctl start", command -> {
+            readByUnit.add(Files.readString(own.resolve("start.env")) + Files.readString(own.resolve("start.yaml")));
+            return "";
+        });
+
+        docker.started();
         ComposeProject project = docker.started();
-        docker.container("web", "HostConfig: {CgroupParent: ''}");
-        assertThat(project.doubt().orElseThrow()).contains("shop-web-1 is outside the gate");
+
+        assertThat(readByUnit).hasSize(2).containsOnly("""
+                COMPOSE_FILE="%s:%s/start.yaml"
+                services:
+                  "web":
+                    cgroup_parent: coordinator-shop.slice
+                """.formatted(files, own));
+        assertThat(root.resolve("run/systemd/system/" + FakeDocker.UNIT + ".d/coordctl-files.conf"))
+                .content()
+                .contains("EnvironmentFile=-" + own.resolve("start.env"));
+        assertThat(host.changes()).containsOnlyOnce("systemctl daemon-reload");
+        assertThat(own).isEmptyDirectory();
+        assertThat(docker.folder().resolve(file)).hasContent(text);
+        assertThat(project.gapInGate().orElseThrow())
+                .endsWith("web. Give each the line 'cgroup_parent: coordinator-shop.slice'");
+    }
+
+    @Test
+    void aStartIsRefusedIfOnlyComposeKnowsWhichFilesLackTheGate() throws IOException {
+        Files.writeString(docker.folder().resolve(".env"), "COMPOSE_FILE=${STAGE}.yaml");
+
+        assertThatThrownBy(docker::inspected).hasMessageContaining("outside its slice");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        web    | ''                                                 | true
+        added  | ''                                                 | true
+        web    | com.docker.compose.oneoff: 'True'                  | true
+        web    | com.docker.compose.project.working_dir: '/a/shop'  | true
+        other  | com.docker.compose.project.working_dir: '/a/shop'  | false
+        """)
+    void aProjectIsTheContainersWithItsLabel(String service, String label, boolean belongs) throws IOException {
+        ComposeProject project = docker.started();
+        docker.container(service, "HostConfig: {CgroupParent: ''}, Config: {Labels: {" + label + "}}");
+        docker.lookAgain();
+        assertThat(project.gapInGate().isPresent()).isEqualTo(belongs);
         assertThat(project.runsOutsideGate()).isFalse();
 
-        host.populate("system.slice/docker-web.scope");
-        project.stopOutsideGate();
+        host.populate("system.slice/docker-" + service + ".scope");
 
-        assertThat(project.runsOutsideGate()).isTrue();
-        assertThat(host.changes()).endsWith("docker --context default stop web");
+        assertThat(project.runsOutsideGate()).isEqualTo(belongs);
+        assertThat(project.livesWithoutCgroup()).isEqualTo(belongs);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'cgroup_parent: coordinator-shop.slice', false", "'', true"})
+    void anInactiveProfileStaysOutsideOnlyIfTheOperatorHasGatedAllElse(String line, boolean belongs)
+            throws IOException {
+        Files.writeString(override, "services: {web: {}}");
+        docker.define("{name: shop, services: {web: {" + line + "}, agent: {profiles: [x]}}}");
+        ComposeProject project = docker.started();
+        docker.container("agent", "HostConfig: {CgroupParent: ''}");
+        host.populate("system.slice/docker-agent.scope");
+
+        docker.lookAgain();
+
+        assertThat(project.runsOutsideGate()).isEqualTo(belongs);
+    }
+
+    @Test
+    void aPrimaryFindsAReplacedContainerAtItsNextQuestion() throws IOException {
+        ComposeProject project = docker.started();
+        docker.container("web", "HostConfig: {CgroupParent: ''}, State: {Pid: 7}");
+        Files.writeString(
+                Files.createDirectories(root.resolve("proc/7")).resolve("cgroup"), "0::/my.slice/docker-web.scope\n");
+        host.populate("my.slice/docker-web.scope");
+
+        assertThat(project.state().partsDown()).isEmpty();
+
+        assertThat(project.livesWithoutCgroup()).isTrue();
+        Path ids = root.resolve("run/coordctl-compose/coordinator-shop.slice/outside-gate");
+        assertThat(ids).hasContent("web");
+        assertThat(project.lastStop(List.of("remove", "addresses")))
+                .contains(ids.toString())
+                .endsWith("shop", "web", "remove", "addresses");
+    }
+
+    @Test
+    void aGroupThatIsRefusedCanStillBeStopped() throws IOException {
+        host.respond(" config", command -> {
+            throw new HostCommands.CommandFailedException("invalid");
+        });
+        host.addService("nginx.service", "ActiveState=active").addService("idle.service", "ActiveState=inactive");
+        docker.container("web", "HostConfig: {CgroupParent: ''}");
+        docker.container("db", "State: {Status: exited}");
+        docker.container(
+                "foreign",
+                "HostConfig: {CgroupParent: ''}, Config: {Labels: {com.docker.compose.project.working_dir: '/a'}}");
+
+        assertThat(host.service("--unit=nginx", "--unit=idle", "--compose=" + docker.folder())
+                        .stopUninspected())
+                .hasSize(2);
+
+        assertThat(host.changes())
+                .containsExactly("docker --context default stop web", "systemctl stop -- nginx.service");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"' config'", "' info '", "image inspect", "compose.oneoff"})
+    void noErrorOfDockerOrComposeIsInAMessage(String failing) throws IOException {
+        HostCommands commands = new HostCommands() {
+            @Override
+            public Time time() {
+                return host.time();
+            }
+
+            @Override
+            public Optional<String> find(String program) {
+                return host.find(program);
+            }
+
+            @Override
+            public String run(Duration limit, List<String> command) throws IOException {
+                if (String.join(" ", command).contains(failing)) {
+                    throw new CommandFailedException("unterminated value 'hunter2: Permission denied");
+                }
+                return host.run(limit, command);
+            }
+        };
+        ManagedService group = CommandLine.populateCommand(new ServiceOptions(), "--compose=" + docker.folder())
+                .service(root, commands)
+                .orElseThrow();
+
+        assertThatThrownBy(() -> {
+                    group.inspect().start();
+                    List<String> unused = group.doubts();
+                })
+                .hasMessageContaining("(permission denied)")
+                .hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void whatEscapesTheGateOrChangesTheVersionIsAWarning() throws IOException {
+        docker.define("""
+                {name: shop, services: {a: {pre_start: [{command: x}]}, b: {provider: {type: x}}, c: {use_api_socket: true},
+                 d: {pull_policy: always}, e: {pull_policy: weekly}, f: {pull_policy: missing}}}""");
+
+        assertThat(String.join("\n", docker.inspected().warnings()))
+                .contains("pre_start, which runs outside the gate: a.", "provider, which runs outside the gate: b.")
+                .contains("socket of Docker: c.", "at a start: d, e. So a failover can change their version");
+    }
+
+    @Test
+    void theContentOfAnImageDoesNotDependOnItsId() throws IOException {
+        docker.define("{name: shop, services: {web: {image: shop}}}");
+
+        assertThat(contentsWith("Id: a, Created: x, RootFS: {Layers: [l]}"))
+                .isEqualTo(contentsWith("Id: b, Created: x, RootFS: {Layers: [l]}, Config: {Cmd: null}"))
+                .isNotEqualTo(contentsWith("Id: a, Created: x, RootFS: {Layers: [m]}"))
+                .isNotEqualTo(contentsWith("Id: a, Created: x, RootFS: {Layers: [l]}, Config: {Cmd: [other]}"));
+    }
+
+    private Map<String, String> contentsWith(String fields) throws IOException {
+        docker.images(fields);
+        ComposeProject project = docker.inspected();
+        assertThat(project.doubtAfterInstallation()).isEmpty();
+        return project.imageContents();
     }
 
     @Test
@@ -126,9 +297,10 @@ final class ComposeProjectTest {
         host.respond("image inspect -- ", command -> {
             throw new HostCommands.CommandFailedException("Cannot connect");
         });
-        assertThatThrownBy(project::doubt).hasMessage("Cannot connect");
+        assertThatThrownBy(project::doubt).hasMessageContaining("Docker has failed");
 
         host.set("docker.service", "ActiveState=inactive", "InactiveExitTimestampMonotonic=5");
+        docker.inspectAgain();
 
         assertThat(project.doubt()).contains("Docker is stopped");
         assertThat(project.state().partsDown()).containsExactly("Docker is stopped");
@@ -139,11 +311,12 @@ final class ComposeProjectTest {
         ManagedService group = host.service("--compose=" + docker.folder());
         group.inspect().start();
         host.set("docker.service", "ActiveState=inactive", "InactiveExitTimestampMonotonic=5");
-        docker.define("{services: {web: {}, db: {cgroup_parent: other.slice}}}");
+        docker.define("{services: {}}");
+        Files.delete(override);
 
         ServicePlan plan = group.inspect();
 
-        assertThatThrownBy(plan::start).hasMessageContaining("outside its slice");
+        assertThatThrownBy(plan::start).hasMessageContaining("no active service");
     }
 
     @Test

@@ -28,6 +28,7 @@ public final class FakeDocker {
     private final Path folder;
     private final ManagedService group;
     private final Map<String, JsonObject> containers = new TreeMap<>();
+    private String imageFields = "";
     private JsonObject project = new JsonObject();
 
     public FakeDocker(FakeHost host, Path root) throws IOException {
@@ -40,13 +41,16 @@ public final class FakeDocker {
                 .respond(
                         " config",
                         command -> command.contains("-q") ? "The \\\"TAG\\\" variable is not set." : config(command))
-                .respond("oneoff=False", command -> String.join("\n", containers.keySet()))
+                .respond("compose.oneoff", command -> String.join("\n", containers.keySet()))
                 .respond("container inspect -- ", command -> inspect(command, containers::get))
                 .respond("volume inspect -- ", command -> inspect(command, name -> null))
-                .respond(
-                        "image inspect -- ",
-                        command -> inspect(
-                                command, name -> json("{Id: 'sha256:id-" + name + "', Config: {Env: ['PATH=/bin']}}")));
+                .respond("image inspect -- ", command -> inspect(command, this::image));
+    }
+
+    private JsonObject image(String name) {
+        JsonObject image = json("{Id: 'sha256:id-" + name + "', Config: {Env: ['PATH=/bin']}}");
+        merge(image, json("{" + imageFields + "}"));
+        return image;
     }
 
     public Path folder() {
@@ -85,6 +89,16 @@ public final class FakeDocker {
         containers.put(service, container);
     }
 
+    /** The inspection of a group that {@link #started} has started, and the look that follows it. */
+    void lookAgain() throws IOException {
+        group.inspect().members().get(0).member().lookOutsideGate();
+    }
+
+    /** Sets the fields of all images. */
+    void images(String fields) {
+        imageFields = fields;
+    }
+
     void remove(String service) {
         containers.remove(service);
     }
@@ -100,7 +114,9 @@ public final class FakeDocker {
                 if (!services.has(service)) {
                     throw new HostCommands.CommandFailedException(service + " has no image");
                 }
-                services.getAsJsonObject(service).addProperty("cgroup_parent", SLICE);
+                if (Files.readString(override).contains(SLICE)) {
+                    services.getAsJsonObject(service).addProperty("cgroup_parent", SLICE);
+                }
             }
         }
         if (config.has("name") && !command.contains("--profile=*")) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.daemon.service.FakeHost;
 import dev.coordinator.cli.daemon.service.ServiceState;
+import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,10 +42,11 @@ final class ProjectHealthTest {
         State: {Status: exited, ExitCode: 137, OOMKilled: true} | has exited with status 137: out of memory
         State: {Status: exited}, HostConfig: {RestartPolicy: {Name: always}} | has exited with status 0
         State: {Status: exited}, HostConfig: {PortBindings: {80: []}} | has exited with status 0
-        State: {Status: created, Error: busy} | has not started: busy
+        State: {Status: created, Error: "hunter2: address already in use"} | has not started (address already in use)
         State: {Status: paused} | is paused
         State: {Health: {Status: unhealthy, Log: [{ExitCode: 7}]}} | is unhealthy: its health check exits with 7
-        HostConfig: {CgroupParent: ""} | runs outside the gate
+        State: {Health: {Status: unhealthy, Log: [{ExitCode: -1}]}} | is unhealthy: its health check doesn't complete
+        State: {Health: {Status: unhealthy, Log: [{ExitCode: -1, Output: "exec failed: executable file not found"}]}} | is unhealthy: its health check can't be run (executable file not found)
         """)
     void aContainerThatDoesNotWorkIsNamedButEndsNothing(String fields, String fault) throws IOException {
         docker.container("web", fields);
@@ -58,7 +60,7 @@ final class ProjectHealthTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 1, 1", "1, 0, 1", "40, 1, 1", "40, 0, 0", "3600, 1, 0"})
+    @CsvSource({"1, 1, 1", "1, 0, 0", "1, '', 1", "40, 1, 1", "40, 0, 0", "3600, 1, 0"})
     void crashesCountAlthoughEachLookFindsTheContainerRunning(int seconds, String status, int faults)
             throws IOException {
         host.answer("--filter=event=die", status);
@@ -83,6 +85,30 @@ final class ProjectHealthTest {
         docker.remove("db");
 
         assertThat(after(5).isReady()).as("after a prune").isTrue();
+    }
+
+    @Test
+    void aWorkerThatWaitsForItsNextRunIsReadyAndAlive() throws IOException {
+        host.answer("--filter=event=die", "0\n0\n0\n0\n");
+        docker.container("web", "RestartCount: 4, State: {Status: restarting, ExitCode: 0}");
+        assertThat(after(5).isReady()).isTrue();
+        assertThat(project.livesWithoutCgroup()).isTrue();
+
+        docker.container("web", "RestartCount: 5, State: {Status: restarting, ExitCode: 1}");
+
+        assertThat(after(5).isReady()).isFalse();
+        assertThat(project.livesWithoutCgroup()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', '', 0", "'', kill 1, 0", "'', kill 15, 1", "next, '', 1"})
+    void aContainerThatWasStoppedHasNotFinished(String invocation, String events, int faults) throws IOException {
+        assertThat(after(5).isReady()).isTrue();
+        host.set("docker.service", "InvocationID=" + invocation).answer("--filter=event=stop", events);
+        docker.container("web", "State: {Status: exited, StartedAt: '" + ManualTime.START + "'}");
+        after(5);
+
+        assertThat(after(20).partsDown()).hasSize(faults).allMatch("the container shop-web-1 was stopped"::equals);
     }
 
     @Test

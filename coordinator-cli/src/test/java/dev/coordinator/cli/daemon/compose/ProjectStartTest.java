@@ -28,7 +28,9 @@ final class ProjectStartTest {
         this.docker = new FakeDocker(host, root);
         docker.define("{name: shop, services: {db: {}, cache: {}, web: {depends_on:"
                 + " {db: {condition: service_healthy}, cache: {condition: service_started}}}}}");
-        host.answer("--output=cat", " Container shop-db-1  Error\ndependency failed to start\n Container a  Stopped\n")
+        host.answer(
+                        "--output=cat",
+                        " Container shop-db-1  Error\ndependency failed to start: hunter2\n Container a  Stopped\n")
                 .respond("systemctl start", command -> {
                     attempts++;
                     if (!hasRecovered) {
@@ -76,7 +78,9 @@ final class ProjectStartTest {
         host.set(FakeDocker.UNIT, "TimeoutStartUSec=1min");
         docker.container(service, fields);
 
-        assertThatThrownBy(docker::started).hasMessageEndingWith("Compose reports: dependency failed to start");
+        assertThatThrownBy(docker::started)
+                .hasMessageContaining("Compose has failed (dependency failed to start). See")
+                .hasMessageNotContaining("hunter2");
 
         assertThat(host.time().instant()).isEqualTo(ManualTime.START.plusSeconds(seconds));
         assertThat(host.changes())

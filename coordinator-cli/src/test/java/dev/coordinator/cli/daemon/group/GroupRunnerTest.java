@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -48,6 +49,8 @@ final class GroupRunnerTest {
     private final CompletableFuture<Throwable> crash = new CompletableFuture<>();
     private final CompletableFuture<Void> mount = new CompletableFuture<>();
     private final AtomicInteger preparations = new AtomicInteger();
+    private final AtomicInteger inspections = new AtomicInteger();
+    private final AtomicBoolean isInspectionRequested = new AtomicBoolean();
 
     private volatile boolean isGateOpen;
     private volatile Runnable memberStart = () -> {};
@@ -105,6 +108,20 @@ final class GroupRunnerTest {
         assertThat(crash).succeedsWithin(PATIENCE, THROWABLE).hasCause(missingClass);
     }
 
+    @Test
+    void anInstallationGetsAnInspectionBeforeTheNextOneIsDue() throws IOException {
+        GroupRunner runner = join(HangDetector.allOf(List.of()));
+        await().until(() -> inspections.get() == 1);
+
+        // The inspection that still runs may have missed the repair.
+        isInspectionRequested.set(true);
+        runner.wake();
+        await().until(() -> !isInspectionRequested.get());
+        mount.complete(null);
+
+        await().until(() -> inspections.get() == 2);
+    }
+
     private GroupRunner join(HangDetector liveness) throws IOException {
         StartReadiness readiness =
                 new StartReadiness(checker, new ProcessNeed(TestGuards::standIn), List.of(), false, text -> {}, time);
@@ -139,8 +156,14 @@ final class GroupRunnerTest {
 
         @Override
         public Optional<StartObstacle> inspect() {
+            inspections.incrementAndGet();
             mount.join();
             return Optional.empty();
+        }
+
+        @Override
+        public boolean takeInspectionRequest() {
+            return isInspectionRequested.getAndSet(false);
         }
 
         @Override

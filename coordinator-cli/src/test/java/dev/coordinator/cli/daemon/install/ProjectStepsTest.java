@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.coordinator.cli.daemon.compose.ComposeProject;
 import dev.coordinator.cli.daemon.compose.FakeDocker;
+import dev.coordinator.cli.daemon.compose.ProjectMounts;
 import dev.coordinator.cli.daemon.install.Installation.InspectedService;
 import dev.coordinator.cli.daemon.service.FakeHost;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -132,6 +134,62 @@ final class ProjectStepsTest {
         carryOut(new InstallPlanner(root, host).uninstall(HostUnit.of(group()), Optional.of(group())));
 
         assertThat(dropIn()).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ext4, '', false", "nfs4, '', true", "ext4, # mine, true"})
+    void uninstallRemovesItsOwnOverrideUnlessOtherHostsMayNeedIt(String type, String edit, boolean stays)
+            throws IOException {
+        install();
+        Path override = docker.folder().resolve("compose.override.yaml");
+        Files.writeString(override, edit, StandardOpenOption.APPEND);
+        host.answer(docker.folder().toString(), type);
+
+        carryOut(new InstallPlanner(root, host).uninstall(HostUnit.of(group()), Optional.of(group())));
+
+        assertThat(Files.exists(override)).isEqualTo(stays);
+    }
+
+    @Test
+    void compose1WithANewDockerIsRefusedBeforeAnyChange() throws IOException {
+        docker.define("{services: {web: {}}}");
+        host.addContainer("docker", ".ServerVersion=26.1.5+dfsg1");
+        assertThatThrownBy(() -> install()).hasMessageContainingAll("Docker 26", "docker-compose-v2");
+        assertThat(root.resolve("etc")).doesNotExist();
+        assertThat(docker.folder().resolve("compose.override.yaml")).doesNotExist();
+
+        host.addContainer("docker", ".ServerVersion=25.0.5");
+
+        assertThat(install()).isNotEmpty();
+    }
+
+    @Test
+    void anOverrideOfTheOperatorNeedsTheLines() throws IOException {
+        Files.writeString(docker.folder().resolve("compose.override.yaml"), "services: {web: {}}");
+
+        assertThatThrownBy(() -> install()).hasMessageEndingWith("to each of these services: web");
+    }
+
+    @Test
+    void aRunningStandbyCreatesOnlyContainersOutsideTheGateAgain() throws IOException {
+        install();
+        host.set("coordctl-service@orders.shop.service", "ActiveState=active");
+        docker.container("web", "State: {Status: exited}");
+        assertThat(install()).noneMatch(step -> step.startsWith("Create"));
+
+        docker.container("web", "State: {Status: exited}, HostConfig: {CgroupParent: ''}");
+
+        assertThat(install()).contains("Create the containers of the project " + docker.folder());
+    }
+
+    @Test
+    void aNeededMountIsNamedUnlessItIsMountedOrAutomatic() throws IOException {
+        host.set("a.mount", "LoadState=loaded", "ActiveState=inactive", "Where=/a")
+                .set("b.mount", "LoadState=loaded", "ActiveState=active", "Where=/b")
+                .set("c.mount", "LoadState=loaded", "ActiveState=inactive", "TriggeredBy=c.automount", "Where=/c");
+
+        assertThat(ProjectMounts.unmounted(List.of("/a/x", "/b/x", "/c/x", "/d"), host))
+                .containsExactly("/a");
     }
 
     @ParameterizedTest

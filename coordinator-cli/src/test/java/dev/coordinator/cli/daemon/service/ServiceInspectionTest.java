@@ -177,6 +177,42 @@ final class ServiceInspectionTest {
                 .endsWith("podman start web");
     }
 
+    @ParameterizedTest
+    @CsvSource({"docker, die, 0 0 0, 0", "docker, die, 1 0 2 0, 1", "docker, die, '', 3", "podman, died, 0 3 0, 1"})
+    void onlyARunThatHasFailedIsACrash(String engine, String event, String statuses, int crashes) throws IOException {
+        host.addContainer(engine, ".State.Status=running", ".RestartCount=3", ".State.ExitCode=0")
+                .answer("--filter=event=" + event, statuses.replace(' ', '\n'));
+
+        assertThat(host.service("--container", "web").members().get(0).state().restarts())
+                .isEqualTo(crashes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "1, false"})
+    void aContainerThatWaitsForItsRestartIsAliveAfterASuccess(String status, boolean isAlive) throws IOException {
+        host.addContainer("docker", ".State.Status=restarting", ".State.ExitCode=" + status);
+        MemberPlan plan = host.service("--container", "web").inspect().members().get(0);
+
+        assertThat(plan.member().state().isReady()).isEqualTo(isAlive);
+        assertThat(plan.isAlive()).isEqualTo(isAlive);
+    }
+
+    @Test
+    void aContainerThatWasCreatedAgainOutsideItsSliceIsSeenToRun() throws IOException {
+        host.addContainer("docker", ".HostConfig.CgroupParent=", ".State.Pid=7", ".State.Status=running");
+        ManagedService web = host.service("--container", "web");
+        GroupMember container = web.members().get(0);
+        assertRefused(web, "outside its slice");
+        container.lookOutsideGate();
+        assertThat(container.runsOutsideGate()).isFalse();
+
+        Files.createDirectories(root.resolve("proc/7"));
+
+        assertThat(container.runsOutsideGate()).isTrue();
+        assertThat(web.stopUninspected()).hasSize(1);
+        assertThat(host.changes()).endsWith("docker --context default stop web");
+    }
+
     @Test
     void noContainerLiesInTheSliceOfAnother() {
         assertThat(host.service("--container", "web-1").gate().name()).isEqualTo("coordinator-web_1.slice");

@@ -35,11 +35,28 @@ final class GroupDifferences {
                         .putIfAbsent(image, host.id() + " has " + image);
             }
         }
+        variantsByName.keySet().removeIf(name -> haveSameContent(hosts, name));
         return variantsByName.values().stream()
                 .flatMap(variants -> describe(variants).stream())
                 .limit(MAX_NAMED)
                 .reduce((some, next) -> some + "; " + next)
                 .map(text -> "the hosts have different images: " + text);
+    }
+
+    /** One image has different ids in Docker's two stores. Hosts up to release 1.5.0 report only the id. */
+    private static boolean haveSameContent(List<LabelledInstance> hosts, String name) {
+        Set<String> contents = hosts.stream()
+                .filter(host -> !entryOf(host, GroupLabels.IMAGES, name).isEmpty())
+                .map(host -> entryOf(host, GroupLabels.IMAGE_CONTENTS, name))
+                .collect(Collectors.toSet());
+        return contents.size() == 1 && !contents.contains("");
+    }
+
+    private static String entryOf(LabelledInstance host, String label, String name) {
+        return WORDS.splitToStream(host.labels().getOrDefault(label, ""))
+                .filter(entry -> entry.startsWith(name + "="))
+                .findFirst()
+                .orElse("");
     }
 
     private static Optional<String> ofLabel(List<LabelledInstance> hosts, String label) {

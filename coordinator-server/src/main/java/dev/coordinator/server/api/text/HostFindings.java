@@ -5,6 +5,7 @@ import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.ReportedJobs.ProblemKind;
 import dev.coordinator.lease.ReportedJobs.ReportedProblem;
 import dev.coordinator.v1.Severity;
+import dev.coordinator.v1.internal.GroupLabels;
 import dev.coordinator.v1.internal.ReportedWork;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,6 +98,7 @@ final class HostFindings {
                                 : Severity.SEVERITY_WARNING,
                         primary.instance() + " is primary, but has not reported that its service runs",
                         "on its host run: journalctl --unit 'coordctl-service@*'"));
+        checkGates();
         GroupDifferences.ofMembers(pool.groupHosts())
                 .ifPresent(
                         text -> found.problem(
@@ -108,6 +110,29 @@ final class HostFindings {
                         PoolCheck.IMAGES_DIFFER,
                         text,
                         "pull or load the same images on all hosts; otherwise a failover may change the version"));
+    }
+
+    private void checkGates() {
+        List<String> gaps = pool.groupHosts().stream()
+                .filter(host -> !host.labels()
+                        .getOrDefault(GroupLabels.OUTSIDE_GATE, "")
+                        .isEmpty())
+                .map(host -> "on " + host.id() + ": " + host.labels().get(GroupLabels.OUTSIDE_GATE))
+                .toList();
+        if (!gaps.isEmpty()) {
+            found.problem(
+                    PoolCheck.OUTSIDE_GATE,
+                    "work can run without the lease "
+                            + gaps.stream().limit(MAX_HOST_TEXTS).collect(Collectors.joining("; ")),
+                    gaps.size(),
+                    "run coordctl install again on each host, and then docker compose up -d on the primary; remove the"
+                            + " containers that the project no longer has");
+        }
+    }
+
+    private boolean repeatsGap(ReportedProblem problem) {
+        return problem.kind() == ProblemKind.START_DOUBTED
+                && pool.groupHosts().stream().anyMatch(host -> ReportedWork.isGapInGate(host.labels(), problem.text()));
     }
 
     private void checkStarts() {
@@ -160,7 +185,8 @@ final class HostFindings {
         pool.jobs()
                 .reports()
                 .forEach(each -> each.standingProblems()
-                        .filter(problem -> problem.kind() == kind && !repeatsFact(problem, each.report()))
+                        .filter(problem ->
+                                problem.kind() == kind && !repeatsFact(problem, each.report()) && !repeatsGap(problem))
                         .forEach(problem -> instancesByText
                                 .computeIfAbsent(problem.text(), text -> new ArrayList<>())
                                 .add(each.instance().value())));

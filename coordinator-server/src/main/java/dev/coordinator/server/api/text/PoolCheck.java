@@ -12,6 +12,7 @@ enum PoolCheck {
     DUPLICATE_ID(3, "duplicate-id", "duplicate id"),
     PROCESS_SURVIVES(3, "process-survives", "process survives"),
     RAN_ON_STANDBY(3, "ran-on-standby", "ran on a standby"),
+    OUTSIDE_GATE(3, "outside-gate", "outside the gate"),
     PART_DOWN(3, "part-down", "part down"),
     GRANTS_NOTHING(4, "primary", "no grants"),
     PRIMARY_AWAITED(5, "primary", "waiting for primary"),

@@ -30,6 +30,7 @@ import dev.coordinator.v1.internal.GroupLabels;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -185,6 +186,38 @@ final class HostFindingsTest {
         leave("b");
 
         assertThat(checks()).doesNotContain("members-differ", "images-differ");
+    }
+
+    @Test
+    void twoIdsOfOneImageAreNoDifferenceIfAllHostsShowItsContent() {
+        describe("a", Map.of(GroupLabels.IMAGES, "web=1", GroupLabels.IMAGE_CONTENTS, "web=x"));
+        describe("b", Map.of(GroupLabels.IMAGES, "web=2"));
+        assertThat(checks()).contains("images-differ");
+        describe("b", Map.of(GroupLabels.IMAGES, "web=2", GroupLabels.IMAGE_CONTENTS, "web=y"));
+        assertThat(checks()).contains("images-differ");
+
+        describe("b", Map.of(GroupLabels.IMAGES, "web=2", GroupLabels.IMAGE_CONTENTS, "web=x"));
+
+        assertThat(checks()).doesNotContain("images-differ");
+    }
+
+    @Test
+    void aContainerOutsideTheGateIsAProblemUntilItIsGone() {
+        describe("a", Map.of(GroupLabels.OUTSIDE_GATE, "the container web is outside the gate"));
+        assertThat(finding("outside-gate").getSeverity()).isEqualTo(Severity.SEVERITY_PROBLEM);
+        assertThat(finding("outside-gate").getText()).endsWith("on a: the container web is outside the gate");
+
+        describe("a", Map.of(GroupLabels.OUTSIDE_GATE, ""));
+
+        assertThat(checks()).doesNotContain("outside-gate");
+    }
+
+    private void describe(String id, Map<String, String> labels) {
+        LeaseServiceGrpc.newBlockingStub(guarded.showing("hosts"))
+                .checkIn(checkIn("orders", id, 7, ++seq)
+                        .putLabels(GroupLabels.STARTED_EPOCH, "0")
+                        .putAllLabels(labels)
+                        .build());
     }
 
     @Test

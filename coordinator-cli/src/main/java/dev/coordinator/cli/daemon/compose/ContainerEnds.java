@@ -1,0 +1,67 @@
+package dev.coordinator.cli.daemon.compose;
+
+import dev.coordinator.cli.daemon.service.ContainerEngine;
+import dev.coordinator.cli.daemon.service.HostCommands;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Record of why containers have ended. One that exits with 0 on TERM looks like one that has finished its work. */
+final class ContainerEnds {
+
+    /** HUP, USR1, USR2 and WINCH, with which an operator asks for a reload. */
+    private static final List<String> OTHER_SIGNALS = List.of("kill 1", "kill 10", "kill 12", "kill 28");
+
+    /** One run of a container. */
+    private record ContainerRun(String id, String startedAt) {
+
+        ContainerRun(ProjectContainer container) {
+            this(container.id(), container.data().text("State", "StartedAt"));
+        }
+    }
+
+    private final HostCommands commands;
+
+    /** The invocation of {@code docker.service} in which a run was last seen. Docker forgets its events when it stops. */
+    private final Map<ContainerRun, String> seenUnder = new HashMap<>();
+
+    private final Map<ContainerRun, Boolean> wasStopped = new HashMap<>();
+    private String invocation = "";
+
+    ContainerEnds(HostCommands commands) {
+        this.commands = commands;
+    }
+
+    void observe(Collection<ProjectContainer> containers, String invocationOfDocker) {
+        invocation = invocationOfDocker;
+        List<ContainerRun> runs = containers.stream().map(ContainerRun::new).toList();
+        seenUnder.keySet().retainAll(runs);
+        wasStopped.keySet().retainAll(runs);
+        containers.stream()
+                .filter(ProjectContainer::isUp)
+                .forEach(each -> seenUnder.put(new ContainerRun(each), invocation));
+    }
+
+    /** Whether a command or the stop of Docker has ended a container that has exited. */
+    boolean wasStopped(ProjectContainer container) throws IOException {
+        ContainerRun run = new ContainerRun(container);
+        if (!wasStopped.containsKey(run)) {
+            wasStopped.put(run, !seenUnder.getOrDefault(run, invocation).equals(invocation) || hasStopEvent(run));
+        }
+        return wasStopped.getOrDefault(run, false);
+    }
+
+    private boolean hasStopEvent(ContainerRun run) throws IOException {
+        List<String> events = ContainerEngine.DOCKER.command(
+                "events",
+                "--since=" + run.startedAt(),
+                "--until=0s",
+                "--format={{.Action}} {{.Actor.Attributes.signal}}",
+                "--filter=container=" + run.id(),
+                "--filter=event=kill",
+                "--filter=event=stop");
+        return commands.run(HostCommands.QUICK, events).lines().anyMatch(event -> !OTHER_SIGNALS.contains(event));
+    }
+}

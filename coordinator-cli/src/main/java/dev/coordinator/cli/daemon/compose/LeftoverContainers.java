@@ -1,0 +1,64 @@
+package dev.coordinator.cli.daemon.compose;
+
+import dev.coordinator.cli.daemon.service.ContainerEngine;
+import dev.coordinator.cli.daemon.service.HostCommands;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Stopped containers from an earlier version of a project. A standby never gets the {@code up} that would remove them. Those that
+ * are in nobody's way stay, and so do all volumes.
+ */
+final class LeftoverContainers {
+
+    private static final ContainerEngine DOCKER = ContainerEngine.DOCKER;
+
+    private final ComposeOverride files;
+    private final ComposeConfig config;
+    private final String slice;
+    private final HostCommands commands;
+
+    LeftoverContainers(ComposeOverride files, String slice, HostCommands commands) {
+        this.files = files;
+        this.config = files.config();
+        this.slice = slice;
+        this.commands = commands;
+    }
+
+    void clear() throws IOException {
+        List<ProjectContainer> stopped = ProjectContainer.ofAllProjects(commands).stream()
+                .filter(each -> !each.isUp())
+                .toList();
+        for (ProjectContainer container : stopped) {
+            boolean hasLabel = container.hasLabelOf(config);
+            if (!container.isIn(slice) && !(hasLabel && container.belongsTo(config))) {
+                continue;
+            }
+            boolean blocks = config.startedServices().stream()
+                    .filter(service -> !(hasLabel && service.equals(container.service())))
+                    .anyMatch(service ->
+                            config.service(service).text("container_name").equals(container.name()));
+            // At its own restart, Docker would start the earlier version beside the present one.
+            if ((blocks || container.startsWithDocker()) && !(hasLabel && isDefined(container.service()))) {
+                run(DOCKER.command("rm", container.id()));
+            } else if (blocks) {
+                // Compose finds it by its labels, and gives its anonymous volumes to its successor.
+                run(DOCKER.command(
+                        "rename", container.id(), container.name() + "-" + ContainerEngine.shortId(container.id())));
+            }
+        }
+    }
+
+    private boolean isDefined(String service) throws IOException {
+        return config.services().contains(service)
+                || files.withAllProfiles().services().contains(service);
+    }
+
+    private void run(List<String> command) throws IOException {
+        try {
+            commands.run(HostCommands.QUICK, command);
+        } catch (HostCommands.CommandFailedException changedSince) {
+            // If it is still in the way, Compose says so.
+        }
+    }
+}
