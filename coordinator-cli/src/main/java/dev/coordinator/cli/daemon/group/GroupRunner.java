@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import dev.coordinator.cli.daemon.compose.ComposeProject;
 import dev.coordinator.cli.daemon.group.GroupEffect.AskMember;
 import dev.coordinator.cli.daemon.group.GroupEffect.FailTerm;
 import dev.coordinator.cli.daemon.group.GroupEffect.InspectGroup;
@@ -17,6 +18,7 @@ import dev.coordinator.cli.daemon.group.GroupEvent.BackstopEnded;
 import dev.coordinator.cli.daemon.group.GroupEvent.GuardStarts;
 import dev.coordinator.cli.daemon.group.GroupEvent.GuardStops;
 import dev.coordinator.cli.daemon.group.GroupEvent.Inspected;
+import dev.coordinator.cli.daemon.group.GroupEvent.InspectionRequested;
 import dev.coordinator.cli.daemon.group.GroupEvent.LivenessFailed;
 import dev.coordinator.cli.daemon.group.GroupEvent.LivenessPassed;
 import dev.coordinator.cli.daemon.group.GroupEvent.LookDue;
@@ -29,7 +31,6 @@ import dev.coordinator.cli.daemon.guard.GuardedService;
 import dev.coordinator.cli.daemon.guard.SupervisedWork;
 import dev.coordinator.cli.daemon.liveness.HangDetector;
 import dev.coordinator.cli.daemon.liveness.HealthChecker;
-import dev.coordinator.cli.daemon.service.ComposeProject;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.startcheck.StartReadiness;
 import dev.coordinator.cli.text.SanitizedText;
@@ -154,7 +155,7 @@ public final class GroupRunner implements SupervisedWork {
     private synchronized void loop() {
         try {
             while (joined.isPresent()) {
-                step(new LookDue());
+                step(host.takeInspectionRequest() ? new InspectionRequested() : new LookDue());
                 time.waitOn(this, Elapsed.atLeast(INTERVAL, reportedAt, now()) ? INTERVAL : REPORT_INTERVAL);
             }
         } catch (InterruptedException closed) {

@@ -7,12 +7,12 @@ import dev.coordinator.cli.command.ErrorReporter;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.cli.daemon.group.ServiceOptions;
 import dev.coordinator.cli.daemon.install.HostPlan.HostStep;
 import dev.coordinator.cli.daemon.install.InstallationReader.InstallRequest;
 import dev.coordinator.cli.daemon.install.JoinWait.JoinOutcome;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
-import dev.coordinator.cli.daemon.service.ServiceOptions;
 import dev.coordinator.cli.daemon.service.SystemCommands;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.cli.text.SanitizedText;
@@ -147,6 +147,9 @@ public final class HostInstallCommand extends CliCommand {
         LoggedKills kills = new LoggedKills(commands, wanted.unit());
         execution.carryOut(steps);
         instances.reportRemoved().forEach(this::warn);
+        if (!work.isDryRun()) {
+            wanted.service().ifPresent(each -> requestInspection(each.service()));
+        }
         JoinWait wait = new JoinWait(cluster, commands, wanted);
         JoinOutcome outcome = work.isDryRun() ? new JoinOutcome("", true, "") : wait.await();
         if (!work.isDryRun() && !steps.isEmpty()) {
@@ -163,6 +166,15 @@ public final class HostInstallCommand extends CliCommand {
             context.printError(outcome.text());
         }
         return (outcome.isWorking() ? ExitStatus.OK : ExitStatus.FAILED).code();
+    }
+
+    /** Otherwise a coordctl that keeps running would report for a while what has just been repaired. */
+    private static void requestInspection(ManagedService group) {
+        try {
+            Files.write(group.inspectionRequest(), new byte[0]);
+        } catch (IOException notRunning) {
+            // It inspects the group when it starts.
+        }
     }
 
     private InstallRequest request(Optional<ManagedService> service, String connection) {

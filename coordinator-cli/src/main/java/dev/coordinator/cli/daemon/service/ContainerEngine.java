@@ -1,19 +1,27 @@
 package dev.coordinator.cli.daemon.service;
 
 import com.google.common.base.Ascii;
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Ints;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The engines whose containers can be managed. Both must run as root, on this host. */
-enum ContainerEngine {
+public enum ContainerEngine {
     /** Its context could name a daemon on another machine. */
     DOCKER(List.of("--context", "default")),
     PODMAN(List.of());
 
-    static final String STOPPED = "Docker is stopped";
+    public static final String STOPPED = "Docker is stopped";
 
     private static final int SHORT_ID_LENGTH = 12;
 
@@ -23,11 +31,11 @@ enum ContainerEngine {
         this.localOptions = ImmutableList.copyOf(localOptions);
     }
 
-    String program() {
+    public String program() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    List<String> command(String... arguments) {
+    public List<String> command(String... arguments) {
         return Stream.of(List.of(program()), localOptions, List.of(arguments))
                 .flatMap(List::stream)
                 .toList();
@@ -49,12 +57,12 @@ enum ContainerEngine {
     }
 
     /** The slice of a container or project. A further dash would put it inside that of another one. */
-    static String sliceOf(String name) {
+    public static String sliceOf(String name) {
         return "coordinator-" + name.replaceAll("[^\\w.]", "_") + ".slice";
     }
 
     /** @param kind "image", "network" or "volume" */
-    boolean has(String kind, String name, HostCommands commands) throws IOException {
+    public boolean has(String kind, String name, HostCommands commands) throws IOException {
         try {
             commands.run(HostCommands.QUICK, command(kind, "inspect", "--", name));
             return true;
@@ -65,14 +73,14 @@ enum ContainerEngine {
     }
 
     /** Throws the failure of an {@code inspect}, unless it says that the object doesn't exist. */
-    static void requireMissing(HostCommands.CommandFailedException failure) throws IOException {
+    public static void requireMissing(HostCommands.CommandFailedException failure) throws IOException {
         if (!failure.errors().matches("(?is).*(no such (image|network|volume|container|object)|not found).*")) {
             throw failure;
         }
     }
 
     /** Describes several objects of one kind, in the given order. */
-    List<EngineData> inspect(String kind, List<String> names, HostCommands commands) throws IOException {
+    public List<EngineData> inspect(String kind, List<String> names, HostCommands commands) throws IOException {
         List<String> command = Stream.concat(command(kind, "inspect", "--").stream(), names.stream())
                 .toList();
         return names.isEmpty()
@@ -80,28 +88,83 @@ enum ContainerEngine {
                 : EngineData.ofJson(commands.run(HostCommands.QUICK, command)).items();
     }
 
-    static String shortId(String id) {
+    public static String shortId(String id) {
         return Ascii.truncate(id.replaceFirst("^sha256:", ""), SHORT_ID_LENGTH, "");
     }
 
-    /** Any question to a Docker that the operator has stopped would start it again, through its socket. */
-    boolean isStopped(HostCommands commands) throws IOException {
-        if (this != DOCKER) {
-            return false;
-        }
-        UnitProperties daemon =
-                UnitProperties.of(commands, "docker.service", "ActiveState,InactiveExitTimestampMonotonic");
-        boolean hasRun = !daemon.is("InactiveExitTimestampMonotonic", "", "0");
-        return hasRun && daemon.is("ActiveState", "inactive", "deactivating");
+    /**
+     * Returns a short hash of what an image has and runs. Its id won't do: that of one image differs between Docker's classic store
+     * and the store of containerd.
+     */
+    public static String contentId(EngineData image) {
+        String content = Stream.of(
+                        image.items("RootFS", "Layers"),
+                        List.of(image.at("Created")),
+                        image.items("Config", "Entrypoint"),
+                        image.items("Config", "Cmd"),
+                        image.items("Config", "Env"))
+                .map(part -> part.stream().map(EngineData::text).toList())
+                .toList()
+                .toString();
+        return shortId(
+                Hashing.sha256().hashString(content, StandardCharsets.UTF_8).toString());
     }
 
-    static void requireSystemdDriverOfDocker(HostCommands commands) throws IOException {
-        String driver = commands.run(HostCommands.QUICK, DOCKER.command("info", "--format", "{{.CgroupDriver}}"))
-                .strip();
+    /** Returns the exit statuses of the latest runs of a container that have ended. The engine may have forgotten some. */
+    public List<Integer> lastExits(String container, int count, HostCommands commands) throws IOException {
+        List<String> events = switch (this) {
+            case DOCKER ->
+                command(
+                        "events",
+                        "--since=5m",
+                        "--until=0s",
+                        "--format={{.Actor.Attributes.exitCode}}",
+                        "--filter=container=" + container,
+                        "--filter=event=die");
+            case PODMAN ->
+                command(
+                        "events",
+                        "--since=5m",
+                        "--stream=false",
+                        "--format={{.ContainerExitCode}}",
+                        "--filter=container=" + container,
+                        "--filter=event=died");
+        };
+        List<Integer> all = commands.run(HostCommands.QUICK, events)
+                .lines()
+                .flatMap(line -> Stream.ofNullable(Ints.tryParse(line)))
+                .toList();
+        return all.subList(Math.max(0, all.size() - count), all.size());
+    }
+
+    /** Any question to a Docker that the operator has stopped would start it again, through its socket. */
+    public boolean isStopped(HostCommands commands) throws IOException {
+        return this == DOCKER && invocationOfDocker(commands).isEmpty();
+    }
+
+    /** Returns a text that changes whenever Docker starts; empty if it {@link #isStopped}. */
+    public static Optional<String> invocationOfDocker(HostCommands commands) throws IOException {
+        UnitProperties daemon = UnitProperties.of(
+                commands, "docker.service", "ActiveState,InactiveExitTimestampMonotonic,InvocationID");
+        boolean hasRun = !daemon.is("InactiveExitTimestampMonotonic", "", "0");
+        return hasRun && daemon.is("ActiveState", "inactive", "deactivating")
+                ? Optional.empty()
+                : Optional.of(daemon.get("InvocationID"));
+    }
+
+    /** Returns the major version of Docker, or 0 if it names none. */
+    public static int requireSystemdDriverOfDocker(HostCommands commands) throws IOException {
+        List<String> facts = Splitter.on(CharMatcher.anyOf("|."))
+                .splitToList(commands.run(
+                                HostCommands.QUICK,
+                                DOCKER.command("info", "--format", "{{.CgroupDriver}}|{{.ServerVersion}}"))
+                        .strip());
+        String driver = facts.get(0);
         if (!driver.equals("systemd")) {
             throw new UnsafeServiceException(
                     "Docker uses the cgroup driver " + driver + ", which ignores the gate",
                     "Set \"exec-opts\": [\"native.cgroupdriver=systemd\"] in /etc/docker/daemon.json");
         }
+        return Objects.requireNonNullElse(Ints.tryParse(Iterables.get(facts, 1, "")), 0);
     }
 }

@@ -7,7 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /** One member of a {@link ManagedService}. Each method may wait for a daemon, but only for a limited time. */
-public sealed interface GroupMember permits FloatingAddress, SystemdUnit, EngineContainer, ComposeProject {
+public interface GroupMember {
+
+    /** Returns a service, timer or socket of systemd. */
+    static GroupMember ofUnit(String unit, HostCommands commands) {
+        return new SystemdUnit(unit, commands);
+    }
 
     /** For people: "mosquitto.service", or "the container web". No other member of this host has the same. */
     String subject();
@@ -21,6 +26,11 @@ public sealed interface GroupMember permits FloatingAddress, SystemdUnit, Engine
     /** The slice of its containers. */
     default Optional<String> slice() {
         return Optional.empty();
+    }
+
+    /** Whether it is a project of Compose. */
+    default boolean isProject() {
+        return false;
     }
 
     /**
@@ -45,13 +55,38 @@ public sealed interface GroupMember permits FloatingAddress, SystemdUnit, Engine
         return Map.of();
     }
 
-    /** Whether a part runs that the latest {@link #doubt} has found outside its cgroups. It reads only files of the kernel. */
+    /** The same with a {@linkplain ContainerEngine#contentId hash of the content} in place of each id. */
+    default Map<String, String> imageContents() {
+        return Map.of();
+    }
+
+    /** Looks for parts outside its cgroups. It needs an inspection that has passed, but that need not be the latest one. */
+    default void lookOutsideGate() throws IOException {}
+
+    /** Whether a part runs that a look has found outside its cgroups. It reads only files of the kernel. */
     default boolean runsOutsideGate() {
         return false;
     }
 
-    /** Stops those parts, which no guard can reach. */
-    default void stopOutsideGate() throws IOException {}
+    /** Says what can start without the lease, although its own start is behind the gate. It doesn't wait. */
+    default Optional<String> gapInGate() {
+        return Optional.empty();
+    }
+
+    /** Whether it is alive although its cgroups may be empty, by its latest {@link #state}. It doesn't wait. */
+    default boolean livesWithoutCgroup() {
+        return false;
+    }
+
+    /** Returns the command with which the guard completes each stop, given the one that it would run otherwise. */
+    default List<String> lastStop(List<String> command) {
+        return command;
+    }
+
+    /** Stops what runs of it, without a guard or an inspection. Returns whether anything has run. */
+    default boolean stopUninspected() throws IOException {
+        return false;
+    }
 
     /** Warnings for {@code install}, after an inspection: about what belongs to it, but is outside the lease. */
     default List<String> warnings() throws IOException {

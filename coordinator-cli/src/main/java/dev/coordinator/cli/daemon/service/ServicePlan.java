@@ -37,7 +37,7 @@ public record ServicePlan(ServiceGate gate, List<MemberPlan> members) {
      * queued, systemd sends TERM to all containers. Docker takes that for a crash, and its restart blocks Compose for 30 s.
      */
     public List<String> unitsToStopBeforeSlice() {
-        if (members.stream().noneMatch(each -> each.member() instanceof ComposeProject)) {
+        if (members.stream().noneMatch(each -> each.member().isProject())) {
             return List.of();
         }
         return unitsToStop().stream()
@@ -61,6 +61,15 @@ public record ServicePlan(ServiceGate gate, List<MemberPlan> members) {
     /** Empty unless it has a container. It has at most one. */
     public List<String> engineStop() {
         return members.stream().flatMap(member -> member.engineStop().stream()).toList();
+    }
+
+    /** Returns the last command of a stop, given that for the addresses. Each may be empty. */
+    public List<String> lastStop(List<String> ofAddresses) {
+        List<String> command = ofAddresses;
+        for (MemberPlan plan : members) {
+            command = plan.member().lastStop(command);
+        }
+        return command;
     }
 
     /** How long the members may take to stop, one after the other; empty: without a limit. */

@@ -8,10 +8,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Start and state of one unit of systemd. */
-final class UnitControl {
+public final class UnitControl {
 
     /** systemd has its own limit for each unit, and the end of the lease interrupts the wait. */
     static final Duration START_LIMIT = Duration.ofDays(1);
+
+    /** systemd continues a stop that takes longer. */
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
 
     private static final Pattern FAILED_COMMAND =
             Pattern.compile("path=(.+?) ; .* ; ignore_errors=no ; .* ; status=([1-9][\\w/]*)");
@@ -19,13 +22,13 @@ final class UnitControl {
     private final String unit;
     private final HostCommands commands;
 
-    UnitControl(String unit, HostCommands commands) {
+    public UnitControl(String unit, HostCommands commands) {
         this.unit = unit;
         this.commands = commands;
     }
 
     /** Returns the {@code TimeoutStartUSec} among these properties, or else our own limit. */
-    static Duration startTimeout(UnitProperties unit) {
+    public static Duration startTimeout(UnitProperties unit) {
         return unit.time("TimeoutStartUSec").orElse(START_LIMIT);
     }
 
@@ -33,7 +36,7 @@ final class UnitControl {
         start(START_LIMIT);
     }
 
-    void start(Duration limit) throws IOException {
+    public void start(Duration limit) throws IOException {
         resetFailed();
         try {
             commands.run(limit, List.of("systemctl", "start", "--", unit));
@@ -52,7 +55,7 @@ final class UnitControl {
     }
 
     /** The mount points among these units that have failed or are still awaited. */
-    static List<String> lateAmong(List<String> units, HostCommands commands) throws IOException {
+    public static List<String> lateAmong(List<String> units, HostCommands commands) throws IOException {
         List<String> late = new ArrayList<>();
         for (String required : units) {
             if (required.endsWith(".mount") && !required.equals("-.mount")) {
@@ -68,6 +71,15 @@ final class UnitControl {
     void queueStart() throws IOException {
         resetFailed();
         commands.run("systemctl", "start", "--no-block", "--", unit);
+    }
+
+    /** Returns whether it was active. */
+    boolean stopIfActive() throws IOException {
+        boolean isActive = !UnitProperties.of(commands, unit, "ActiveState").is("ActiveState", "inactive", "failed");
+        if (isActive) {
+            commands.run(STOP_LIMIT, List.of("systemctl", "stop", "--", unit));
+        }
+        return isActive;
     }
 
     /** Starts that the gate has refused may have used up the unit's limit of starts. */
@@ -87,7 +99,7 @@ final class UnitControl {
     }
 
     /** For a unit of our own, each restart of which follows a crash. */
-    ServiceState state() throws IOException {
+    public ServiceState state() throws IOException {
         return state(now -> now.count("NRestarts"));
     }
 

@@ -1,5 +1,8 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.compose;
 
+import dev.coordinator.cli.daemon.service.ContainerEngine;
+import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +28,12 @@ final class ComposeProgram {
     List<String> command(String... arguments) throws IOException {
         return Stream.of(List.of("env", "--chdir=" + folder, "PWD=" + folder), words(), List.of(arguments))
                 .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Returns a {@link #command} that reads these files. */
+    static List<String> withFiles(String files, List<String> command) {
+        return Stream.concat(Stream.of("env", "COMPOSE_FILE=" + files), command.stream())
                 .toList();
     }
 
@@ -62,7 +71,9 @@ final class ComposeProgram {
                 throw failure;
             }
             throw new UnsafeServiceException(
-                    "Compose can't read the project " + folder + ": " + failure.errors(), failure);
+                    "Compose can't read the project " + folder + DiscreetCommands.causeIn(failure.errors())
+                            + "; 'docker compose config' shows the reason",
+                    failure);
         }
     }
 

@@ -1,6 +1,13 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.group;
 
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.daemon.compose.ComposeProject;
+import dev.coordinator.cli.daemon.service.ContainerEngine;
+import dev.coordinator.cli.daemon.service.EngineContainer;
+import dev.coordinator.cli.daemon.service.FloatingAddress;
+import dev.coordinator.cli.daemon.service.GroupMember;
+import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.text.SanitizedText;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -88,25 +95,26 @@ public final class ServiceOptions {
         addresses.forEach(address -> members.add(new FloatingAddress(address, root, commands)));
         for (String unit : units) {
             requireName("--unit", unit, UNIT, "letters, digits and _:.@\\-");
-            members.add(new SystemdUnit(UNIT_TYPE.matcher(unit).matches() ? unit : unit + ".service", commands));
+            members.add(GroupMember.ofUnit(UNIT_TYPE.matcher(unit).matches() ? unit : unit + ".service", commands));
         }
-        project.ifPresent(folder -> members.add(addresses.size() + unitsBeforeProject, projectIn(folder, commands)));
+        project.ifPresent(
+                folder -> members.add(addresses.size() + unitsBeforeProject, projectIn(folder, root, commands)));
         if (container != null) {
             requireName("--container", container, CONTAINER, "letters, digits and _.-");
             members.add(new EngineContainer(
-                    container, Optional.ofNullable(engine).map(ServiceOptions::engineNamed), commands));
+                    container, Optional.ofNullable(engine).map(ServiceOptions::engineNamed), root, commands));
         }
         requireFewAndDistinct(members);
         return members.isEmpty() ? Optional.empty() : Optional.of(new ManagedService("", members, root, commands));
     }
 
-    private static ComposeProject projectIn(Path folder, HostCommands commands) {
+    private static ComposeProject projectIn(Path folder, Path root, HostCommands commands) {
         if (folder.toString().length() > MAX_NAME
                 || !FOLDER.matcher(folder.toString()).matches()) {
             throw new UsageException("--compose must be a folder below /, with a path of at most " + MAX_NAME
                     + " characters and without %, \" and \\, not '" + SanitizedText.of(folder.toString()) + "'.");
         }
-        return new ComposeProject(folder, commands);
+        return new ComposeProject(folder, root, commands);
     }
 
     private static void requireFewAndDistinct(List<GroupMember> members) {

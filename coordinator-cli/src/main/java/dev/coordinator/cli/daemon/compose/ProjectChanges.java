@@ -1,7 +1,10 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Sets;
+import dev.coordinator.cli.daemon.service.ContainerEngine;
+import dev.coordinator.cli.daemon.service.EngineData;
+import dev.coordinator.cli.daemon.service.HostCommands;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;
@@ -61,7 +64,8 @@ public final class ProjectChanges {
         for (ProjectContainer container : renamed.isEmpty() ? own : renamed) {
             if (config.startedServices().contains(container.service())) {
                 container.files().stream()
-                        .filter(file -> !config.folder().mayRead(file))
+                        .filter(file ->
+                                !config.folder().mayRead(file) && !file.contains(ComposeProject.RUNTIME_FOLDERS))
                         .forEach(file -> differences.add("Compose would no longer read " + file));
                 differences.addAll(ofMounts(container));
                 ofVariables(container).ifPresent(differences::add);

@@ -1,5 +1,8 @@
-package dev.coordinator.cli.daemon.service;
+package dev.coordinator.cli.daemon.compose;
 
+import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.UnitControl;
+import dev.coordinator.cli.daemon.service.UnitProperties;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -56,6 +59,19 @@ public final class ProjectMounts {
             text.append(character.matches("[\\w:.]") ? character : "\\x%02x".formatted(each));
         }
         return text.toString();
+    }
+
+    /** The mount points above these paths that have a unit, and are neither mounted nor mounted on demand. */
+    public static List<String> unmounted(List<String> paths, HostCommands commands) throws IOException {
+        List<String> unmounted = new ArrayList<>();
+        for (String name :
+                paths.stream().flatMap(ProjectMounts::unitsOf).distinct().toList()) {
+            UnitProperties mount = UnitProperties.of(commands, name, "LoadState,ActiveState,TriggeredBy,Where");
+            if (mount.is("LoadState", "loaded") && !mount.is("ActiveState", "active") && mount.is("TriggeredBy", "")) {
+                unmounted.add(mount.get("Where"));
+            }
+        }
+        return unmounted;
     }
 
     void start(Duration limit) throws IOException {
