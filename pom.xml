@@ -1142,28 +1142,6 @@
       </build>
     </profile>
 
-    <!-- Other spellings of the long runs: -DskipTests -Pfaults is -Plong -Drun=faults. -->
-    <profile><id>applications</id><properties><run>applications</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
-    <profile><id>benchmarks</id><properties><run>benchmarks</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
-    <profile><id>console</id><properties><run>console</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
-    <profile><id>crash</id><properties><run>crash</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
-    <profile><id>faults</id><properties><run>faults</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
-    <profile><id>figures</id><properties><run>figures</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
-    <profile><id>full-cluster</id><properties><run>full-cluster</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
-    <profile><id>fuzz</id><properties><run>fuzz</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
-    <profile><id>grant</id><properties><run>grant</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
-    <profile><id>hostile</id><properties><run>hostile</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
-    <profile><id>jobs</id><properties><run>jobs</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
-    <profile><id>membership</id><properties><run>membership</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
-    <profile><id>model</id><properties><run>model</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
-    <profile><id>peers</id><properties><run>peers</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
-    <profile><id>scale</id><properties><run>scale</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
-    <profile><id>screenshots</id><properties><run>screenshots</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
-    <profile><id>site</id><properties><run>site</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
-    <profile><id>site-layouts</id><properties><run>site-layouts</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
-    <profile><id>soak</id><properties><run>soak</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
-    <profile><id>upgrade</id><properties><run>upgrade</run><long.skip>false</long.skip><long.phase>integration-test</long.phase></properties></profile>
-
     <!-- All files of a release, in target/release. The image's base must be reachable: see coordinator-image. -->
     <profile>
       <id>release</id>
