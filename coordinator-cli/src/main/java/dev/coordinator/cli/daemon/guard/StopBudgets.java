@@ -13,24 +13,22 @@ import java.util.function.Supplier;
 public final class StopBudgets {
 
     private final Optional<Duration> asked;
-    private final Duration usual;
+    private final Supplier<Duration> usual;
     private final Supplier<Optional<LeaseSettings>> reader;
     private final Executor background;
-    private final StopTimeBudget provisional;
 
-    private StopTimeBudget known;
-    private Optional<Duration> knownLength;
+    private Optional<LeaseSettings> settings;
     private Optional<Duration> latestLength = Optional.empty();
 
     /**
      * @param asked the user's time
-     * @param usual the time that the work has by default
+     * @param usual the time that the work has by default. That of a service changes with its unit
      * @param reader asks the cluster
      * @throws IllegalArgumentException as {@link StopTimeBudget#of} does for the first settings
      */
     public StopBudgets(
             Optional<Duration> asked,
-            Duration usual,
+            Supplier<Duration> usual,
             Optional<LeaseSettings> first,
             Supplier<Optional<LeaseSettings>> reader,
             Executor background) {
@@ -38,38 +36,37 @@ public final class StopBudgets {
         this.usual = usual;
         this.reader = reader;
         this.background = background;
-        this.provisional = StopTimeBudget.of(asked, usual, Optional.empty());
-        this.known = StopTimeBudget.of(asked, usual, first);
-        this.knownLength = first.map(LeaseSettings::length);
+        this.settings = first;
+        StopTimeBudget unused = known();
     }
 
     /** For a program that never asks for more settings than these. */
     public static StopBudgets of(Optional<Duration> asked, Optional<LeaseSettings> settings) {
-        return new StopBudgets(asked, StopTimeBudget.DEFAULT, settings, Optional::empty, Runnable::run);
+        return new StopBudgets(asked, () -> StopTimeBudget.DEFAULT, settings, Optional::empty, Runnable::run);
     }
 
     /** By the latest settings that were read. */
     public synchronized StopTimeBudget known() {
-        return known;
+        return StopTimeBudget.of(asked, usual.get(), settings);
     }
 
     /** It never waits for the cluster. */
     public synchronized StopTimeBudget forLease(Optional<Duration> length) {
         boolean isNew = !length.equals(latestLength);
         latestLength = length;
-        if (length.isEmpty() || length.equals(knownLength)) {
-            return known;
+        if (length.isEmpty() || length.equals(settings.map(LeaseSettings::length))) {
+            return known();
         }
         if (isNew) {
             background.execute(() -> reader.get().ifPresent(this::learn));
         }
-        return provisional;
+        return StopTimeBudget.of(asked, usual.get(), Optional.empty());
     }
 
-    private synchronized void learn(LeaseSettings settings) {
+    private synchronized void learn(LeaseSettings read) {
         try {
-            known = StopTimeBudget.of(asked, usual, Optional.of(settings));
-            knownLength = Optional.of(settings.length());
+            StopTimeBudget unused = StopTimeBudget.of(asked, usual.get(), Optional.of(read));
+            settings = Optional.of(read);
         } catch (IllegalArgumentException tooLongForTheLease) {
             // The provisional time stays, which the supervisor reduces.
         }

@@ -195,9 +195,10 @@ public record StopTimeBudget(Duration stop, Duration beforeLeaseEnd, Duration pl
                         .orElse(planned));
     }
 
-    /** Lets a program that has started with a provisional time run as far into its lease as the known settings allow. */
+    /** Lets a program that has started with a provisional time run as far into its lease as the known settings allow.
+     * The time of a planned stop needn't fit the lease, so it is always the latest. */
     public StopTimeBudget correctedBy(StopTimeBudget known) {
-        return new StopTimeBudget(stop, min(beforeLeaseEnd, known.beforeLeaseEnd), planned, provisional);
+        return new StopTimeBudget(stop, min(beforeLeaseEnd, known.beforeLeaseEnd), known.planned, provisional);
     }
 
     /**

@@ -393,7 +393,8 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         try {
             return new StopBudgets(
                     options.stopTimeout(),
-                    service.map(each -> ServiceStopTime.wanted(each.plan())).orElse(StopTimeBudget.DEFAULT),
+                    () -> service.map(each -> ServiceStopTime.wanted(each.plan()))
+                            .orElse(StopTimeBudget.DEFAULT),
                     LeaseSettings.expected(context, pool, Optional.of(statedTtl).filter(ttl -> !ttl.isZero())),
                     () -> LeaseSettings.current(context, pool),
                     RunCommand::readInBackground);

@@ -5,7 +5,6 @@ import dev.coordinator.common.text.DurationText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +20,9 @@ final class SystemdUnit implements GroupMember {
             Pattern.compile("\\b(docker|docker-compose|podman|podman-compose|nerdctl)\\s[^;]*?\\b(run|start|up)\\b");
 
     private static final Pattern CONTAINER_IN_UNIT = Pattern.compile("--cgroups[= ](split|disabled)\\b");
+
+    /** A quicker stop has met no unit's own limit, so its handover needn't wait for a question. */
+    private static final Duration SHORTEST_STOP_LIMIT = Duration.ofSeconds(1);
 
     private final String unit;
     private final HostCommands commands;
@@ -233,13 +235,17 @@ final class SystemdUnit implements GroupMember {
 
     @Override
     public List<String> killedAtOwnLimit(MemberPlan plan, Duration stopTime) throws IOException {
-        Duration limit = plan.stopTimeout().orElse(ChronoUnit.FOREVER.getDuration());
         String service = Iterables.getLast(plan.units()).name();
-        boolean wasKilled = service.endsWith(SUFFIX)
-                && stopTime.compareTo(limit) >= 0
-                && UnitProperties.of(commands, service, "Result").is("Result", "timeout");
-        return wasKilled
-                ? List.of(service + ", by systemd at its TimeoutStopSec= of " + DurationText.write(limit))
-                : List.of();
+        if (!service.endsWith(SUFFIX) || stopTime.compareTo(SHORTEST_STOP_LIMIT) < 0) {
+            return List.of();
+        }
+        // The limit may have changed since the plan. A start can have this result too.
+        UnitProperties now = UnitProperties.of(commands, service, "Result,TimeoutStopUSec");
+        return now
+                .time("TimeoutStopUSec")
+                .filter(limit -> now.is("Result", "timeout") && stopTime.compareTo(limit) >= 0)
+                .map(limit -> service + ", by systemd at its TimeoutStopSec= of " + DurationText.write(limit))
+                .stream()
+                .toList();
     }
 }

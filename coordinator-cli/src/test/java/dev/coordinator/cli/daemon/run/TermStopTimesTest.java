@@ -23,6 +23,7 @@ final class TermStopTimesTest {
 
     private final List<Runnable> readings = new ArrayList<>();
     private Optional<LeaseSettings> settings = Optional.empty();
+    private Duration ownTime = Duration.ofSeconds(90);
     private LeaseTerms terms = LeaseTerms.UNKNOWN;
     private Duration remaining = Duration.ZERO;
 
@@ -47,6 +48,16 @@ final class TermStopTimesTest {
         assertThat(times.wantedKill(0, false)).isEqualTo(1_775);
         finishReading();
         assertThat(times.ofLease(0)).isEqualTo(new StopDeadlines(4_775, 5_375));
+    }
+
+    @Test
+    void aPlannedStopFollowsTheLimitOfTheUnit() {
+        ownTime = Duration.ofSeconds(5);
+        TermStopTimes times = begin(10);
+
+        ownTime = Duration.ofSeconds(30);
+
+        assertThat(times.wantedKill(0, true)).isEqualTo(3_000);
     }
 
     @Test
@@ -76,8 +87,7 @@ final class TermStopTimesTest {
 
     private TermStopTimes begin(int ttlSeconds) {
         renew(ttlSeconds);
-        StopBudgets budgets =
-                new StopBudgets(Optional.empty(), Duration.ofSeconds(90), settings, () -> settings, readings::add);
+        StopBudgets budgets = new StopBudgets(Optional.empty(), () -> ownTime, settings, () -> settings, readings::add);
         Membership membership = (Membership) Proxy.newProxyInstance(
                 Membership.class.getClassLoader(),
                 new Class<?>[] {Membership.class, LeaseTerms.TermsProvider.class},
