@@ -207,10 +207,10 @@ static bool publish_deadlines(const struct service_request *service, struct dead
 }
 
 static void await_time_to_stop(const struct service_request *service, struct orders *orders) {
-    ticks published = orders->deadlines.kill_at;
+    struct deadlines published = orders->deadlines;
     while (clock_now() < orders->deadlines.stop_at) {
-        if (orders->deadlines.kill_at != published) {
-            published = orders->deadlines.kill_at;
+        if (orders->deadlines.kill_at != published.kill_at || orders->deadlines.stop_at != published.stop_at) {
+            published = orders->deadlines;
             (void)publish_deadlines(service, orders->deadlines);
         }
         orders_await(orders, orders->deadlines.stop_at);

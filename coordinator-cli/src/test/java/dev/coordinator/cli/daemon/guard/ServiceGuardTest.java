@@ -154,6 +154,20 @@ final class ServiceGuardTest {
         }
     }
 
+    /** As after the pool has got a shorter lease. systemd's watchdog is set with the same call. */
+    @Test
+    void aLaterTimeToStopIsPublishedAlthoughTheTimeToKillStays() throws IOException {
+        Path recorded = folder.resolve("gate/.kill-time");
+        try (GuardPipes guard = startService()) {
+            long kill = inHundredths(2 * LONG);
+            for (long stop : List.of(kill - 1_200, kill - 100)) {
+                Files.delete(recorded);
+                guard.send("until " + stop + " " + kill);
+                await("the deadlines").until(() -> Files.exists(recorded));
+            }
+        }
+    }
+
     @Test
     void theDeathOfCoordctlStopsTheService() throws IOException {
         startService().close();
