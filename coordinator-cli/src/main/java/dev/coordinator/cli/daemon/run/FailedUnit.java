@@ -56,7 +56,7 @@ public final class FailedUnit {
         try {
             stayInPool(command.failedMember(commandLine), reason);
         } catch (RunRejectedException | UsageException cannotJoin) {
-            awaitRepair();
+            awaitRepair(() -> {});
         }
         return signalled.getCount() == 0 ? Signals.status("TERM") : status;
     }
@@ -73,15 +73,29 @@ public final class FailedUnit {
             String text = CharMatcher.is('.').trimTrailingFrom(Secrets.hide(SanitizedText.of(reason)));
             JobChannel.of(membership).setProblems(HostProblemKind.HOST_PROBLEM_KIND_START_FAILED, List.of(text));
             ElectionVeto.of(membership).setVeto(Optional.of(REASON_PREFIX + text));
-            awaitRepair();
+            awaitRepair(() -> stopStrayWork(membership));
         }
     }
 
-    private void awaitRepair() {
+    /** As on a standby, that needs another primary. Without one, this work may be all that keeps the application up. */
+    private void stopStrayWork(Membership membership) {
+        boolean hasOtherPrimary = membership.status().failure().isEmpty()
+                && membership
+                        .primary()
+                        .filter(primary ->
+                                !primary.instanceId().equals(membership.member().instanceId()))
+                        .isPresent();
+        if (hasOtherPrimary) {
+            command.stopStrayWork().forEach(text -> context.printDiagnostic("coordctl: " + text));
+        }
+    }
+
+    private void awaitRepair(Runnable afterEachCheck) {
         for (long checks = STAY.dividedBy(CHECK_INTERVAL); checks > 0; checks--) {
             if (context.time().awaitUninterruptibly(CHECK_INTERVAL, signalled::await) || command.mayBeRepaired()) {
                 return;
             }
+            afterEachCheck.run();
         }
     }
 }

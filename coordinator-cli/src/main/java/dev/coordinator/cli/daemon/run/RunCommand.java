@@ -188,6 +188,17 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         return lacksWork && isWorkAvailable();
     }
 
+    @Override
+    public List<String> stopStrayWork() {
+        try {
+            return namedService(new SystemCommands(context.time()))
+                    .map(ManagedService::stopUninspected)
+                    .orElse(List.of());
+        } catch (UsageException namesNoGroup) {
+            return List.of();
+        }
+    }
+
     private boolean isWorkAvailable() {
         try {
             requireWork(new SystemCommands(context.time()));

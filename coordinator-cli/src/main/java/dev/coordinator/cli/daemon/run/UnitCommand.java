@@ -17,4 +17,9 @@ public interface UnitCommand {
 
     /** Whether the host has changed, so that the next attempt shouldn't wait. */
     boolean mayBeRepaired();
+
+    /** Stops the members of its group that run, although it can't guard them. Returns a sentence for each. */
+    default List<String> stopStrayWork() {
+        return List.of();
+    }
 }
