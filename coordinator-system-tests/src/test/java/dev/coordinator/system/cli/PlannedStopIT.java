@@ -44,7 +44,7 @@ class PlannedStopIT {
 
     @BeforeEach
     void makePool(TestInfo test) {
-        pool = test.getTestMethod().orElseThrow().getName();
+        pool = test.getTestMethod().orElseThrow().getName().substring(0, 30);
         cluster.pool(pool, SHORT_TTL);
     }
 
@@ -64,12 +64,16 @@ class PlannedStopIT {
     }
 
     @Test
-    void aSwitchoverWaitsForAProgramThatSavesForLongerThanItsLease() throws Exception {
+    void aSwitchoverWaitsForAProgramThatSavesForLongerThanItsLeaseAlsoIfItsHealthCheckFailsMeanwhile()
+            throws Exception {
         Path saved = cluster.file("saved");
-        String script = "trap 'sleep 7.5; touch \"$1\"; exit' TERM; \"$0\" & wait";
+        String script = "trap 'touch \"$1.begun\"; sleep 8.5; touch \"$1\"; exit' TERM; \"$0\" & wait";
         track(cluster.start(
                 "saving.log",
                 "run",
+                "--health-command=test ! -e " + saved + ".begun",
+                "--health-interval=200ms",
+                "--health-failures=1",
                 "--pool=" + pool,
                 "--id=a",
                 "--state-dir=" + cluster.state(),

@@ -108,9 +108,12 @@ final class GroupStateMachine {
         if (event instanceof TermOffered && phase != GroupPhase.CLEARING) {
             becomePreparing(OptionalLong.empty());
         }
-        givingWay
-                .update(now, facts.pool(), facts.handicaps(), failedTerm.isPresent())
-                .ifPresent(this::alert);
+        // An unelectable primary gets no renewals, which a slow stop needs.
+        if (phase != GroupPhase.STOPPING) {
+            givingWay
+                    .update(now, facts.pool(), facts.handicaps(), failedTerm.isPresent())
+                    .ifPresent(this::alert);
+        }
         if (inspectingSince.isEmpty() && (isInspectionRequested || now.compareTo(nextInspection) >= 0)) {
             isInspectionRequested = false;
             inspectingSince = Optional.of(now);

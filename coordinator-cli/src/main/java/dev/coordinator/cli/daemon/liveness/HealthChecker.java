@@ -7,6 +7,7 @@ import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -25,6 +26,7 @@ public final class HealthChecker {
     private final Consumer<String> reporter;
     private final Time time;
     private String latestResult = "";
+    private boolean isReportedHealthy = true;
     private volatile Optional<HealthFailure> latestFailure = Optional.empty();
 
     /**
@@ -81,10 +83,15 @@ public final class HealthChecker {
         return true;
     }
 
-    /** Reports changes to the membership, on a separate thread, until the process ends. */
-    public void startReporting(Membership membership) {
-        repeat(hasChanged -> {
-            if (hasChanged) {
+    /**
+     * Reports changes to the membership, on a separate thread, until the process ends.
+     *
+     * @param isStopping while it is true, a failure waits: an unelectable primary gets no renewals, and its stop needs them
+     */
+    public void startReporting(Membership membership, BooleanSupplier isStopping) {
+        repeat(() -> {
+            if (health.isHealthy() != isReportedHealthy && (health.isHealthy() || !isStopping.getAsBoolean())) {
+                isReportedHealthy = health.isHealthy();
                 report(membership);
             }
         });
@@ -92,16 +99,17 @@ public final class HealthChecker {
 
     /** Keeps {@link #failure} current, on a separate thread, until the process ends. */
     public void start(Runnable afterEachCheck) {
-        repeat(hasChanged -> afterEachCheck.run());
+        repeat(afterEachCheck);
     }
 
-    private void repeat(Consumer<Boolean> afterEachCheck) {
+    private void repeat(Runnable afterEachCheck) {
         Thread thread = new Thread(
                 () -> {
                     try {
                         while (true) {
                             time.sleep(interval);
-                            afterEachCheck.accept(check());
+                            boolean unused = check();
+                            afterEachCheck.run();
                         }
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();

@@ -144,6 +144,10 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         return hasReleased;
     }
 
+    boolean isInPlannedStop() {
+        return stopReason.filter(StopReason::isPlanned).isPresent();
+    }
+
     void killBackground() {
         processes.killBackground();
     }
@@ -403,8 +407,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
 
     @Override
     public long wantedKill(long now) {
-        return stopTimes.wantedKill(
-                now, stopReason.filter(StopReason::isPlanned).isPresent());
+        return stopTimes.wantedKill(now, isInPlannedStop());
     }
 
     @Override

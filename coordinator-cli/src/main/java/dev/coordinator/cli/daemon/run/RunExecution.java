@@ -218,7 +218,9 @@ final class RunExecution {
     }
 
     private int supervise(Supervisor supervisor, Membership membership, Runnable monitor) {
-        healthChecker.filter(HealthChecker::isRequired).ifPresent(each -> each.startReporting(membership));
+        healthChecker
+                .filter(HealthChecker::isRequired)
+                .ifPresent(each -> each.startReporting(membership, supervisor::isInPlannedStop));
         Optional<TokenFileWriter> file = token.map(config -> startTokenFile(config, membership));
         Registration changes = membership.onPrimaryChange(primary -> supervisor.wake());
         try (changes) {

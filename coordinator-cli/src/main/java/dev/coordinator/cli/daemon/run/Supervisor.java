@@ -108,6 +108,11 @@ final class Supervisor implements PrimaryListener {
         return signals.isEnding();
     }
 
+    /** Whether the work is being stopped although nothing has failed. */
+    synchronized boolean isInPlannedStop() {
+        return currentTerm.filter(PrimaryTerm::isInPlannedStop).isPresent();
+    }
+
     /** Ends the incarnation as TERM does, but only when its job has no run in progress or in the background. */
     synchronized void finishRuns() {
         runConfig.job().ifPresent(ScheduledProgram::finish);
