@@ -58,13 +58,15 @@
     <jna.version>5.19.1</jna.version>
     <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
 
-    <!-- gRPC and Protocol Buffers. JRaft and gRPC both use Protocol Buffers 3.25. -->
-    <protobuf.version>3.25.9</protobuf.version>
+    <!-- gRPC and Protocol Buffers. -->
+    <protobuf.version>4.36.2</protobuf.version>
     <grpc.version>1.86.0</grpc.version>
     <!-- coordinator-client and coordinator-proto bring these into applications, and are built and tested with them. This
          gRPC is the last that runs with both Netty 4.1 and 4.2: see docs/decisions/0032-grpc-client.md. -->
     <client.grpc.version>1.82.4</client.grpc.version>
     <client.netty.version>4.1.141.Final</client.netty.version>
+    <!-- Also that of protoc: its code runs with 3.25 and with 4, but the code of a later one needs 4. -->
+    <client.protobuf.version>3.25.9</client.protobuf.version>
     <!-- Generated code must not be newer than its gRPC. The generator isn't published for every patch. -->
     <protoc-gen-grpc-java.version>1.82.2</protoc-gen-grpc-java.version>
     <google-common-protos.version>2.64.1</google-common-protos.version>

@@ -12,12 +12,12 @@ public final class MessageJson {
 
     /** On several lines. */
     public static String pretty(MessageOrBuilder message) {
-        return print(JsonFormat.printer().includingDefaultValueFields(), message);
+        return print(JsonFormat.printer().alwaysPrintFieldsWithNoPresence(), message);
     }
 
     /** On one line. */
     public static String line(MessageOrBuilder message) {
-        return print(JsonFormat.printer().includingDefaultValueFields().omittingInsignificantWhitespace(), message);
+        return print(JsonFormat.printer().alwaysPrintFieldsWithNoPresence().omittingInsignificantWhitespace(), message);
     }
 
     /** As an object that can be part of a larger one. */

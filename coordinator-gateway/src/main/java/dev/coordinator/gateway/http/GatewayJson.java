@@ -32,7 +32,7 @@ public final class GatewayJson {
                     .add(BadRequest.getDescriptor())
                     .add(RetryInfo.getDescriptor())
                     .build())
-            .includingDefaultValueFields()
+            .alwaysPrintFieldsWithNoPresence()
             .omittingInsignificantWhitespace();
 
     private GatewayJson() {}

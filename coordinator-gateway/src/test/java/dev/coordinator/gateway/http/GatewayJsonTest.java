@@ -42,7 +42,7 @@ final class GatewayJsonTest {
 
     @Test
     void randomResponsesOfAllRoutesEqualThoseOfTheProtobufLibrary() throws Exception {
-        JsonFormat.Printer library = JsonFormat.printer().includingDefaultValueFields();
+        JsonFormat.Printer library = JsonFormat.printer().alwaysPrintFieldsWithNoPresence();
         for (RpcRoute route : RpcRoute.all()) {
             Message type =
                     ((PrototypeMarshaller<Message>) route.method().getResponseMarshaller()).getMessagePrototype();
