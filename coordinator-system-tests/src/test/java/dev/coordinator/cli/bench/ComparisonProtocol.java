@@ -85,6 +85,39 @@ final class ComparisonProtocol {
                 .toByteArray();
     }
 
+    static MethodDescriptor<byte[], byte[]> resign() {
+        return method(MethodType.UNARY, "v3electionpb.Election/Resign");
+    }
+
+    /** Its only field is the leader's key, which is the second field of the campaign's response. */
+    static byte[] resign(byte[] campaignResponse) {
+        try {
+            return UnknownFieldSet.newBuilder()
+                    .addField(1, UnknownFieldSet.parseFrom(campaignResponse).getField(2))
+                    .build()
+                    .toByteArray();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static MethodDescriptor<byte[], byte[]> range() {
+        return method(MethodType.UNARY, "etcdserverpb.KV/Range");
+    }
+
+    /** The range of the keys that begin with the election's name and a slash. The character after the slash is 0. */
+    static byte[] candidatesOf(String election) {
+        return UnknownFieldSet.newBuilder()
+                .addField(1, text(election + "/"))
+                .addField(2, text(election + "0"))
+                .build()
+                .toByteArray();
+    }
+
+    static long keyCount(byte[] rangeResponse) {
+        return number(rangeResponse, 4);
+    }
+
     /** Whether a keep-alive has renewed the lease. */
     static boolean isKept(byte[] answer) {
         return number(answer, ANSWERED_TTL) > 0;
