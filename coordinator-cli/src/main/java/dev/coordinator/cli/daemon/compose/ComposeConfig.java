@@ -157,12 +157,13 @@ final class ComposeConfig {
                 .toList();
     }
 
+    Duration gracePeriod(String name) {
+        return DurationText.parse(service(name).text("stop_grace_period")).orElse(DEFAULT_GRACE_PERIOD);
+    }
+
     /** How long the services may take to stop, one after the other. Empty unless one asks for more than the default. */
     Optional<Duration> slowStopTime() {
-        List<Duration> periods = services().stream()
-                .map(name -> DurationText.parse(service(name).text("stop_grace_period"))
-                        .orElse(DEFAULT_GRACE_PERIOD))
-                .toList();
+        List<Duration> periods = services().stream().map(this::gracePeriod).toList();
         return periods.stream().anyMatch(period -> period.compareTo(DEFAULT_GRACE_PERIOD) > 0)
                 ? periods.stream().reduce(Duration::plus)
                 : Optional.empty();

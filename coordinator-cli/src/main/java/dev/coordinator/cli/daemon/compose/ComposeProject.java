@@ -13,10 +13,12 @@ import dev.coordinator.cli.daemon.service.ServiceState;
 import dev.coordinator.cli.daemon.service.UnitControl;
 import dev.coordinator.cli.daemon.service.UnitProperties;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
+import dev.coordinator.common.text.DurationText;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +55,6 @@ public final class ComposeProject implements GroupMember {
     private volatile Map<String, String> imageContents = Map.of();
     private volatile ProjectHealth health;
     private volatile boolean isChecked;
-    private volatile boolean awaitsNextRun;
     private volatile Optional<CgroupTree> cgroupTree = Optional.empty();
 
     /**
@@ -338,8 +339,8 @@ public final class ComposeProject implements GroupMember {
 
     /** Containers outside the slice may count, because {@link #lastStop} stops them. */
     @Override
-    public boolean livesWithoutCgroup() {
-        return awaitsNextRun || ungated.hasProcess();
+    public boolean livesOutsideGate() {
+        return ungated.hasProcess();
     }
 
     @Override
@@ -383,7 +384,6 @@ public final class ComposeProject implements GroupMember {
     @Override
     public void start(MemberPlan plan, boolean isLast) throws IOException {
         long startNanos = commands.time().nanoTime();
-        awaitsNextRun = false;
         if (!isChecked) {
             check();
         }
@@ -420,23 +420,35 @@ public final class ComposeProject implements GroupMember {
     /** A container that fails is only reported, because it may be unimportant. It is left to its restart policy. */
     @Override
     public ServiceState state() throws IOException {
-        List<ProjectContainer> containers = List.of();
-        try {
-            ServiceState ofUnit = new UnitControl(unit(), commands).state();
-            if (!ofUnit.isReady()) {
-                return ofUnit;
-            }
-            Optional<String> docker = ContainerEngine.invocationOfDocker(commands);
-            if (docker.isEmpty()) {
-                return new ServiceState(
-                        false, false, ofUnit.restarts(), ofUnit.detail(), List.of(ContainerEngine.STOPPED));
-            }
-            ProjectHealth.ProjectLook look = health.look(config(), docker.get());
-            containers = look.containers();
-            ungated.observe(containers, inspected.orElseThrow(), cgroupTree.orElseThrow());
-            return new ServiceState(false, look.isReady(), ofUnit.restarts(), ofUnit.detail(), look.faults());
-        } finally {
-            awaitsNextRun = containers.stream().anyMatch(ProjectContainer::awaitsNextRun);
+        ServiceState ofUnit = new UnitControl(unit(), commands).state();
+        if (!ofUnit.isReady()) {
+            return ofUnit;
         }
+        Optional<String> docker = ContainerEngine.invocationOfDocker(commands);
+        if (docker.isEmpty()) {
+            return new ServiceState(false, false, ofUnit.restarts(), ofUnit.detail(), List.of(ContainerEngine.STOPPED));
+        }
+        ProjectHealth.ProjectLook look = health.look(config(), docker.get());
+        ungated.observe(look.containers(), inspected.orElseThrow(), cgroupTree.orElseThrow());
+        boolean isBetweenRuns = look.containers().stream().anyMatch(ProjectContainer::awaitsNextRun);
+        return new ServiceState(
+                false, look.isReady(), isBetweenRuns, ofUnit.restarts(), ofUnit.detail(), look.faults());
+    }
+
+    @Override
+    public List<String> killedAtOwnLimit(MemberPlan plan, Duration stopTime) throws IOException {
+        ComposeConfig config = config();
+        Instant begin = commands.time().instant().minus(stopTime);
+        List<String> services = config.startedServices().stream()
+                .filter(service -> stopTime.compareTo(config.gracePeriod(service)) >= 0)
+                .toList();
+        if (services.isEmpty() || DOCKER.isStopped(commands)) {
+            return List.of();
+        }
+        return ProjectContainer.of(config, commands).stream()
+                .filter(each -> services.contains(each.service()) && each.wasKilledSince(begin))
+                .map(each -> "the container " + each.name() + ", by Docker at its stop_grace_period of "
+                        + DurationText.write(config.gracePeriod(each.service())))
+                .toList();
     }
 }

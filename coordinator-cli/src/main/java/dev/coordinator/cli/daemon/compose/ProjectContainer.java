@@ -147,6 +147,12 @@ record ProjectContainer(EngineData data) {
         return data.number("State", "ExitCode");
     }
 
+    boolean wasKilledSince(Instant time) {
+        return exitStatus() == ContainerEngine.STATUS_OF_KILL
+                && !data.isTrue("State", "OOMKilled")
+                && Instant.parse(data.text("State", "FinishedAt")).isAfter(time);
+    }
+
     int restarts() {
         return data.number("RestartCount");
     }

@@ -52,7 +52,7 @@ final class SystemdGroupHost implements GroupHost {
         boolean hasProcess = processes.isPresent() || member.units().stream().anyMatch(GatedUnit::hasProcess);
         return new MemberFacts(
                 hasProcess || member.member().runsOutsideGate(),
-                hasProcess || member.needsNoProcess() || member.member().livesWithoutCgroup(),
+                hasProcess || member.needsNoProcess() || member.member().livesOutsideGate(),
                 processes);
     }
 

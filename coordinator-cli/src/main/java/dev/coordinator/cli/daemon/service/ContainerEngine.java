@@ -23,6 +23,9 @@ public enum ContainerEngine {
 
     public static final String STOPPED = "Docker is stopped";
 
+    /** The exit status of a container after KILL. */
+    public static final int STATUS_OF_KILL = 137;
+
     private static final int SHORT_ID_LENGTH = 12;
 
     private final ImmutableList<String> localOptions;

@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.service;
 
 import com.google.common.base.Splitter;
 import com.google.common.primitives.Ints;
+import dev.coordinator.common.text.DurationText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +32,6 @@ public final class EngineContainer implements GroupMember {
     private volatile Map<String, String> images = Map.of();
     private volatile Map<String, String> contents = Map.of();
     private volatile ContainerRestarts restarts = new ContainerRestarts();
-    private volatile boolean awaitsRestart;
 
     /** The folder in {@code /proc} of its process, if the latest look has found that outside the slice. */
     private volatile Optional<Path> ungatedProcess = Optional.empty();
@@ -241,27 +241,18 @@ public final class EngineContainer implements GroupMember {
             check(engine());
         }
         restarts = new ContainerRestarts();
-        awaitsRestart = false;
         commands.run("systemctl", "start", "--", ContainerEngine.sliceOf(name));
         commands.run(START_TIMEOUT, engine().startCommand(name));
     }
 
     @Override
     public ServiceState state() throws IOException {
-        try {
-            return askEngine();
-        } catch (IOException e) {
-            awaitsRestart = false;
-            throw e;
-        }
-    }
-
-    private ServiceState askEngine() throws IOException {
         if (engine().isStopped(commands)) {
             throw new IOException(ContainerEngine.STOPPED); // With live-restore, the container still runs.
         }
         List<String> now = show(engine(), "{{.State.Status}}", "{{.RestartCount}}", "{{.State.ExitCode}}");
-        awaitsRestart = now.get(0).equals("restarting") && now.get(2).equals("0");
+        // After short runs, Docker waits up to a minute before the next one.
+        boolean awaitsRestart = now.get(0).equals("restarting") && now.get(2).equals("0");
         int crashes = restarts.crashes(
                 Objects.requireNonNullElse(Ints.tryParse(now.get(1)), 0),
                 count -> engine().lastExits(name, count, commands));
@@ -270,14 +261,22 @@ public final class EngineContainer implements GroupMember {
                 !List.of("running", "restarting", "paused", "stopping", "removing", "created")
                         .contains(now.get(0)),
                 now.get(0).equals("running") || awaitsRestart,
+                awaitsRestart,
                 crashes,
-                "status " + now.get(2));
+                "status " + now.get(2),
+                List.of());
     }
 
-    /** After short runs, Docker waits up to a minute before the next one. */
     @Override
-    public boolean livesWithoutCgroup() {
-        return awaitsRestart;
+    public List<String> killedAtOwnLimit(MemberPlan plan, Duration stopTime) throws IOException {
+        Optional<Duration> reached = plan.stopTimeout().filter(limit -> stopTime.compareTo(limit) >= 0);
+        boolean wasKilled = reached.isPresent()
+                && !engine().isStopped(commands)
+                && show(engine(), "{{.State.ExitCode}}", "{{.State.OOMKilled}}")
+                        .equals(List.of(Integer.toString(ContainerEngine.STATUS_OF_KILL), "false"));
+        return wasKilled
+                ? List.of(subject() + ", by its engine at its stop timeout of " + DurationText.write(reached.get()))
+                : List.of();
     }
 
     /** Docker takes the networks of a stopped container for unused, so {@code prune} removes them. Podman doesn't. */

@@ -73,8 +73,8 @@ public interface GroupMember {
         return Optional.empty();
     }
 
-    /** Whether it is alive although its cgroups may be empty, by its latest {@link #state}. It doesn't wait. */
-    default boolean livesWithoutCgroup() {
+    /** Whether it {@link #runsOutsideGate}, and each stop ends those parts too. Only then may they count as alive. */
+    default boolean livesOutsideGate() {
         return false;
     }
 

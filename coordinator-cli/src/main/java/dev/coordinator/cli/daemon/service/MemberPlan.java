@@ -36,7 +36,7 @@ public record MemberPlan(
 
     /** Whether it has a process, or needs none. */
     public boolean isAlive() {
-        return needsNoProcess() || member.livesWithoutCgroup() || units.stream().anyMatch(GatedUnit::hasProcess);
+        return needsNoProcess() || member.livesOutsideGate() || units.stream().anyMatch(GatedUnit::hasProcess);
     }
 
     /** True for a timer or socket. */

@@ -7,6 +7,7 @@ import dev.coordinator.cli.daemon.group.ServiceOptions;
 import dev.coordinator.cli.daemon.service.FakeHost;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
+import dev.coordinator.cli.daemon.service.MemberPlan;
 import dev.coordinator.cli.daemon.service.ServicePlan;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import dev.coordinator.time.Time;
@@ -156,7 +157,7 @@ final class ComposeProjectTest {
         host.populate("system.slice/docker-" + service + ".scope");
 
         assertThat(project.runsOutsideGate()).isEqualTo(belongs);
-        assertThat(project.livesWithoutCgroup()).isEqualTo(belongs);
+        assertThat(project.livesOutsideGate()).isEqualTo(belongs);
     }
 
     @ParameterizedTest
@@ -184,7 +185,7 @@ final class ComposeProjectTest {
 
         assertThat(project.state().partsDown()).isEmpty();
 
-        assertThat(project.livesWithoutCgroup()).isTrue();
+        assertThat(project.livesOutsideGate()).isTrue();
         Path ids = root.resolve("run/coordctl-compose/coordinator-shop.slice/outside-gate");
         assertThat(ids).hasContent("web");
         assertThat(project.lastStop(List.of("remove", "addresses")))
@@ -356,6 +357,20 @@ final class ComposeProjectTest {
 
         assertThat(project.creation())
                 .containsExactly(project.command("up", "--no-start", "--no-deps", "db"), project.command("create"));
+    }
+
+    @Test
+    void aContainerThatDockerHasKilledInThisStopIsReported() throws IOException {
+        docker.define("{name: shop, services: {web: {stop_grace_period: 1s}, old: {stop_grace_period: 1s}, db: {}}}");
+        String killed = "State: {Status: exited, ExitCode: 137, FinishedAt: '%s'}";
+        docker.container("web", killed.formatted(host.time().instant()));
+        docker.container("old", killed.formatted(host.time().instant().minusSeconds(60)));
+        docker.container("db", "State: {Status: exited}");
+        MemberPlan plan =
+                host.service("--compose=" + docker.folder()).inspect().members().get(0);
+
+        assertThat(plan.member().killedAtOwnLimit(plan, Duration.ofSeconds(2)))
+                .containsExactly("the container shop-web-1, by Docker at its stop_grace_period of 1s");
     }
 
     @Test

@@ -92,12 +92,12 @@ final class ProjectHealthTest {
         host.answer("--filter=event=die", "0\n0\n0\n0\n");
         docker.container("web", "RestartCount: 4, State: {Status: restarting, ExitCode: 0}");
         assertThat(after(5).isReady()).isTrue();
-        assertThat(project.livesWithoutCgroup()).isTrue();
+        assertThat(after(1).isBetweenRuns()).isTrue();
 
         docker.container("web", "RestartCount: 5, State: {Status: restarting, ExitCode: 1}");
 
         assertThat(after(5).isReady()).isFalse();
-        assertThat(project.livesWithoutCgroup()).isFalse();
+        assertThat(after(1).isBetweenRuns()).isFalse();
     }
 
     @ParameterizedTest

@@ -194,7 +194,17 @@ final class ServiceInspectionTest {
         MemberPlan plan = host.service("--container", "web").inspect().members().get(0);
 
         assertThat(plan.member().state().isReady()).isEqualTo(isAlive);
-        assertThat(plan.isAlive()).isEqualTo(isAlive);
+        assertThat(plan.member().state().isBetweenRuns()).isEqualTo(isAlive);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 137, 1", "9, 137, 0", "10, 0, 0"})
+    void aKillByTheEngineIsReported(int seconds, String status, int kills) throws IOException {
+        host.addContainer("docker", ".State.OOMKilled=false", ".State.ExitCode=" + status);
+        MemberPlan plan = host.service("--container", "web").inspect().members().get(0);
+
+        assertThat(plan.member().killedAtOwnLimit(plan, Duration.ofSeconds(seconds)))
+                .hasSize(kills);
     }
 
     @Test
