@@ -145,6 +145,16 @@ class SwitchoverTest {
     }
 
     @Test
+    void aFailedTermIsReportedAsPastBecauseItMayBeRepaired() {
+        successorReports(HostProblemKind.HOST_PROBLEM_KIND_TERM_FAILED);
+
+        assertThat(cli.run("switchover", "orders", "--no-wait").status()).isZero();
+        assertThat(cli.err())
+                .contains("has failed when it was last primary", "no disk")
+                .doesNotContain("may fail");
+    }
+
+    @Test
     void aFailoverFailsWithTheReasonIfTheNewPrimaryLosesItsLease() {
         successorReports(HostProblemKind.HOST_PROBLEM_KIND_TERM_FAILED);
         watchSends(changed(GRANTED));

@@ -38,7 +38,7 @@ ids=''
 [ ! -e "$known" ] || read -r ids <"$known"
 label=label=com.docker.compose
 # A question would start a Docker that the operator has stopped.
-if [ -n "$ids$(running)" ] && systemctl --quiet is-active docker.service &&
+if [ -n "$ids$(running)" ] && timeout -s KILL 2 systemctl --quiet is-active docker.service &&
     listed=$(timeout -s KILL 2 docker --context default ps --no-trunc --format '{{.Label "com.docker.compose.service"}}={{.ID}}' \
         --filter "$label.oneoff" --filter "$label.project${project:+=$project}" --filter "$label.project.working_dir=$folder"); then
     for container in $listed; do

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.compose;
 
+import com.google.common.primitives.Longs;
 import dev.coordinator.cli.daemon.service.ContainerEngine;
 import dev.coordinator.cli.daemon.service.EngineData;
 import dev.coordinator.cli.daemon.service.HostCommands;
@@ -112,15 +113,15 @@ final class ImageUpdates {
             pull.add("--platform=" + service.text("platform"));
         }
         pull.addAll(List.of("--", service.text("image")));
-        List<String> first =
-                new ArrayList<>(List.of("sh", "-c", WITHIN_TIME, "sh", Long.toString(FIRST_RESPONSE.toSeconds())));
+        long seconds = Longs.constrainToRange(limit.toSeconds(), 1, FIRST_RESPONSE.toSeconds());
+        List<String> first = new ArrayList<>(List.of("sh", "-c", WITHIN_TIME, "sh", Long.toString(seconds)));
         first.addAll(pull);
         String output = commands.run(HostCommands.QUICK, first);
         if (output.strip().endsWith("status=137")) {
             if (!output.contains("Pulling from")) {
                 throw new IOException("the registry is silent");
             }
-            commands.run(limit.minus(FIRST_RESPONSE), pull);
+            commands.run(limit.minusSeconds(seconds), pull);
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.coordinator.cli.daemon.compose;
 import dev.coordinator.cli.daemon.service.ContainerEngine;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.List;
 
 /**
@@ -25,7 +26,18 @@ final class LeftoverContainers {
         this.commands = commands;
     }
 
-    void clear() throws IOException {
+    /** A failure prevents no start. If a container is still in the way, Compose says so. */
+    void clear() throws InterruptedIOException {
+        try {
+            clearEach();
+        } catch (InterruptedIOException e) {
+            throw e;
+        } catch (IOException slowDocker) {
+            // The next start tries again.
+        }
+    }
+
+    private void clearEach() throws IOException {
         List<ProjectContainer> stopped = ProjectContainer.ofAllProjects(commands).stream()
                 .filter(each -> !each.isUp())
                 .toList();
@@ -58,7 +70,7 @@ final class LeftoverContainers {
         try {
             commands.run(HostCommands.QUICK, command);
         } catch (HostCommands.CommandFailedException changedSince) {
-            // If it is still in the way, Compose says so.
+            // The others can still be cleared.
         }
     }
 }

@@ -109,7 +109,7 @@ final class ProjectWarnings {
                         || !config.project().orElse(container.project()).equals(container.project()))
                 .forEach(container ->
                         warnings.add("The container " + container.name() + " doesn't move with the project " + folder
-                                + ". If it is left from an earlier version, remove it with 'docker rm'. To include it, add it to the Compose file."
+                                + ", and may be stopped with it. If it is left from an earlier version, remove it with 'docker rm'. To include it, add it to the Compose file."
                                 + " If you start the project with options, set"
                                 + " COMPOSE_PROFILES, COMPOSE_FILE or COMPOSE_PROJECT_NAME in its file .env."));
     }

@@ -241,6 +241,7 @@ final class ComposeProjectTest {
 
         assertThatThrownBy(() -> {
                     group.inspect().start();
+                    group.members().get(0).lookOutsideGate();
                     List<String> unused = group.doubts();
                 })
                 .hasMessageContaining("(permission denied)")
