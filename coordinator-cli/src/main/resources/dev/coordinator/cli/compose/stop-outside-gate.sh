@@ -34,27 +34,36 @@ grace() {
     echo $((left < 0 ? 0 : left > 10 ? 10 : left))
 }
 
+# Fails if a container still had a process.
+kill_running() {
+    status=0
+    for id in $ids; do
+        cgroup=$(running "$id")
+        [ -z "$cgroup" ] || { echo 1 >"$cgroup/cgroup.kill"; status=1; }
+    done
+    return "$status"
+}
+
 ids=''
 [ ! -e "$known" ] || read -r ids <"$known"
+# At the end of the lease, the kill waits for no daemon.
+[ -z "$ids" ] || [ "$(grace)" != 0 ] || kill_running
 label=label=com.docker.compose
 # A question would start a Docker that the operator has stopped.
-if [ -n "$ids$(running)" ] && timeout -s KILL 2 systemctl --quiet is-active docker.service &&
+if [ -n "$ids$(running)" ] && timeout -s KILL 2 systemctl --quiet is-active docker.service; then
     listed=$(timeout -s KILL 2 docker --context default ps --no-trunc --format '{{.Label "com.docker.compose.service"}}={{.ID}}' \
-        --filter "$label.oneoff" --filter "$label.project${project:+=$project}" --filter "$label.project.working_dir=$folder"); then
+        --filter "$label.oneoff" --filter "$label.project${project:+=$project}" --filter "$label.project.working_dir=$folder")
     for container in $listed; do
         case " $services " in
             *" ${container%=*} "*) ids="$ids ${container#*=}" ;;
         esac
     done
     seconds=$(grace)
-    # Docker comes first, because it would restart a container that was only killed.
+    # Docker must learn of the stop, because it would restart a container that was only killed.
     # shellcheck disable=SC2086 # Each id is a word.
     [ -z "$ids" ] || timeout -s KILL $((${seconds:-0} + 2)) docker --context default stop -t "${seconds:-0}" $ids >/dev/null 2>&1
 fi
 
-status=0
-for id in $ids; do
-    cgroup=$(running "$id")
-    [ -z "$cgroup" ] || { echo 1 >"$cgroup/cgroup.kill"; status=1; }
-done
-wait "$other" && exit "$status"
+kill_running
+result=$?
+wait "$other" && exit "$result"

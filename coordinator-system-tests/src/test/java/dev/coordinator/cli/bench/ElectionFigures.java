@@ -30,7 +30,8 @@ final class ElectionFigures {
     @TempDir
     Path folder;
 
-    private record MeasuredProduct(Contender contender, ContenderNodes nodes, LatencyRecorder starts, LatencyRecorder handovers) {
+    private record MeasuredProduct(
+            Contender contender, ContenderNodes nodes, LatencyRecorder starts, LatencyRecorder handovers) {
 
         MeasuredProduct(Contender contender, ContenderNodes nodes) {
             this(contender, nodes, new LatencyRecorder(), new LatencyRecorder());
@@ -59,7 +60,12 @@ final class ElectionFigures {
                 }
                 for (int percentile : List.of(50, 99)) {
                     addRow(table, "from a start to the work", percentile, etcd.starts(), own.starts());
-                    addRow(table, "from a shutdown to the successor's work", percentile, etcd.handovers(), own.handovers());
+                    addRow(
+                            table,
+                            "from a shutdown to the successor's work",
+                            percentile,
+                            etcd.handovers(),
+                            own.handovers());
                 }
             }
         }
@@ -89,7 +95,11 @@ final class ElectionFigures {
         }
     }
 
-    private static void addRow(ComparisonTable table, String name, int percentile, LatencyRecorder etcd, LatencyRecorder own) {
-        table.add("p" + percentile + " " + name + " in ms", etcd.percentile(percentile) / 1e6, own.percentile(percentile) / 1e6);
+    private static void addRow(
+            ComparisonTable table, String name, int percentile, LatencyRecorder etcd, LatencyRecorder own) {
+        table.add(
+                "p" + percentile + " " + name + " in ms",
+                etcd.percentile(percentile) / 1e6,
+                own.percentile(percentile) / 1e6);
     }
 }

@@ -53,7 +53,8 @@ final class EtcdElectionClient implements ElectionClient {
 
     @Override
     public boolean hasJoined() {
-        return ComparisonProtocol.keyCount(ask(ComparisonProtocol.range(), ComparisonProtocol.candidatesOf(election))) >= candidates;
+        return ComparisonProtocol.keyCount(ask(ComparisonProtocol.range(), ComparisonProtocol.candidatesOf(election)))
+                >= candidates;
     }
 
     @Override
@@ -68,6 +69,7 @@ final class EtcdElectionClient implements ElectionClient {
     }
 
     private byte[] ask(MethodDescriptor<byte[], byte[]> method, byte[] request) {
-        return ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS), request);
+        return ClientCalls.blockingUnaryCall(
+                channel, method, CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS), request);
     }
 }

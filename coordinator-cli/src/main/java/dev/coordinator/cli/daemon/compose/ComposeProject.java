@@ -354,8 +354,7 @@ public final class ComposeProject implements GroupMember {
         List<String> ids = DOCKER.isStopped(commands)
                 ? List.of()
                 : ProjectContainer.ofAllProjects(commands).stream()
-                        .filter(each -> each.isUp()
-                                && (each.isIn(slice) || each.folder().equals(folder.toString())))
+                        .filter(each -> each.isUp() && (each.isIn(slice) || isFromFolder(each)))
                         .map(ProjectContainer::id)
                         .toList();
         if (!ids.isEmpty()) {
@@ -364,6 +363,14 @@ public final class ComposeProject implements GroupMember {
                     Stream.concat(DOCKER.command("stop").stream(), ids.stream()).toList());
         }
         return !ids.isEmpty();
+    }
+
+    private boolean isFromFolder(ProjectContainer container) {
+        try {
+            return container.isFrom(ProjectFolder.read(folder));
+        } catch (IOException filesAreGone) {
+            return container.folder().equals(folder.toString());
+        }
     }
 
     @Override

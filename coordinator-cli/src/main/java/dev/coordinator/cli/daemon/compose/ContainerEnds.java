@@ -57,7 +57,7 @@ final class ContainerEnds {
         List<String> events = ContainerEngine.DOCKER.command(
                 "events",
                 "--since=" + run.startedAt(),
-                "--until=0s",
+                ContainerEngine.untilNow(commands),
                 "--format={{.Action}} {{.Actor.Attributes.signal}}",
                 "--filter=container=" + run.id(),
                 "--filter=event=kill",

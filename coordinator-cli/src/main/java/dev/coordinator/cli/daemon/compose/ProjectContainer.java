@@ -100,9 +100,16 @@ record ProjectContainer(EngineData data) {
                 .orElseGet(() -> config.folder().isAt(folder()));
     }
 
-    /** For one with the label. Projects in two folders can share a name, and leave each other alone if their services differ. */
+    /**
+     * For one with the label. Two projects can share a name, and leave each other alone if their services differ: they are in two
+     * folders, or one has a file of its own, as in {@code docker compose -f monitoring.yml up}.
+     */
     boolean belongsTo(ComposeConfig config) {
-        return config.services().contains(service()) || config.folder().isAt(folder());
+        return config.services().contains(service()) || isFrom(config.folder());
+    }
+
+    boolean isFrom(ProjectFolder project) {
+        return project.isAt(folder()) && (files().isEmpty() || files().stream().anyMatch(project::mayRead));
     }
 
     boolean isIn(String slice) {

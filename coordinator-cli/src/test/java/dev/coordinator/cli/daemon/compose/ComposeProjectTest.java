@@ -146,6 +146,8 @@ final class ComposeProjectTest {
         web    | com.docker.compose.oneoff: 'True'                  | true
         web    | com.docker.compose.project.working_dir: '/a/shop'  | true
         other  | com.docker.compose.project.working_dir: '/a/shop'  | false
+        added  | com.docker.compose.project.config_files: 'a/compose.yaml,a/more.yml' | true
+        other  | com.docker.compose.project.config_files: 'a/monitoring.yml'          | false
         """)
     void aProjectIsTheContainersWithItsLabel(String service, String label, boolean belongs) throws IOException {
         ComposeProject project = docker.started();
