@@ -104,6 +104,29 @@ class SetupTest {
     }
 
     @Test
+    void aNewFolderKeepsItselfOutOfGitUntilTheOperatorDecidesOtherwise() throws IOException {
+        setup(CLUSTER);
+        assertThat(Files.readAllLines(file(".gitignore"))).contains("*");
+
+        Files.delete(file(".gitignore"));
+        setup("--app reports");
+
+        assertThat(file("reports.connection")).exists();
+        assertThat(file(".gitignore")).doesNotExist();
+    }
+
+    @Test
+    void aFolderWithOtherFilesStaysInGit() throws IOException {
+        Files.createDirectories(file(""));
+        Files.writeString(file("hosts.yml"), "all:");
+
+        setup(CLUSTER);
+
+        assertThat(file("setup.json")).exists();
+        assertThat(file(".gitignore")).doesNotExist();
+    }
+
+    @Test
     void theSameCommandAgainChangesNothing() throws IOException {
         setup(CLUSTER);
         Map<Path, String> before = allFiles();

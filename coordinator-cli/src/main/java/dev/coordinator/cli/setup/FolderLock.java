@@ -18,7 +18,8 @@ import java.util.function.Consumer;
 /** Lock that lets one command at a time read, change and push a folder. The system releases it when its process ends. */
 final class FolderLock {
 
-    private static final String FILE = "setup.lock";
+    static final String FILE = "setup.lock";
+
     private static final Duration MAX_WAIT = Duration.ofMinutes(5);
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 

@@ -151,6 +151,7 @@ public final class SetupCommand extends CliCommand {
             }
             try (Closeable unused = FolderLock.acquire(path, context.time(), context::printNotice);
                     Closeable unusedOwnership = FolderOwnership.keep(path)) {
+                folder.excludeFromGitIfNew();
                 return apply(folder, plan(folder)).code();
             }
         } catch (FileSystemException failed) {

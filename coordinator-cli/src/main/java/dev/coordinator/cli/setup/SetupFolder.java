@@ -122,6 +122,18 @@ final class SetupFolder {
         return Files.exists(path.resolve(Inventory.FILE));
     }
 
+    /** Keeps a new folder out of Git. One that has other files is the operator's, who may want those committed. */
+    void excludeFromGitIfNew() throws IOException {
+        if (hasInventory()) {
+            return;
+        }
+        try (Stream<Path> files = Files.list(path)) {
+            if (files.allMatch(file -> file.endsWith(FolderLock.FILE))) {
+                writeIfChanged(path.resolve(".gitignore"), "# This folder has the CA's key and all tokens.\n*\n");
+            }
+        }
+    }
+
     /** Returns the inventory, which is empty in a new folder. */
     Inventory read() throws IOException {
         Path file = path.resolve(Inventory.FILE);
