@@ -1,35 +1,25 @@
-# Installs, changes and upgrades the site of an inventory. docs/reference/ansible.md describes its variables.
+# Installs, changes and upgrades what an inventory declares. docs/reference/ansible.md describes its variables.
 #
-# Each play ends the playbook at its first failure. The first two change nothing. The order of the steps
-# matters, so the plays ignore the strategy of ansible.cfg.
-- name: Read the inventory
-  # The first host reads it, so that must not be a stranger. With localhost, an inventory without nodes gets an error too.
-  hosts: coordinator_nodes,localhost,all
-  gather_facts: false
-  strategy: linear
-  any_errors_fatal: true
+# The first play changes nothing. Each later one gets only the hosts that have work in it, in the order of the plan.
+- name: Check the inventory and the machines
+  hosts: "{{ query('coordinator.cluster.hosts', 'declared') }}"
+  <<: &every_play
+    gather_facts: false
+    become: true
+    # The order of the steps matters, so the plays ignore the strategy of ansible.cfg.
+    strategy: linear
+    # The first failure ends the playbook. From ansible-core 2.17 on, a lost machine does that only with both settings.
+    any_errors_fatal: true
+    max_fail_percentage: 0
+    vars:
+      # Otherwise Ansible writes each module, with its secrets, to the machine's disk.
+      ansible_pipelining: true
   tasks:
     - name: Check the variables and the packages
       coordinator.cluster.read_inventory:
       run_once: true
       register: _coordinator_site
 
-    - name: Choose the machines
-      ansible.builtin.group_by:
-        key: _coordinator_machines
-      when: inventory_hostname in _coordinator_site.machines
-      changed_when: false
-
-- name: Check the machines
-  hosts: _coordinator_machines
-  gather_facts: false
-  strategy: linear
-  any_errors_fatal: true
-  become: true
-  vars: &connection
-    # Otherwise Ansible writes each module, with its secrets, to the machine's disk.
-    ansible_pipelining: true
-  tasks:
     - name: Survey each machine
       coordinator.cluster.survey:
       register: _coordinator_survey
@@ -50,96 +40,64 @@
       run_once: true
       register: _coordinator_plan
 
-- name: Prepare an upgrade
-  hosts: _coordinator_machines
-  gather_facts: false
-  strategy: linear
-  any_errors_fatal: true
-  tasks:
-    - name: Save a backup
-      coordinator.cluster.save_backup:
-      run_once: true
-      when: _coordinator_plan.upgrades
-
 - name: Upgrade one machine at a time
-  hosts: _coordinator_machines
-  gather_facts: false
-  strategy: linear
+  hosts: "{{ query('coordinator.cluster.hosts', 'upgrade') }}"
+  <<: *every_play
   serial: 1
-  any_errors_fatal: true
-  become: true
-  vars: *connection
   tasks:
     - name: Upgrade the machine
-      ansible.builtin.include_tasks: tasks/upgrade.yml
-      when: _coordinator_plan.machines[inventory_hostname].package_step == "upgrade"
+      ansible.builtin.import_tasks: tasks/upgrade.yml
 
 - name: Install the packages, and write the folder
-  hosts: _coordinator_machines
-  gather_facts: false
-  strategy: linear
-  any_errors_fatal: true
-  become: true
-  vars: *connection
+  hosts: "{{ query('coordinator.cluster.hosts', 'machines') }}"
+  <<: *every_play
   tasks:
     - name: Install the package
-      ansible.builtin.include_tasks: tasks/package.yml
+      coordinator.cluster.install_package:
       when: _coordinator_plan.machines[inventory_hostname].package_step == "install"
 
     - name: Write the folder, and push it to the running nodes
       coordinator.cluster.update_folder:
       run_once: true
 
-# They run before any empty machine gets a node, so that they can refuse one that has lost its data.
-- name: Update the installed nodes
-  hosts: coordinator_nodes
-  gather_facts: false
-  strategy: linear
-  serial: 1
-  any_errors_fatal: true
-  become: true
-  vars: *connection
+- name: Correct the addresses of the first run
+  hosts: "{{ query('coordinator.cluster.hosts', 'readdress') }}"
+  <<: *every_play
   tasks:
-    - name: Update the node
-      ansible.builtin.include_tasks: tasks/node.yml
-      when:
-        - _coordinator_survey.node_id is not none
-        - >-
-          _coordinator_node_check.started or _coordinator_node_check.written | length > 0
-          or _coordinator_plan.changes_folder or _coordinator_plan.machines[inventory_hostname].may_join
+    - name: Stop the nodes
+      ansible.builtin.systemd:
+        name: coordinator-server
+        state: stopped
 
-- name: Install the new nodes
-  hosts: coordinator_nodes
-  gather_facts: false
-  strategy: linear
+    # A node refuses the new addresses while another one responds at its old address. So only one may run at a time.
+    - name: Give each node the new addresses
+      coordinator.cluster.install_node:
+        readdresses: true
+      throttle: 1
+
+- name: Install one node at a time
+  hosts: "{{ query('coordinator.cluster.hosts', 'nodes') }}"
+  <<: *every_play
   serial: 1
-  any_errors_fatal: true
-  become: true
-  vars: *connection
   tasks:
-    - name: Install the node
-      ansible.builtin.include_tasks: tasks/node.yml
-      when: _coordinator_survey.node_id is none
+    - name: Run coordinator-server install, and let the node join
+      coordinator.cluster.install_node:
 
 - name: Prepare the pools
-  hosts: _coordinator_machines
-  gather_facts: false
-  strategy: linear
-  any_errors_fatal: true
-  become: true
-  vars: *connection
+  hosts: "{{ query('coordinator.cluster.hosts', 'machines') }}"
+  <<: *every_play
   tasks:
     - name: Wait for a quorum
       coordinator.cluster.await_cluster:
       run_once: true
-      when: not ansible_check_mode and not _coordinator_plan.has_quorum
 
     - name: Apply the settings of the pools
       coordinator.cluster.apply_pools:
       run_once: true
 
-    - name: Find the primaries
+    - name: Find the primaries that need a change
       coordinator.cluster.survey:
+        asks_primaries: true
       register: _coordinator_survey
 
     - name: Choose the order of the hosts
@@ -147,60 +105,35 @@
       run_once: true
       register: _coordinator_turns
 
-- name: Begin each new group on the host that serves today
-  hosts: _coordinator_machines
-  gather_facts: false
-  strategy: linear
+- name: Try each new or changed group on one host
+  hosts: "{{ query('coordinator.cluster.hosts', 'first') }}"
+  <<: *every_play
   serial: 1
-  any_errors_fatal: true
-  become: true
-  vars: *connection
+  tasks:
+    - name: Run coordctl install, and wait until the group works here
+      coordinator.cluster.install_work:
+        turn: first
+
+- name: Install the other hosts and the crontabs
+  hosts: "{{ query('coordinator.cluster.hosts', 'rest') }}"
+  <<: *every_play
+  serial: 1
   tasks:
     - name: Run coordctl install
       coordinator.cluster.install_work:
-        pool: "{{ item }}"
-      loop: "{{ _coordinator_turns.machines[inventory_hostname].serving }}"
+        turn: rest
 
-- name: Install the standbys and the crontabs
-  hosts: _coordinator_machines
-  gather_facts: false
-  strategy: linear
-  serial: 1
-  any_errors_fatal: true
-  become: true
-  vars: *connection
-  tasks:
-    - name: Run coordctl install
-      coordinator.cluster.install_work:
-        pool: "{{ item }}"
-      loop: "{{ _coordinator_turns.machines[inventory_hostname].standby }}"
-
-- name: Install the primaries
-  hosts: _coordinator_machines
-  gather_facts: false
-  strategy: linear
-  serial: 1
-  any_errors_fatal: true
-  become: true
-  vars: *connection
-  tasks:
-    - name: Run coordctl install
-      coordinator.cluster.install_work:
-        pool: "{{ item }}"
-      loop: "{{ _coordinator_turns.machines[inventory_hostname].primary }}"
-
-- name: Start the timers, and diagnose the site
-  hosts: _coordinator_machines
-  gather_facts: false
-  strategy: linear
-  any_errors_fatal: true
-  become: true
-  vars: *connection
+- name: Install the timers
+  hosts: "{{ query('coordinator.cluster.hosts', 'timers') }}"
+  <<: *every_play
   tasks:
     - name: Install the timers
-      ansible.builtin.include_tasks: tasks/timers.yml
-      when: inventory_hostname in _coordinator_site.timer_hosts
+      ansible.builtin.import_tasks: tasks/timers.yml
 
+- name: Diagnose the installation
+  hosts: "{{ query('coordinator.cluster.hosts', 'machines') }}"
+  <<: *every_play
+  tasks:
     - name: Run coordctl doctor
       coordinator.cluster.diagnose:
       run_once: true
@@ -210,4 +143,3 @@
       ansible.builtin.debug:
         msg: "{{ _coordinator_verdict.lines }}"
       run_once: true
-      failed_when: _coordinator_verdict.problems > 0 and not ansible_check_mode

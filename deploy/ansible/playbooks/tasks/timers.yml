@@ -1,25 +1,22 @@
-- name: Report the timers
-  ansible.builtin.debug:
-    msg: Would install the timers for {{ _coordinator_site.timers | join(" and ") }}
-  changed_when: true
-  when: ansible_check_mode and _coordinator_cannot_look
+- name: Create the folders of the timers
+  ansible.builtin.file:
+    path: /etc/coordinator/{{ item }}
+    state: directory
+    mode: "0755"
+  loop: "{{ _coordinator_site.timers | list }}"
+  register: _coordinator_timer_folder
+  changed_when: _coordinator_timer_folder is changed or _coordinator_cannot_look | bool
   vars: &look
     # Check mode has installed no package, and written no connection file.
     _coordinator_cannot_look: >-
-      {{ _coordinator_plan.machines[inventory_hostname].package_step == "install"
-         or _coordinator_site.timers.values() | intersect(_coordinator_plan.outdated_files) | length > 0 }}
+      {{ ansible_check_mode and (
+           _coordinator_plan.machines[inventory_hostname].package_step == "install"
+           or _coordinator_site.timers.values() | intersect(_coordinator_plan.outdated_files) | length > 0) }}
 
 - name: Install the timers
-  when: not (ansible_check_mode and _coordinator_cannot_look)
+  when: not _coordinator_cannot_look | bool
   vars: *look
   block:
-    - name: Create the folders of the timers
-      ansible.builtin.file:
-        path: /etc/coordinator/{{ item }}
-        state: directory
-        mode: "0755"
-      loop: "{{ _coordinator_site.timers | list }}"
-
     - name: Copy their connection files
       ansible.builtin.copy:
         src: "{{ _coordinator_site.timers[item] }}"

@@ -1,3 +1,7 @@
+- name: Save a backup
+  coordinator.cluster.save_backup:
+  when: _coordinator_plan.upgrades and inventory_hostname == _coordinator_plan.hosts.upgrade[0]
+
 - name: Drain the node if the others are healthy
   coordinator.cluster.drain_node:
   when: _coordinator_plan.upgrades and not ansible_check_mode
@@ -6,7 +10,7 @@
 - name: Replace the package, which restarts the node
   block:
     - name: Install the package
-      ansible.builtin.import_tasks: package.yml
+      coordinator.cluster.install_package:
   rescue:
     - name: End the drain  # noqa: no-handler
       coordinator.cluster.drain_node:
@@ -15,7 +19,7 @@
 
     - name: Stop the upgrade
       ansible.builtin.fail:
-        msg: The package was not installed on {{ inventory_hostname }}. Correct the error above, and run the playbook again.
+        msg: "The package was not installed on {{ inventory_hostname }}: {{ ansible_failed_result.msg }}"
 
 - name: Wait until all nodes are healthy
   coordinator.cluster.await_cluster:

@@ -1,11 +1,11 @@
-"""Refuses machines that contradict the inventory, and a missing folder. Changes nothing."""
+"""Refuses machines that contradict the inventory, and a folder that is missing or isn't theirs. Changes nothing."""
 
 from __future__ import annotations
 
 import socket
 from typing import Any
 
-from ..plugin_utils import plan
+from ..plugin_utils import folder, plan
 from ..plugin_utils.action import SiteAction
 from ..plugin_utils.errors import SiteError
 from ..plugin_utils.site import Node
@@ -15,11 +15,13 @@ class ActionModule(SiteAction):
     precedes_changes = True
 
     def perform(self) -> dict[str, Any]:
-        site, surveys = self.site, self.surveys()
+        site, surveys, present = self.site, self.surveys(), folder.read(self.site)
+        warnings = plan.second_names(site, surveys)
         plan.require_folder(site, surveys, site.has_folder)
-        plan.require_fitting_machines(site, surveys)
+        plan.require_fitting_machines(site, surveys, present)
+        plan.require_own_folder(site, surveys, present)
         for node in site.nodes.values():
-            if surveys[node.host]["node_id"] is None:
+            if surveys[node.host]["node_id"] is None or present.has_elsewhere(node):
                 _require_known_address(node)
         installed = [node for node in site.nodes.values() if surveys[node.host]["node_id"] is not None]
         needed = [site.connection_file("admin"), *map(site.node_file, installed)] if installed else []
@@ -27,9 +29,9 @@ class ActionModule(SiteAction):
             if not file.exists():
                 raise SiteError(
                     f"coordinator_folder: there is no {file}. Use the newest copy of the folder. If you have only deleted"
-                    f" that file, run: coordctl setup {site.folder}."
+                    f" that file, run: {site.command} setup {site.folder}."
                 )
-        return {}
+        return {"warnings": warnings}
 
 
 def _require_known_address(node: Node) -> None:

@@ -1,4 +1,4 @@
-"""Runs `coordctl doctor`, and returns its verdict and the next steps as lines for the operator."""
+"""Runs `coordctl doctor`. Fails with its problems, or returns its verdict and the next steps as lines for the operator."""
 
 from __future__ import annotations
 
@@ -9,37 +9,52 @@ from typing import Any
 from ..plugin_utils import cluster
 from ..plugin_utils.action import SiteAction
 from ..plugin_utils.coordctl import Outcome
+from ..plugin_utils.errors import SiteError
 from ..plugin_utils.site import HTTP_PORT
 
 # A problem that a restart has caused ends within this time.
 SETTLE_SECONDS = 30
+# After changes that have failed, a pool counts as failing until its work has run for two minutes or somewhat more.
+RECOVERY_SECONDS = 240
+PAUSE_SECONDS = 5
 
 
 def _count(number: int, noun: str) -> str:
     return f"{number or 'no'} {noun}{'' if number == 1 else 's'}"
 
 
+def _describe(finding: dict[str, str]) -> str:
+    return "; fix: ".join(filter(None, [f"{finding['level']}: {finding['where']}: {finding['what']}", finding["next"]]))
+
+
+def _time_to_end(outcome: Outcome) -> int:
+    checks = {finding["check"] for finding in outcome.json.get("findings", []) if finding["level"] == "problem"}
+    return RECOVERY_SECONDS if checks == {"keeps-failing"} else SETTLE_SECONDS
+
+
 class ActionModule(SiteAction):
     def perform(self) -> dict[str, Any]:
         plan = self.registered("plan")
         if self.is_check and not plan["responds"]:
-            return {"problems": 0, "lines": ["No cluster runs yet, so there is no verdict of doctor."]}
+            return {"lines": ["No cluster runs yet, so there is no verdict of doctor."]}
         outcome = self._doctor()
         report = outcome.json or outcome.require("coordctl doctor has failed").json
         problems = int(report["problems"])
         lines = [f"coordctl doctor: {_count(problems, 'problem')}, {_count(int(report['warnings']), 'warning')}."]
-        lines += [
-            "; fix: ".join(filter(None, [f"{finding['level']}: {finding['where']}: {finding['what']}", finding["next"]]))
-            for finding in report["findings"]
-            if finding["level"] != "ok"
-        ]
-        return {"problems": problems, "lines": lines + self._next_steps(plan)}
+        findings = [finding for finding in report["findings"] if finding["level"] != "ok"]
+        if problems and not self.is_check:
+            described = [_describe(finding) for finding in findings if finding["level"] == "problem"]
+            raise SiteError(f"{lines[0]} {' | '.join(described)} | For all findings, run: {self._as_admin()} doctor")
+        return {"lines": lines + [_describe(finding) for finding in findings] + self._next_steps(plan)}
+
+    def _as_admin(self) -> str:
+        return f"{self.site.command} --connection {shlex.quote(str(self.site.connection_file('admin')))}"
 
     def _doctor(self) -> Outcome:
-        end = time.monotonic() + (0 if self.is_check else SETTLE_SECONDS)
+        start = time.monotonic()
         outcome = self.coordctl.as_admin("doctor")
-        while outcome.status != 0 and time.monotonic() < end:
-            time.sleep(cluster.PAUSE_SECONDS)
+        while outcome.status != 0 and not self.is_check and time.monotonic() - start < _time_to_end(outcome):
+            time.sleep(PAUSE_SECONDS)
             outcome = self.coordctl.as_admin("doctor")
         return outcome
 
@@ -49,14 +64,14 @@ class ActionModule(SiteAction):
         console = next(iter(site.nodes.values())).endpoint(HTTP_PORT)
         lines = [
             f"Console: https://{console}/ with the token in {admin}. Its CA is {site.folder}/pki/ca.crt.",
-            f"Commands: coordctl --connection {admin} status",
+            f"Commands: {self._as_admin()} status",
             f"Keep {folder} secret, and back it up{' again' if plan['changes_folder'] and not plan['is_new'] else ''}."
             " It has the CA's key, which no node has.",
             "Certificates: this playbook renews them in the last third of their lifetime, which is a year by default. Run it"
-            f" at least every three months, or let a timer run: coordctl setup {folder} --renew-if-due",
+            f" at least every three months, or let a timer run: {site.command} setup {folder} --renew-if-due",
         ]
         if not site.notify:
             lines.append("No message is sent if a node dies. Set coordinator_notify for that.")
         if cluster.look(self.coordctl).can_be_finalized:
-            lines.append(f"If you won't roll back, run: coordctl --connection {admin} cluster finalize-upgrade")
+            lines.append(f"If you won't roll back, run: {self._as_admin()} cluster finalize-upgrade")
         return lines

@@ -18,29 +18,63 @@ class ActionModule(SiteAction):
     precedes_changes = True
 
     def perform(self) -> dict[str, Any]:
-        site, surveys = self.site, self.surveys()
+        site, surveys, present = self.site, self.surveys(), folder.read(self.site)
         is_new = all(surveys[host]["node_id"] is None for host in site.nodes)
-        state = cluster.ClusterState({}) if is_new else cluster.look(self.coordctl)
+        state = cluster.look(self.coordctl) if site.connection_file("admin").exists() else cluster.ClusterState({})
+        plan.require_own_cluster(site, surveys, state)
+        is_first_run = plan.is_first_run(surveys, present, state)
+        readdresses = plan.readdresses(site, present, is_first_run)
+        if not state.responds and not readdresses:
+            plan.require_route(site, surveys, cluster.accepts_connections)
         plan.require_named_rebuilds(site, surveys, state)
         machines = {host: self._steps(host, surveys[host], state) for host in site.machines}
         upgraded = [host for host, steps in machines.items() if steps["package_step"] == "upgrade"]
-        if upgraded and not is_new:
+        upgrades = bool(upgraded) and not is_new and not is_first_run
+        if upgrades:
             self._require_health(upgraded[0])
-        preview = folder.set_up(self.coordctl, site, pushes=state.responds, is_dry_run=True).json
-        if site.pool_settings and state.has_quorum:
-            outcome = self.coordctl.as_admin("apply", "--dry-run", "--file=-", stdin=options.pools_file(site))
-            if outcome.status != OK:
-                raise options.pools_error(outcome.message)
+        pushes = state.responds and not readdresses
+        preview = folder.set_up(self.coordctl, site, pushes=pushes, is_dry_run=True).json
+        timer_hosts = plan.timer_hosts(site, surveys, present)
+        plan.require_mail(site, surveys, timer_hosts)
+        installed = [host for host in site.nodes if surveys[host]["node_id"] is not None]
+        changes_all = preview["changed"] or readdresses
+        outdated = [host for host in installed if changes_all or machines[host]["may_join"] or self._differs(host)]
         return {
             "is_new": is_new,
             "responds": state.responds,
+            "pushes": pushes,
             "has_quorum": state.has_quorum,
-            "upgrades": bool(upgraded) and not is_new,
+            "upgrades": upgrades,
+            "readdresses": readdresses,
             "changes_folder": preview["changed"],
             "outdated_files": preview["written"],
             "machines": machines,
-            "warnings": plan.leftovers(site, surveys, state) + self._about_control_machine(surveys),
+            "hosts": {
+                "machines": site.machines,
+                "upgrade": upgraded,
+                "readdress": installed if readdresses else [],
+                # The installed nodes come first, so that they can refuse an empty machine that has lost its data.
+                "nodes": outdated + [host for host in site.nodes if host not in installed],
+                "timers": timer_hosts,
+            },
+            "warnings": [
+                *plan.leftovers(site, surveys, state, timer_hosts, self._check_pools() if state.has_quorum else {}),
+                *folder.exposure(site),
+                *self._about_control_machine(surveys),
+            ],
         }
+
+    def _differs(self, host: str) -> bool:
+        check = self.registered("node_check", host)
+        return bool(check["started"] or check["written"])
+
+    def _check_pools(self) -> dict[str, Any]:
+        """Returns the settings that the pools have now."""
+        if self.site.pool_settings:
+            outcome = self.coordctl.as_admin("apply", "--dry-run", "--file=-", stdin=options.pools_file(self.site))
+            if outcome.status != OK:
+                raise options.pools_error(outcome.message)
+        return dict(self.coordctl.as_admin("export").json.get("pools", {}))
 
     def _steps(self, host: str, survey: dict[str, Any], state: cluster.ClusterState) -> dict[str, Any]:
         name = plan.package_name(self.site, host, survey)

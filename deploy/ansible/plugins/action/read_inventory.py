@@ -6,7 +6,9 @@ import os
 from pathlib import Path
 from typing import Any
 
-from ..plugin_utils import options, packages
+from ansible.release import __version__ as ansible_release
+
+from ..plugin_utils import options, packages, plan
 from ..plugin_utils.action import SiteAction
 from ..plugin_utils.errors import SiteError
 from ..plugin_utils.site import BACKUP_CALLER, DOCTOR_CALLER
@@ -16,6 +18,7 @@ class ActionModule(SiteAction):
     precedes_changes = True
 
     def perform(self) -> dict[str, Any]:
+        plan.require_working_ansible(ansible_release)
         site = self.site
         left_out = [host for host in site.machines if host not in self.variables["ansible_play_hosts"]]
         if left_out:
@@ -38,9 +41,7 @@ class ActionModule(SiteAction):
         callers = {"backup": BACKUP_CALLER, **({"doctor": DOCTOR_CALLER} if site.notify else {})}
         return {
             "name": site.folder.name,
-            "machines": site.machines,
             "nodes": list(site.nodes),
-            "timer_hosts": site.timer_hosts,
             "timers": {timer: str(site.connection_file(caller)) for timer, caller in callers.items()},
             "notify_kind": site.notify_kind,
         }

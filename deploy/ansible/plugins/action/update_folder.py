@@ -13,7 +13,7 @@ class ActionModule(SiteAction):
         plan = self.registered("plan")
         if self.is_check or not plan["changes_folder"]:
             return {"changed": plan["changes_folder"], "written": plan["outdated_files"]}
-        outcome = folder.set_up(self.coordctl, self.site, pushes=plan["responds"], is_dry_run=False)
+        outcome = folder.set_up(self.coordctl, self.site, pushes=plan["pushes"], is_dry_run=False)
         return {
             "changed": outcome.json["changed"],
             "written": outcome.json["written"],

@@ -12,6 +12,8 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.installed import restarts_unit, shows_lease
+
 DOCUMENTATION = """
 module: run_install
 short_description: Run the command install of coordctl or coordinator-server
@@ -38,6 +40,13 @@ options:
     description: Whether to restart the installed unit if it still runs an earlier package.
     type: bool
     default: false
+  only_asks:
+    description: Whether to make a dry run, as in check mode.
+    type: bool
+    default: false
+  spared_unit:
+    description: A unit that must not restart while it has the lease. Nothing is changed then, and the result has is_spared.
+    type: str
 """
 
 # The status of coordctl if no node responds. That of release 1.4.0 waits only 5 s, whatever --timeout says.
@@ -45,9 +54,9 @@ UNAVAILABLE = 4
 ATTEMPTS = 4
 
 
-def install(module: Any, folder: str) -> dict[str, Any]:
+def install(module: Any, folder: str, is_dry_run: bool) -> dict[str, Any]:
     command = [*module.params["command"], *module.params["secret_options"], "--output=json"]
-    command += ["--dry-run"] if module.check_mode else []
+    command += ["--dry-run"] if is_dry_run else []
     # Another coordctl may come first in the PATH.
     command[0] = f"/usr/bin/{command[0]}"
     for _ in range(ATTEMPTS):
@@ -64,16 +73,32 @@ def install(module: Any, folder: str) -> dict[str, Any]:
     return report
 
 
+def property_of(module: Any, unit: str, name: str) -> str:
+    return str(module.run_command(["systemctl", "show", "--value", f"--property={name}", unit], check_rc=True)[1]).strip()
+
+
 def runs_old_code(module: Any, unit: str) -> bool:
     """A process keeps its jar open when a package replaces that."""
-    _, process, _ = module.run_command(["systemctl", "show", "--value", "--property=MainPID", unit], check_rc=True)
-    for descriptor in Path("/proc", process.strip(), "fd").glob("*"):
+    for descriptor in Path("/proc", property_of(module, unit, "MainPID"), "fd").glob("*"):
         try:
             if re.search(r"/coordctl\.jar.* \(deleted\)$", os.readlink(descriptor)):
                 return True
         except FileNotFoundError:
             continue
     return False
+
+
+def install_with_new_code(module: Any, folder: str, is_dry_run: bool) -> dict[str, Any]:
+    report = install(module, folder, is_dry_run)
+    if not module.params["restarts_old_code"]:
+        return report
+    if runs_old_code(module, report["unit"]):
+        steps = [*report["steps"], {"description": f"Restart {report['unit']}"}]
+        if not is_dry_run:
+            module.run_command(["systemctl", "restart", report["unit"]], check_rc=True)
+            report = install(module, folder, is_dry_run)  # It waits until this host has joined, and the group runs.
+        report.update(changed=True, steps=steps)
+    return {**report, "restarts": restarts_unit(report)}
 
 
 def main() -> None:
@@ -83,6 +108,8 @@ def main() -> None:
             "secret_options": {"type": "list", "elements": "str", "default": [], "no_log": True},
             "files": {"type": "dict", "required": True, "no_log": True},
             "restarts_old_code": {"type": "bool", "default": False},
+            "only_asks": {"type": "bool", "default": False},
+            "spared_unit": {"type": "str"},
         },
         supports_check_mode=True,
     )
@@ -90,13 +117,11 @@ def main() -> None:
         for name, content in module.params["files"].items():
             Path(folder, name).touch(mode=0o600)
             Path(folder, name).write_bytes(base64.b64decode(content))
-        report = install(module, folder)
-        if module.params["restarts_old_code"] and runs_old_code(module, report["unit"]):
-            steps = [*report["steps"], {"description": f"Restart {report['unit']} with the new package"}]
-            if not module.check_mode:
-                module.run_command(["systemctl", "restart", report["unit"]], check_rc=True)
-                report = install(module, folder)  # It waits until this host has joined, and the group runs.
-            report.update(changed=True, steps=steps)
+        spared = module.params["spared_unit"]
+        if spared and shows_lease(property_of(module, spared, "StatusText")):
+            if install_with_new_code(module, folder, is_dry_run=True)["restarts"]:
+                module.exit_json(changed=False, is_spared=True)
+        report = install_with_new_code(module, folder, module.check_mode or module.params["only_asks"])
     warnings = report.pop("warnings")
     for warning in warnings if report["changed"] else []:
         module.warn(warning)

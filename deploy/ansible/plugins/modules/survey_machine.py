@@ -1,4 +1,4 @@
-"""Reports what a machine has of a site. It needs no package of Coordinator, and changes nothing."""
+"""Reports what a machine has of Coordinator. It needs no package of that, and changes nothing."""
 
 from __future__ import annotations
 
@@ -12,6 +12,8 @@ from typing import Any
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ..module_utils.installed import instance_in, members_in, node_id_in, pool_in, shows_lease
+
 DOCUMENTATION = """
 module: survey_machine
 short_description: Report the package, the node and the groups of a machine
@@ -22,6 +24,12 @@ options:
   address:
     description: The address that the machine's node should have.
     type: str
+  former_address:
+    description: The address that the folder has for that node.
+    type: str
+  timers:
+    description: The name of the timers.
+    type: str
   groups:
     description: By pool, the members that the group should have, each as its kind and its name.
     type: dict
@@ -30,9 +38,8 @@ options:
 
 SETTINGS = Path("/etc/coordinator")
 TRIAL_CONFIGURATION = Path("/usr/share/coordinator/single-node.yaml")
+API_PORT = 7400
 ENGINES = ("docker", "podman")
-# The members are the first words of this variable. The others may contain any text.
-INSTALLED_MEMBERS = r"""(?m)^RUN_OPTIONS="?((?:'--compose=[^']*' ?|--(?:floating-ip|unit|compose|container)=[^\s"]+ ?)*)"""
 
 
 def output_of(module: Any, *command: str) -> str:
@@ -65,10 +72,9 @@ def node_id() -> str | None:
     text = configuration.read_text()
     if TRIAL_CONFIGURATION.exists() and text == TRIAL_CONFIGURATION.read_text():
         return None
-    section = re.search(r"(?m)^node:.*\n(?:[ #].*\n|\n)*", text + "\n")
-    found = re.search(r"""(?m)^[^#\n]*\bid: *["']?([\w.-]+)""", section[0]) if section else None
-    is_removed_trial = found and found[1] == "local" and not (SETTINGS / "tls").exists() and not TRIAL_CONFIGURATION.exists()
-    return None if is_removed_trial else found[1] if found else ""
+    found = node_id_in(text)
+    is_removed_trial = found == "local" and not (SETTINGS / "tls").exists() and not TRIAL_CONFIGURATION.exists()
+    return None if is_removed_trial else found
 
 
 def is_local(host: str) -> bool:
@@ -86,13 +92,27 @@ def is_local(host: str) -> bool:
     return False
 
 
+def listens(address: str) -> bool:
+    """Behind NAT, the node listens on all addresses."""
+    try:
+        socket.create_connection((address if is_local(address) else "127.0.0.1", API_PORT), timeout=5).close()
+    except OSError:
+        return False
+    return True
+
+
+def enabled_timers(module: Any, name: str) -> list[str]:
+    states = {kind: property_of(module, f"coordctl-{kind}@{name}.timer", "UnitFileState") for kind in ("backup", "doctor")}
+    return [kind for kind, state in states.items() if state == "enabled"]
+
+
 def installed_settings() -> dict[str, Path]:
     """The files that `coordctl install` has written for groups and crontabs, by their pools."""
     found = {}
     for file in sorted([*SETTINGS.glob("service/*.env"), *SETTINGS.glob("cron/*.env")]):
-        pool = re.search(r"""(?m)(?:^COORDINATOR_POOL="?|^CRON_OPTIONS=.*--pool-prefix[= ])([\w.:/-]+)""", file.read_text())
+        pool = pool_in(file.read_text())
         if pool:
-            found[pool[1]] = file
+            found[pool] = file
     return found
 
 
@@ -122,26 +142,45 @@ def is_running(module: Any, kind: str, name: str) -> bool:
     return kind == "compose" and bool(output_of(module, "docker", "ps", "--quiet", f"--filter=label={label}"))
 
 
+def restarts(module: Any, units: list[str]) -> int | None:
+    """How often systemd has restarted them since their start. None while it is about to restart one."""
+    if any(property_of(module, unit, "SubState").startswith("auto-restart") for unit in units):
+        return None
+    return sum(int(property_of(module, unit, "NRestarts") or 0) for unit in units)
+
+
+def has_lease(module: Any, unit: str) -> bool:
+    """A unit that was killed keeps its last status."""
+    has_ended = property_of(module, unit, "ActiveState") in ("inactive", "failed")
+    return not has_ended and shows_lease(property_of(module, unit, "StatusText"))
+
+
 def group(module: Any, members: list[list[str]], settings: Path | None) -> dict[str, Any]:
     wanted = [identity(module, kind, name) for kind, name in members]
     text = settings.read_text() if settings else ""
-    options = re.search(INSTALLED_MEMBERS, text)
-    words = re.findall(r"'--([\w-]+)=([^']*)'|--([\w-]+)=(\S+)", options[1] if options else "")
-    installed = [identity(module, (word[0] or word[2]).replace("-", "_"), word[1] or word[3]) for word in words]
+    installed = [identity(module, kind, name) for kind, name in members_in(text)]
     own_addresses = re.findall(r"inet6? ([^/\s]+)", output_of(module, "ip", "-oneline", "address"))
-    status = property_of(module, f"coordctl-service@{settings.stem}.service", "StatusText") if settings else ""
+    unit = f"coordctl-service@{settings.stem}.service" if settings else None
     return {
         "missing": [[kind, name] for kind, name in members if not exists(module, kind, name)],
         "dropped": [member for member in installed if member not in wanted],
         "addresses": sum(member in own_addresses for member in wanted),
         "running": sum(is_running(module, kind, name) for kind, name in members),
-        "is_primary": ", epoch " in status,
+        "restarts": restarts(module, [name for kind, name in members if kind == "unit"]),
+        "unit": unit,
+        "instance": instance_in(text) or socket.gethostname(),
+        "is_primary": unit is not None and has_lease(module, unit),
     }
 
 
 def main() -> None:
     module = AnsibleModule(
-        argument_spec={"address": {"type": "str"}, "groups": {"type": "dict", "required": True}},
+        argument_spec={
+            "address": {"type": "str"},
+            "former_address": {"type": "str"},
+            "timers": {"type": "str"},
+            "groups": {"type": "dict", "required": True},
+        },
         supports_check_mode=True,
     )
     if not module.get_bin_path("apt-get") or not os.path.isdir("/run/systemd/system"):
@@ -150,13 +189,20 @@ def main() -> None:
     if not installed and os.path.exists("/opt/coordinator"):
         module.fail_json(msg="This machine has Coordinator from the archive, and the playbook manages only the packages.")
     settings = installed_settings()
+    address, former_address, timers = (module.params[name] for name in ("address", "former_address", "timers"))
+    boot_id, root, node = Path("/proc/sys/kernel/random/boot_id").read_text().strip(), os.stat("/"), node_id()
     module.exit_json(
         changed=False,
         host_name=socket.gethostname(),
-        boot_id=Path("/proc/sys/kernel/random/boot_id").read_text().strip(),
+        boot_id=boot_id,
+        # Containers may share the id of their kernel's boot.
+        machine=f"{boot_id} {root.st_dev} {root.st_ino}",
         package=installed,
-        node_id=node_id(),
-        has_address=bool(module.params["address"]) and is_local(module.params["address"]),
+        node_id=node,
+        listens=bool(address) and node is not None and listens(address),
+        has_address=bool(address) and is_local(address),
+        has_former_address=bool(former_address) and is_local(former_address),
+        timers=enabled_timers(module, timers) if timers else [],
         has_mail=bool(module.get_bin_path("mail")),
         has_backup_timer=any(SETTINGS.glob("backup/*.connection")),
         pools={pool: file.stem for pool, file in settings.items()},

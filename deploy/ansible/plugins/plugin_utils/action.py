@@ -14,6 +14,7 @@ from .errors import SiteError
 from .host_variables import HostVariables
 from .inventory import InventoryReader
 from .plan import Surveys
+from .site import Work
 from .values import plain
 
 
@@ -52,6 +53,34 @@ class SiteAction(ActionBase):  # type: ignore[misc]
     def call_module(self, name: str, **arguments: Any) -> dict[str, Any]:
         result: dict[str, Any] = self._execute_module(f"coordinator.cluster.{name}", arguments, task_vars=self.variables)
         return result
+
+    def install_work(self, work: Work, **arguments: Any) -> dict[str, Any]:
+        """Runs `coordctl install` for a group or crontab. The arguments are those of the module run_install."""
+        connection = self.site.connection_file(work.application)
+        if self.is_check:
+            plan = self.registered("plan")
+            package_step = plan["machines"][self.host]["package_step"]
+            # A dry run needs the package, the token and the cluster. Whatever brings those also changes the unit.
+            if package_step != "none" or str(connection) in plan["outdated_files"] or not plan["has_quorum"]:
+                is_crontab_as_before = work.crontab and package_step == "upgrade" and not plan["changes_folder"]
+                if not is_crontab_as_before:
+                    return {"changed": True, "restarts": True}
+        files = {connection.name: connection}
+        if work.crontab:
+            # The file names the unit. After a rename, a second unit would compete with the first.
+            name = self.registered("survey")["pools"].get(work.pool, work.crontab.name)
+            files[name] = work.crontab
+            members = [f"--crontab=./{name}", f"--pool-prefix={work.pool}"]
+        else:
+            members = work.group_options
+        return self.install(
+            work.place,
+            files,
+            command=["coordctl", "install", connection.name, "--timeout=30s", *members],
+            secret_options=work.options[self.host],
+            restarts_old_code=work.crontab is None,
+            **arguments,
+        )
 
     def install(self, place: str, files: dict[str, Path], **arguments: Any) -> dict[str, Any]:
         """Calls the module run_install. A failure begins with the place in the inventory."""

@@ -2,13 +2,21 @@
 
 from __future__ import annotations
 
+import socket
 import time
 from typing import Any, Callable
 
 from .coordctl import Coordctl
+from .errors import SiteError
 from .site import API_PORT, Node
 
 PAUSE_SECONDS = 1
+CONNECT_SECONDS = 5
+LIMIT_SECONDS = 180
+ROUTES = (
+    "The control machine must reach port 7400 of each node's coordinator_address, and the nodes 7400 and 7401 of each other."
+    " See on the nodes: journalctl --unit coordinator-server"
+)
 
 
 class ClusterState:
@@ -86,3 +94,25 @@ def await_health(coordctl: Coordctl, seconds: int, ignored: str | None = None) -
 
     last = watch(coordctl, seconds, is_healthy)
     return last, last.troubles(index, ignored)
+
+
+def require_quorum(coordctl: Coordctl) -> None:
+    state = watch(coordctl, LIMIT_SECONDS, lambda each: each.has_quorum)
+    _require_none([] if state.has_quorum else ["it has no quorum" if state.responds else "no node responds"])
+
+
+def require_health(coordctl: Coordctl) -> None:
+    _require_none(await_health(coordctl, LIMIT_SECONDS)[1])
+
+
+def _require_none(troubles: list[str]) -> None:
+    if troubles:
+        raise SiteError(f"The cluster isn't healthy after {LIMIT_SECONDS} s: {', '.join(troubles)}. {ROUTES}")
+
+
+def accepts_connections(node: Node) -> bool:
+    try:
+        socket.create_connection((node.address, API_PORT), CONNECT_SECONDS).close()
+    except (OSError, UnicodeError):
+        return False
+    return True

@@ -13,7 +13,7 @@ from .errors import SiteError
 from .packages import NODE_PACKAGE, find
 from .site import Site
 
-OK, USAGE, UNAVAILABLE = 0, 2, 4
+OK, FAILED, USAGE, UNAVAILABLE = 0, 1, 2, 4
 TIME_LIMIT_SECONDS = 15 * 60
 
 
@@ -45,7 +45,7 @@ class Coordctl:
         self._site = site
         self._scratch = scratch
 
-    def run(self, *arguments: str, stdin: str = "") -> Outcome:
+    def run(self, *arguments: str, stdin: str = "", time_limit: int | None = TIME_LIMIT_SECONDS) -> Outcome:
         # The operator's variables and profiles may name another cluster.
         environment = {
             name: value
@@ -61,16 +61,21 @@ class Coordctl:
                 encoding="utf-8",
                 errors="replace",
                 env=environment,
-                timeout=TIME_LIMIT_SECONDS,
+                timeout=time_limit,
                 check=False,
             )
         except subprocess.TimeoutExpired:
-            raise SiteError(f"coordctl has not ended within {TIME_LIMIT_SECONDS} s.") from None
+            raise SiteError(f"coordctl has not ended within {time_limit} s.") from None
         return Outcome(done.returncode, done.stdout, done.stderr)
 
     def as_admin(self, *arguments: str, stdin: str = "", timeout: str = "30s") -> Outcome:
         connection = str(self._site.connection_file("admin"))
         return self.run("--connection", connection, "--timeout", timeout, "--output", "json", *arguments, stdin=stdin)
+
+    def move(self, command: str, pool: str, to: str, comment: str) -> Outcome:
+        """Runs `switchover` or `failover`. It has its own limit: the time that the host allows for the start."""
+        options = (f"--connection={self._site.connection_file('admin')}", "--timeout=30s", "--quiet")
+        return self.run(*options, command, f"--to={to}", f"--comment={comment}", "--", pool, time_limit=None)
 
     def without_cluster(self, *arguments: str, stdin: str = "") -> Outcome:
         """For a command that checks its input first. If it then needs the cluster, it ends with UNAVAILABLE."""

@@ -6,12 +6,14 @@ import ipaddress
 import os
 import re
 from pathlib import Path
-from typing import Any, Mapping
+from typing import TYPE_CHECKING, Any, Mapping
 
 from . import values
 from .errors import SiteError, suggestion
-from .host_variables import HostVariables
 from .site import NODES, Node, Site, Work
+
+if TYPE_CHECKING:
+    from .host_variables import HostVariables
 
 SITE_VARIABLES = (
     "coordinator_packages",
@@ -90,7 +92,7 @@ class InventoryReader:
                     raise SiteError(f"{name} of {host} is no variable of this collection.{suggestion(name, known)}")
 
     def _shared(self, name: str, hosts: list[str] | None = None) -> Any:
-        """Returns the value for the whole site. A host without a node need not have it."""
+        """Returns the value for all hosts. A host without a node need not have it."""
         first = self._node_hosts[0]
         value = self._variables.get(first, name)
         for host in hosts or []:
@@ -159,7 +161,7 @@ class InventoryReader:
 
     def _timer_hosts(self) -> list[str]:
         given = self._shared("coordinator_timer_hosts")
-        return self._node_hosts[:2] if given is None else list(self._hosts("coordinator_timer_hosts", given))
+        return [] if given is None else list(self._hosts("coordinator_timer_hosts", given))
 
     def _notify(self) -> str | None:
         given = self._shared("coordinator_notify")

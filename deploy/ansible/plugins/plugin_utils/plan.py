@@ -3,17 +3,26 @@
 from __future__ import annotations
 
 import re
-from typing import Any, Dict
+import shlex
+from typing import Any, Callable, Dict
 
 from .cluster import ClusterState
 from .errors import SiteError
+from .folder import Folder
 from .packages import HOST_PACKAGE, NODE_PACKAGE
-from .site import NODES, Node, Site, Work
+from .site import API_PORT, NODES, Node, Site, Work
 
 # For each machine, the result of the module survey_machine.
 Surveys = Dict[str, Dict[str, Any]]
 
 MANUAL = "docs/reference/ansible.md"
+
+
+def require_working_ansible(release: str) -> None:
+    if re.match(r"2\.19\.[0-3](?!\d)", release):
+        raise SiteError(
+            f"ansible-core {release} can hang for ever in the middle of a playbook. Install a later release than 2.19.3."
+        )
 
 
 def require_folder(site: Site, surveys: Surveys, has_folder: bool) -> None:
@@ -33,32 +42,124 @@ def require_folder(site: Site, surveys: Surveys, has_folder: bool) -> None:
                 )
 
 
-def require_fitting_machines(site: Site, surveys: Surveys) -> None:
-    for node in site.nodes.values():
-        _require_fitting_node(node, surveys[node.host])
-    for work in site.works.values():
-        _require_fitting_hosts(site, work, surveys)
-    for host in site.timer_hosts:
+def require_own_folder(site: Site, surveys: Surveys, folder: Folder) -> None:
+    """Two inventories in one directory have the same folder by default. Their hosts may even have the same names."""
+
+    def is_in_folder(node: Node) -> bool:
+        survey = surveys[node.host]
+        is_same_machine = survey["node_id"] == node.id or survey["has_former_address"]
+        return node.id in folder.addresses and (is_same_machine or not folder.has_elsewhere(node))
+
+    if folder.addresses and not any(map(is_in_folder, site.nodes.values())):
+        nodes = ", ".join(f"{name} at {address}" for name, address in folder.addresses.items())
+        unused = " If no node of that folder was ever installed, delete the folder." if folder.awaits_first_quorum else ""
+        raise SiteError(
+            f"coordinator_folder: {site.folder} belongs to other machines: {nodes}. Give this inventory a coordinator_folder"
+            f" of its own.{unused}"
+        )
+
+
+def require_own_cluster(site: Site, surveys: Surveys, cluster: ClusterState) -> None:
+    if cluster.responds and all(surveys[host]["node_id"] is None for host in site.nodes):
+        raise SiteError(
+            f"coordinator_folder: the cluster of {site.folder} responds, but no machine in the group {NODES} has a node."
+            " Name the machines of that cluster, or give this inventory a coordinator_folder of its own."
+        )
+
+
+def is_first_run(surveys: Surveys, folder: Folder, cluster: ClusterState) -> bool:
+    """Whether an earlier run has created the folder, and nothing has used its cluster since."""
+    return folder.awaits_first_quorum and not cluster.has_quorum and not _was_finished(surveys)
+
+
+def _was_finished(surveys: Surveys) -> bool:
+    return any(survey["pools"] or survey["has_backup_timer"] for survey in surveys.values())
+
+
+def readdresses(site: Site, folder: Folder, is_first: bool) -> bool:
+    """Returns whether the nodes get new addresses. That stops all of them, so it is only for the first run."""
+    moved = [node for node in site.nodes.values() if folder.has_elsewhere(node)]
+    if moved and not is_first:
+        moves = ",".join(f"{node.id}={node.address}" for node in moved)
+        raise SiteError(
+            f"coordinator_address of {moved[0].host}, by default its ansible_host, is {moved[0].address}, but its node is at"
+            f" {folder.addresses[moved[0].id]}. Correct it. To move the node, take the steps that"
+            f" `{site.command} setup {shlex.quote(str(site.folder))} --move {shlex.quote(moves)}` prints."
+        )
+    # A run may have ended between the folder and the nodes.
+    return is_first and (bool(moved) or folder.has_moved_nodes)
+
+
+def require_route(site: Site, surveys: Surveys, is_reachable: Callable[[Node], bool]) -> None:
+    """A node that is reached, but refuses the token or has an expired certificate, is repaired by its file."""
+    listening = [node for node in site.nodes.values() if surveys[node.host]["listens"]]
+    if listening and not any(map(is_reachable, listening)):
+        endpoints = ", ".join(node.endpoint(API_PORT) for node in listening)
+        raise SiteError(
+            f"The control machine can't connect to {endpoints}, although a node listens there. Open that port for it, or"
+            " run the playbook on a machine that has a route. ssh is not enough."
+        )
+
+
+def second_names(site: Site, surveys: Surveys) -> list[str]:
+    """Refuses two names of one machine if both would install a package, because each removes the other. Otherwise warns."""
+    warnings = []
+    names: dict[str, str] = {}
+    for host, survey in surveys.items():
+        first = names.setdefault(survey["machine"], host)
+        if first != host:
+            text = f"{first} and {host} are the same machine. Give it one name in the inventory, and use that in all groups."
+            if any(survey["package"].get("name") != package_name(site, each, survey) for each in (first, host)):
+                raise SiteError(text)
+            warnings.append(text)
+    return warnings
+
+
+def timer_hosts(site: Site, surveys: Surveys, folder: Folder) -> list[str]:
+    """By default the first two nodes. No other node takes the place of one that is only left out of the inventory."""
+    if site.timer_hosts:
+        return site.timer_hosts
+    first = list(site.nodes)[:2]
+    is_complete = set(folder.addresses) <= {node.id for node in site.nodes.values()}
+    return first if is_complete else [host for host in site.nodes if surveys[host]["timers"]] or first
+
+
+def require_mail(site: Site, surveys: Surveys, hosts: list[str]) -> None:
+    for host in hosts:
         if site.notify_kind == "mail" and not surveys[host]["has_mail"]:
             raise SiteError(f"coordinator_notify is a mail address, but {host} has no program `mail`.")
 
 
-def _require_fitting_node(node: Node, survey: dict[str, Any]) -> None:
+def require_fitting_machines(site: Site, surveys: Surveys, folder: Folder) -> None:
+    for node in site.nodes.values():
+        _require_fitting_node(node, surveys[node.host], folder)
+    for work in site.works.values():
+        _require_fitting_hosts(site, work, surveys)
+
+
+def _require_fitting_node(node: Node, survey: dict[str, Any], folder: Folder) -> None:
     if survey["node_id"] not in (None, node.id):
         raise SiteError(
             f"coordinator_node_id of {node.host} is {node.id}, but the machine has the node '{survey['node_id']}'."
         )
-    if survey["node_id"] is None and node.listen is None and not survey["has_address"]:
+    gets_address = survey["node_id"] is None or (folder.awaits_first_quorum and folder.has_elsewhere(node))
+    if gets_address and node.listen is None and not survey["has_address"]:
         raise SiteError(
             f"coordinator_address of {node.host}, by default its ansible_host, is {node.address}, but the machine has no"
             " such address. Correct it, or behind NAT set coordinator_listen to 0.0.0.0."
         )
 
 
+def instance_id(work: Work, host: str, survey: dict[str, Any]) -> str:
+    return str(next((option[5:] for option in work.options[host] if option.startswith("--id=")), survey["host_name"]))
+
+
 def _require_fitting_hosts(site: Site, work: Work, surveys: Surveys) -> None:
     ids: dict[str, str] = {}
-    for host, options in work.options.items():
-        instance = next((option[5:] for option in options if option.startswith("--id=")), surveys[host]["host_name"])
+    # A member that only a standby has, as after a change that has failed, has no work that its removal would stop.
+    primaries = [host for host in work.hosts if surveys[host]["groups"].get(work.pool, {}).get("is_primary")]
+    for host in work.hosts:
+        instance = instance_id(work, host, surveys[host])
         if ids.setdefault(instance, host) != host:
             raise SiteError(
                 f"{work.place}.hosts: {ids[instance]} and {host} would both have the id '{instance}'. Give each machine"
@@ -67,7 +168,7 @@ def _require_fitting_hosts(site: Site, work: Work, surveys: Surveys) -> None:
         group = surveys[host]["groups"].get(work.pool, {})
         for key, name in group.get("missing", []):
             raise SiteError(f"{work.place}.{key}: {host} has no {name}. Install the application on each host first.")
-        if group.get("dropped") and work.pool not in site.shrinking_pools:
+        if group.get("dropped") and host in (primaries or work.hosts) and work.pool not in site.shrinking_pools:
             raise SiteError(
                 f"{work.place} lacks {', '.join(group['dropped'])}, which {host} has in that group. To stop it and take it"
                 f" out of the lease, add: -e coordinator_shrink={work.pool}"
@@ -76,7 +177,7 @@ def _require_fitting_hosts(site: Site, work: Work, surveys: Surveys) -> None:
 
 def require_named_rebuilds(site: Site, surveys: Surveys, cluster: ClusterState) -> None:
     """While the first run is unfinished, an empty machine may be new. `coordinator-server install` then asks the cluster."""
-    was_finished = any(survey["pools"] or survey["has_backup_timer"] for survey in surveys.values())
+    was_finished = _was_finished(surveys)
     for node in site.nodes.values():
         if node.is_rebuilt and not cluster.has_quorum:
             raise SiteError(
@@ -113,31 +214,21 @@ def _release(version: str) -> tuple[int, ...]:
     return tuple(int(number) for number in re.findall(r"\d+", version.split("~")[0]))
 
 
-def leftovers(site: Site, surveys: Surveys, cluster: ClusterState) -> list[str]:
-    """Describes what has left the inventory."""
+def leftovers(site: Site, surveys: Surveys, cluster: ClusterState, timers: list[str], settings: dict[str, Any]) -> list[str]:
+    """Describes what has left the inventory.
+
+    timers: the hosts that should have the timers.
+    settings: those that the pools have, as `coordctl export` prints them.
+    """
     ids = [node.id for node in site.nodes.values()]
     notes = [f"The cluster has the node {node}" for node in cluster.members if node not in ids]
     for host, survey in surveys.items():
         declared = [work.pool for work in site.works.values() if host in work.options]
         notes += [f"{host} has installed {pool}" for pool in survey["pools"] if pool not in declared]
+        wanted = [] if host not in timers else ["backup", "doctor"] if site.notify else ["backup"]
+        notes += [f"{host} has coordctl-{kind}@{site.folder.name}.timer" for kind in survey["timers"] if kind not in wanted]
+    # The other pools may be managed by hand.
+    for pool in dict.fromkeys([*site.works, *site.pool_settings]):
+        declared = [key.replace("-", "_") for key in site.pool_settings.get(pool) or {}]
+        notes += [f"The pool {pool} has the setting {key}" for key in settings.get(pool, {}) if key not in declared]
     return [f"{note}, which the inventory lacks. It stays: see {MANUAL}." for note in notes]
-
-
-def turns(site: Site, surveys: Surveys) -> dict[str, dict[str, list[str]]]:
-    """Returns for each machine the pools that it installs in the turns "serving", "standby" and "primary"."""
-    found: dict[str, dict[str, list[str]]] = {host: {"serving": [], "standby": [], "primary": []} for host in surveys}
-    for work in site.works.values():
-        for host in work.hosts:
-            found[host][_turn(work, host, surveys)].append(work.pool)
-    return found
-
-
-def _turn(work: Work, host: str, surveys: Surveys) -> str:
-    if work.crontab:
-        return "standby"
-    groups = {each: surveys[each]["groups"][work.pool] for each in work.hosts}
-    if any(work.pool in surveys[each]["pools"] for each in work.hosts):
-        return "primary" if groups[host]["is_primary"] else "standby"
-    # The first host to install becomes primary. An installed nginx runs everywhere, so the address counts most.
-    serving = max(work.hosts, key=lambda each: (groups[each]["addresses"], groups[each]["running"]))
-    return "serving" if host == serving else "standby"

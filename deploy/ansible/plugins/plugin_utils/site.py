@@ -1,7 +1,9 @@
-"""A site as its inventory declares it. docs/reference/ansible.md describes the variables."""
+"""An installation as its inventory declares it. docs/reference/ansible.md describes the variables."""
 
 from __future__ import annotations
 
+import os
+import shlex
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -54,7 +56,9 @@ class Work:
 
 @dataclass(frozen=True)
 class Site:
-    """applications: each with its pools, or with none for the default."""
+    """applications: each with its pools, or with none for the default.
+    timer_hosts: empty if the inventory leaves the choice to the playbook.
+    """
 
     packages: Path
     folder: Path
@@ -80,6 +84,14 @@ class Site:
     @property
     def has_folder(self) -> bool:
         return (self.folder / "setup.json").exists()
+
+    @property
+    def command(self) -> str:
+        """coordctl as the operator can type it. A checkout and a release each have one, which is not in the PATH."""
+        found = [file for file in (self.packages / "deploy/bin/coordctl", self.packages / "coordctl") if file.is_file()]
+        if not found:
+            return "coordctl"
+        return ("" if os.access(found[0], os.X_OK) else "sh ") + shlex.quote(str(found[0]))
 
     def connection_file(self, caller: str) -> Path:
         return self.folder / f"{caller}.connection"
