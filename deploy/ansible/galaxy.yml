@@ -14,3 +14,4 @@ repository: https://coordinator.example
 build_ignore:
   - .ansible
   - .ansible-lint
+  - tests

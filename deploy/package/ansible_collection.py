@@ -32,7 +32,7 @@ def contents(version: str) -> dict[str, bytes | None]:
     files: dict[str, bytes | None] = {"LICENSE": (SOURCE.parents[1] / "LICENSE").read_bytes()}
     for path in sorted(SOURCE.rglob("*")):
         name = path.relative_to(SOURCE)
-        if not any(part.startswith(".") or part in ("__pycache__", "galaxy.yml") for part in name.parts):
+        if not any(part.startswith(".") or part in ("__pycache__", "galaxy.yml", "tests") for part in name.parts):
             files[name.as_posix()] = None if path.is_dir() else path.read_bytes()
     index = json.dumps({"files": [entry(*each) for each in {".": None, **files}.items()], "format": 1}, indent=1).encode()
     info = {**yaml.safe_load((SOURCE / "galaxy.yml").read_text()), "version": version, "dependencies": {}}
