@@ -1,6 +1,13 @@
 # Installs, changes and upgrades what an inventory declares. docs/reference/ansible.md describes its variables.
 #
-# The first play changes nothing. Each later one gets only the hosts that have work in it, in the order of the plan.
+# The first two plays change nothing. Each later one gets only the hosts that have work in it, in the order of the plan.
+
+# The lookup of the next play needs the variables of the hosts, which Ansible offers only after a play.
+- name: Load the inventory
+  hosts: all
+  gather_facts: false
+  tasks: []
+
 - name: Check the inventory and the machines
   hosts: "{{ query('coordinator.cluster.hosts', 'declared') }}"
   <<: &every_play

@@ -65,7 +65,7 @@ def install(module: Any, folder: str, is_dry_run: bool) -> dict[str, Any]:
             break
     if status != 0:
         # The jobs of a crontab come before the error, and their commands may contain passwords.
-        error = re.search(r"(?ms)^coordctl: .*", errors)
+        error = re.search(r"(?ms)^coordctl: (?!Waiting until ).*", errors)
         module.fail_json(msg=" ".join((error[0] if error else errors).split()) or output, rc=status)
     report: dict[str, Any] = json.loads(output)
     # coordinator-server, and coordctl of release 1.4.0, warn only there.
