@@ -49,8 +49,12 @@
 
 - name: Upgrade one machine at a time
   hosts: "{{ query('coordinator.cluster.hosts', 'upgrade') }}"
-  <<: *every_play
-  serial: 1
+  <<: &host_by_host
+    <<: *every_play
+    serial: 1
+    # A batch that has failed ends the playbook. With any_errors_fatal, ansible-core 2.17 and later count a lost machine
+    # twice, and then go on to the next batch.
+    any_errors_fatal: false
   tasks:
     - name: Upgrade the machine
       ansible.builtin.import_tasks: tasks/upgrade.yml
@@ -84,8 +88,7 @@
 
 - name: Install one node at a time
   hosts: "{{ query('coordinator.cluster.hosts', 'nodes') }}"
-  <<: *every_play
-  serial: 1
+  <<: *host_by_host
   tasks:
     - name: Run coordinator-server install, and let the node join
       coordinator.cluster.install_node:
@@ -114,8 +117,7 @@
 
 - name: Try each new or changed group on one host
   hosts: "{{ query('coordinator.cluster.hosts', 'first') }}"
-  <<: *every_play
-  serial: 1
+  <<: *host_by_host
   tasks:
     - name: Run coordctl install, and wait until the group works here
       coordinator.cluster.install_work:
@@ -123,8 +125,7 @@
 
 - name: Install the other hosts and the crontabs
   hosts: "{{ query('coordinator.cluster.hosts', 'rest') }}"
-  <<: *every_play
-  serial: 1
+  <<: *host_by_host
   tasks:
     - name: Run coordctl install
       coordinator.cluster.install_work:
