@@ -96,7 +96,7 @@ class HandoverTest(unittest.TestCase):
         self.assertEqual(self.pool.primary, "h1")
 
     def test_a_failed_term_is_reported_with_the_error_of_the_member(self) -> None:
-        table = (("h1", False, []), ("h3", False, ["switchover h1"]), ("", True, ["failover h1"]))
+        table = (("h1", False, ""), ("h3", False, "switchover h1"), ("", True, "failover h1"))
         for successor, is_paused, moves in table:
             with self.subTest(successor):
                 self.setUp()
@@ -105,7 +105,7 @@ class HandoverTest(unittest.TestCase):
                 self.assertEqual(
                     self.failure(), "h2 has lost the lease: worker has ended. h1 is unchanged, and again runs the group."
                 )
-                self.assertEqual(self.pool.moves[1:], moves)
+                self.assertEqual(", ".join(self.pool.moves[1:]), moves)
 
     def test_a_refused_move_names_no_option_of_coordctl(self) -> None:
         errors = "coordctl: h2 would refuse the start: no disk. Nothing was changed. To switch over anyway, add --force.\n"
