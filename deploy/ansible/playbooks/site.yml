@@ -10,17 +10,18 @@
 
 - name: Check the inventory and the machines
   hosts: "{{ query('coordinator.cluster.hosts', 'declared') }}"
-  <<: &every_play
-    gather_facts: false
-    become: true
-    # The order of the steps matters, so the plays ignore the strategy of ansible.cfg.
-    strategy: linear
+  <<: &all_at_once
+    <<: &every_play
+      gather_facts: false
+      become: true
+      # The order of the steps matters, so the plays ignore the strategy of ansible.cfg.
+      strategy: linear
+      vars:
+        # Otherwise Ansible writes each module, with its secrets, to the machine's disk.
+        ansible_pipelining: true
     # The first failure ends the playbook. From ansible-core 2.17 on, a lost machine does that only with both settings.
     any_errors_fatal: true
     max_fail_percentage: 0
-    vars:
-      # Otherwise Ansible writes each module, with its secrets, to the machine's disk.
-      ansible_pipelining: true
   tasks:
     - name: Check the variables and the packages
       coordinator.cluster.read_inventory:
@@ -61,7 +62,7 @@
 
 - name: Install the packages, and write the folder
   hosts: "{{ query('coordinator.cluster.hosts', 'machines') }}"
-  <<: *every_play
+  <<: *all_at_once
   tasks:
     - name: Install the package
       coordinator.cluster.install_package:
@@ -73,7 +74,7 @@
 
 - name: Correct the addresses of the first run
   hosts: "{{ query('coordinator.cluster.hosts', 'readdress') }}"
-  <<: *every_play
+  <<: *all_at_once
   tasks:
     - name: Stop the nodes
       ansible.builtin.systemd:
@@ -95,7 +96,7 @@
 
 - name: Prepare the pools
   hosts: "{{ query('coordinator.cluster.hosts', 'machines') }}"
-  <<: *every_play
+  <<: *all_at_once
   tasks:
     - name: Wait for a quorum
       coordinator.cluster.await_cluster:
@@ -131,17 +132,13 @@
       coordinator.cluster.install_work:
         turn: rest
 
-- name: Install the timers
+- name: Install the timers, and diagnose the installation
   hosts: "{{ query('coordinator.cluster.hosts', 'timers') }}"
-  <<: *every_play
+  <<: *all_at_once
   tasks:
     - name: Install the timers
       ansible.builtin.import_tasks: tasks/timers.yml
 
-- name: Diagnose the installation
-  hosts: "{{ query('coordinator.cluster.hosts', 'machines') }}"
-  <<: *every_play
-  tasks:
     - name: Run coordctl doctor
       coordinator.cluster.diagnose:
       run_once: true
