@@ -13,13 +13,14 @@ cgroups=$1 known=$2 kill_time=$3 folder=$4 project=$5 services=$6
 shift 6
 "$@" &
 other=$!
+exec 2>/dev/null # The shell would log "Killed" for each command that exceeds its time.
 
 # Prints the cgroups with a process of the container with this id, or of all containers.
 running() { # [ID]
     for cgroup in "$cgroups"/*.slice/docker-*.scope "$cgroups"/*.slice/*.slice/docker-*.scope \
         "$cgroups"/*.slice/*.slice/*.slice/docker-*.scope; do
         case $cgroup in
-            */docker-${1:-}*) { read -r state <"$cgroup/cgroup.events"; } 2>/dev/null && [ "$state" = 'populated 1' ] && echo "$cgroup" ;;
+            */docker-${1:-}*) read -r state <"$cgroup/cgroup.events" && [ "$state" = 'populated 1' ] && echo "$cgroup" ;;
         esac
     done
 }
@@ -49,7 +50,7 @@ if [ -n "$ids$(running)" ] && timeout -s KILL 2 systemctl --quiet is-active dock
     seconds=$(grace)
     # Docker comes first, because it would restart a container that was only killed.
     # shellcheck disable=SC2086 # Each id is a word.
-    [ -z "$ids" ] || timeout -s KILL $((${seconds:-0} + 2)) docker --context default stop -t "${seconds:-0}" $ids >/dev/null 2>&1
+    [ -z "$ids" ] || timeout -s KILL $((${seconds:-0} + 2)) docker --context default stop -t "${seconds:-0}" $ids >/dev/null
 fi
 
 status=0

@@ -5,8 +5,10 @@ import dev.coordinator.cli.daemon.service.HostCommands;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Record of why containers have ended. One that exits with 0 on TERM looks like one that has finished its work. */
 final class ContainerEnds {
@@ -28,6 +30,7 @@ final class ContainerEnds {
     private final Map<ContainerRun, String> seenUnder = new HashMap<>();
 
     private final Map<ContainerRun, Boolean> wasStopped = new HashMap<>();
+    private final Set<ContainerRun> askedOnce = new HashSet<>();
     private String invocation = "";
 
     ContainerEnds(HostCommands commands) {
@@ -39,6 +42,7 @@ final class ContainerEnds {
         List<ContainerRun> runs = containers.stream().map(ContainerRun::new).toList();
         seenUnder.keySet().retainAll(runs);
         wasStopped.keySet().retainAll(runs);
+        askedOnce.retainAll(runs);
         containers.stream()
                 .filter(ProjectContainer::isUp)
                 .forEach(each -> seenUnder.put(new ContainerRun(each), invocation));
@@ -47,17 +51,22 @@ final class ContainerEnds {
     /** Whether a command or the stop of Docker has ended a container that has exited. */
     boolean wasStopped(ProjectContainer container) throws IOException {
         ContainerRun run = new ContainerRun(container);
-        if (!wasStopped.containsKey(run)) {
-            wasStopped.put(run, !seenUnder.getOrDefault(run, invocation).equals(invocation) || hasStopEvent(run));
+        if (wasStopped.containsKey(run)) {
+            return wasStopped.getOrDefault(run, false);
         }
-        return wasStopped.getOrDefault(run, false);
+        boolean isStop = !seenUnder.getOrDefault(run, invocation).equals(invocation) || hasStopEvent(run);
+        // Docker records a stop only after the end, so the first question may come too early.
+        if (isStop || !askedOnce.add(run)) {
+            wasStopped.put(run, isStop);
+        }
+        return isStop;
     }
 
     private boolean hasStopEvent(ContainerRun run) throws IOException {
         List<String> events = ContainerEngine.DOCKER.command(
                 "events",
                 "--since=" + run.startedAt(),
-                "--until=0s",
+                ContainerEngine.untilNow(commands),
                 "--format={{.Action}} {{.Actor.Attributes.signal}}",
                 "--filter=container=" + run.id(),
                 "--filter=event=kill",

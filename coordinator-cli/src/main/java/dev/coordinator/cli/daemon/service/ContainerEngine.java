@@ -120,7 +120,7 @@ public enum ContainerEngine {
                 command(
                         "events",
                         "--since=5m",
-                        "--until=0s",
+                        untilNow(commands),
                         "--format={{.Actor.Attributes.exitCode}}",
                         "--filter=container=" + container,
                         "--filter=event=die");
@@ -138,6 +138,11 @@ public enum ContainerEngine {
                 .flatMap(line -> Stream.ofNullable(Ints.tryParse(line)))
                 .toList();
         return all.subList(Math.max(0, all.size() - count), all.size());
+    }
+
+    /** The option of {@code docker events}. With "0s", it would leave out the events of the current second. */
+    public static String untilNow(HostCommands commands) {
+        return "--until=" + commands.time().instant();
     }
 
     /** Any question to a Docker that the operator has stopped would start it again, through its socket. */

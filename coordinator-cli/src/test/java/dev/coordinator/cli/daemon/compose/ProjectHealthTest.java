@@ -112,6 +112,16 @@ final class ProjectHealthTest {
     }
 
     @Test
+    void aStopIsFoundAlthoughDockerRecordsItAfterTheEnd() throws IOException {
+        docker.container("web", "State: {Status: exited}");
+        assertThat(after(5).isReady()).isTrue();
+
+        host.answer("--filter=event=stop", "stop <no value>");
+
+        assertThat(after(5).isReady()).isFalse();
+    }
+
+    @Test
     void anUpdateIsNoFaultButALastingAbsenceIs() throws IOException {
         assertThat(after(5).isReady()).isTrue();
         docker.container("db", "State: {Health: {Status: starting}}");
