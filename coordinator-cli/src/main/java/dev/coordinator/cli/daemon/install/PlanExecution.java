@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.install;
 
+import com.google.common.base.Throwables;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
@@ -100,7 +101,7 @@ final class PlanExecution {
 
     /** What Docker and Compose print is kept out of messages, which may reach the cluster. The operator of this host may see it. */
     private static String withheldFrom(IOException e) {
-        Throwable source = e instanceof UnsafeServiceException ? e.getCause() : e;
+        Throwable source = Throwables.getRootCause(e);
         return source instanceof CommandFailedException failure
                         && !String.valueOf(e.getMessage()).contains(failure.errors())
                 ? ": " + failure.errors()
