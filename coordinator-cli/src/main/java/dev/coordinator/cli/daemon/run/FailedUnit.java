@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.run;
 
+import dev.coordinator.v1.internal.ReportedWork;
 import com.google.common.base.CharMatcher;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.UsageException;
@@ -77,13 +78,14 @@ public final class FailedUnit {
         }
     }
 
-    /** As on a standby, that needs another primary. Without one, this work may be all that keeps the application up. */
+    /** As on a standby, that needs another primary whose coordctl works. Without one, this work may be all that keeps the application up. */
     private void stopStrayWork(Membership membership) {
         boolean hasOtherPrimary = membership.status().failure().isEmpty()
                 && membership
                         .primary()
                         .filter(primary ->
                                 !primary.instanceId().equals(membership.member().instanceId()))
+                        .filter(primary -> ReportedWork.isGroup(primary.labels()))
                         .isPresent();
         if (hasOtherPrimary) {
             command.stopStrayWork().forEach(text -> context.printDiagnostic("coordctl: " + text));
