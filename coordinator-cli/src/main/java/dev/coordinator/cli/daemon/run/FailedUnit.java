@@ -1,6 +1,5 @@
 package dev.coordinator.cli.daemon.run;
 
-import dev.coordinator.v1.internal.ReportedWork;
 import com.google.common.base.CharMatcher;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.UsageException;
@@ -17,6 +16,7 @@ import dev.coordinator.client.internal.ElectionVeto;
 import dev.coordinator.client.internal.Secrets;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.v1.HostProblemKind;
+import dev.coordinator.v1.internal.ReportedWork;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
