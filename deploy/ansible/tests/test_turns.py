@@ -10,6 +10,7 @@ from plugins.plugin_utils.plan import Surveys
 from .fixtures import all_empty, all_installed, empty, installed, site
 
 UNCHANGED = {"is_primary": True, "needs_restart": False}
+BEHIND = {"needs_restart": True}
 OUTDATED = {"is_primary": True, "needs_restart": True}
 
 
@@ -33,7 +34,7 @@ class TurnsTest(unittest.TestCase):
             ),
             "the primary needs no change": ("h1 h2", all_installed(h1=installed("h1", UNCHANGED)), "h2", "| h2? h1"),
             "only a standby needs one": (
-                "h1 h2", all_installed(h1=installed("h1", UNCHANGED), h2=installed("h2", {"needs_restart": True})), "", "h1! | h2"
+                "h1 h2", all_installed(h1=installed("h1", UNCHANGED), h2=installed("h2", BEHIND)), "", "h1! | h2"
             ),
             "it needs one": ("h1 h2", all_installed(h1=outdated), "h2", "h2?! | h1"),
             "the best successor": ("h1 h2 h3", all_installed(h1=outdated, h3=installed("h3")), "h3 h2", "h3?! | h2 h1"),
