@@ -150,7 +150,8 @@ public final class HostInstallCommand extends CliCommand {
         if (!work.isDryRun()) {
             wanted.service().ifPresent(each -> requestInspection(each.service()));
         }
-        JoinWait wait = new JoinWait(cluster, commands, wanted);
+        JoinWait wait = new JoinWait(
+                cluster, commands, wanted, !steps.isEmpty() && !InstallPlanner.starts(wanted.unit(), steps));
         JoinOutcome outcome = work.isDryRun() ? new JoinOutcome("", true, "") : wait.await();
         if (!work.isDryRun() && !steps.isEmpty()) {
             kills.read().forEach(this::warn);

@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.compose.ComposeProject;
+import dev.coordinator.cli.daemon.install.HostPlan.HostStep;
 import dev.coordinator.cli.daemon.install.HostUnit.UnitKind;
 import dev.coordinator.cli.daemon.install.Installation.InspectedService;
 import dev.coordinator.cli.daemon.service.HostCommands;
@@ -22,6 +23,10 @@ import java.util.Optional;
 
 /** Planner of one installation or its removal. It changes nothing, and plans nothing for a host that is as it should be. */
 final class InstallPlanner {
+
+    // The playbook reads these two.
+    private static final String START = "Start ";
+    private static final String RESTART = "Restart ";
 
     private static final String OWN_UNITS = "/etc/systemd/system/";
     private static final String NEEDRESTART_RULES = "/etc/needrestart/conf.d/coordinator.conf";
@@ -111,7 +116,7 @@ final class InstallPlanner {
         if (isActive && !hasChanges && !Files.exists(mark)) {
             return;
         }
-        plan.add((isActive ? "Restart " : "Start ") + unit.unit(), () -> {
+        plan.add((isActive ? RESTART : START) + unit.unit(), () -> {
             commands.run(HostPlan.COMMAND_LIMIT, List.of("systemctl", "restart", "--", unit.unit()));
             Files.deleteIfExists(mark);
         });
@@ -353,6 +358,13 @@ final class InstallPlanner {
                         .stopTimeout()
                         .filter(needed -> needed.compareTo(allowed) <= 0)
                         .isPresent();
+    }
+
+    /** Whether these steps give the unit a new process. */
+    static boolean starts(HostUnit unit, List<HostStep> steps) {
+        return steps.stream()
+                .map(HostStep::description)
+                .anyMatch(List.of(START + unit.unit(), RESTART + unit.unit())::contains);
     }
 
     private static Optional<String> otherThanRoot(String user) {

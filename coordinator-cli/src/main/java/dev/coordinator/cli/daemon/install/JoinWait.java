@@ -57,7 +57,12 @@ final class JoinWait {
     private Optional<String> ownWarning = Optional.empty();
     private Optional<String> primaryWarning = Optional.empty();
 
-    JoinWait(CommandContext context, HostCommands commands, Installation installed) {
+    /** A unit that has refused its work exits when it sees the repair, and systemd starts it again. */
+    private boolean mayRestart;
+
+    /** @param mayBeRepaired whether the host was changed, but the unit was left running */
+    JoinWait(CommandContext context, HostCommands commands, Installation installed, boolean mayBeRepaired) {
+        this.mayRestart = mayBeRepaired;
         this.context = context;
         this.commands = commands;
         this.installed = installed;
@@ -127,10 +132,16 @@ final class JoinWait {
         String process = mainProcess();
         JoinOutcome latest = pending("has not started");
         while (time.since(start).compareTo(LIMIT) < 0) {
-            if (process.equals("0") || !process.equals(mainProcess())) {
+            String current = mainProcess();
+            boolean hasEnded = current.equals("0") || !current.equals(process);
+            if (hasEnded && !mayRestart) {
                 return pending("has ended");
             }
-            JoinOutcome now = look(cluster);
+            if (hasEnded && !current.equals("0")) {
+                process = current;
+                mayRestart = false;
+            }
+            JoinOutcome now = hasEnded ? pending("has ended") : look(cluster);
             if (!now.equals(latest)) {
                 latest = now;
                 since = time.nanoTime();
