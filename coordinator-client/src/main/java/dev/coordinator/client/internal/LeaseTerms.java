@@ -28,7 +28,7 @@ public record LeaseTerms(Optional<Duration> length, Optional<Duration> handoverL
         return membership instanceof TermsProvider provider ? provider.leaseTerms() : UNKNOWN;
     }
 
-    /** @param valid the lease in that response. For a primary that must stop, it may be only the rest of one */
+    /** Takes a response and its lease. For a primary that must stop, that may be only the rest of a lease. */
     public LeaseTerms updatedBy(CheckInResponse response, Duration valid) {
         if (response.getRole() == Role.ROLE_PRIMARY) {
             return new LeaseTerms(Optional.of(valid), Optional.empty());
