@@ -194,12 +194,12 @@ public final class ComposeProject implements GroupMember {
         return inspected.orElseThrow().outdatedFile();
     }
 
-    /** @throws UnsafeServiceException unless its files can put the operator's own {@code up} behind the gate too */
+    /** Refuses the project unless its files can put the operator's own {@code up} behind the gate too. */
     public void requireGateInFiles() throws UnsafeServiceException {
         inspected.orElseThrow().requireGate();
     }
 
-    /** @throws UnsafeServiceException if Compose could stop its containers, but not create them again */
+    /** Refuses the project if Compose could stop its containers, but not create them again. */
     public void requireFittingCompose() throws UnsafeServiceException {
         if (hasOutdatedCompose()) {
             throw new UnsafeServiceException(

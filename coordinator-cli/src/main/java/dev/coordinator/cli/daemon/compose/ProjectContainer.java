@@ -1,7 +1,6 @@
 package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.base.Splitter;
-import com.google.common.collect.Iterables;
 import dev.coordinator.cli.daemon.service.ContainerEngine;
 import dev.coordinator.cli.daemon.service.EngineData;
 import dev.coordinator.cli.daemon.service.HostCommands;
@@ -180,7 +179,8 @@ record ProjectContainer(EngineData data) {
 
     /** Its output may have passwords. */
     EngineData lastProbe() {
-        return Iterables.getLast(data.items("State", "Health", "Log"), data.at("State", "Health", "Log"));
+        List<EngineData> probes = data.items("State", "Health", "Log");
+        return probes.isEmpty() ? data.at("State", "Health", "Log") : probes.get(probes.size() - 1);
     }
 
     /** A clock that was set back must not make it young again. */

@@ -4,7 +4,6 @@ import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Iterables;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Ints;
 import java.io.IOException;
@@ -64,7 +63,7 @@ public enum ContainerEngine {
         return "coordinator-" + name.replaceAll("[^\\w.]", "_") + ".slice";
     }
 
-    /** @param kind "image", "network" or "volume" */
+    /** Whether it has this "image", "network" or "volume". */
     public boolean has(String kind, String name, HostCommands commands) throws IOException {
         try {
             commands.run(HostCommands.QUICK, command(kind, "inspect", "--", name));
@@ -173,6 +172,6 @@ public enum ContainerEngine {
                     "Docker uses the cgroup driver " + driver + ", which ignores the gate",
                     "Set \"exec-opts\": [\"native.cgroupdriver=systemd\"] in /etc/docker/daemon.json");
         }
-        return Objects.requireNonNullElse(Ints.tryParse(Iterables.get(facts, 1, "")), 0);
+        return facts.size() < 2 ? 0 : Objects.requireNonNullElse(Ints.tryParse(facts.get(1)), 0);
     }
 }

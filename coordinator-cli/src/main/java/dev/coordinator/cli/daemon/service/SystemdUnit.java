@@ -1,6 +1,5 @@
 package dev.coordinator.cli.daemon.service;
 
-import com.google.common.collect.Iterables;
 import dev.coordinator.common.text.DurationText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -235,7 +234,7 @@ final class SystemdUnit implements GroupMember {
 
     @Override
     public List<String> killedAtOwnLimit(MemberPlan plan, Duration stopTime) throws IOException {
-        String service = Iterables.getLast(plan.units()).name();
+        String service = plan.units().get(plan.units().size() - 1).name();
         if (!service.endsWith(SUFFIX) || stopTime.compareTo(SHORTEST_STOP_LIMIT) < 0) {
             return List.of();
         }
