@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Stopped containers from an earlier version of a project. A standby never gets the {@code up} that would remove them. Those that
- * are in nobody's way stay, and so do all volumes.
+ * block no start stay, and so do all volumes.
  */
 final class LeftoverContainers {
 

@@ -28,8 +28,6 @@ import java.util.stream.Stream;
 /** The membership of a group's host: the facts of its pool, and the form in which its report travels. For one thread at a time. */
 final class GroupMembership {
 
-    private static final int MAX_LABEL_LENGTH = 256;
-
     /** The contents of the images matter least, so they leave room for the labels that report a fault. */
     private static final int MAX_LABELS_BEFORE_CONTENTS = 12;
 
@@ -80,9 +78,7 @@ final class GroupMembership {
         readiness.setDoubtsOfGroup(
                 report.doubts().stream().map(SanitizedText::of).toList());
         labels.setStillStarting(report.slowStart());
-        labels.set(
-                GroupLabels.PART_DOWN,
-                Ascii.truncate(SanitizedText.of(String.join("; ", report.partsDown())), MAX_LABEL_LENGTH, "..."));
+        labels.setText(GroupLabels.PART_DOWN, String.join("; ", report.partsDown()));
         labels.set(GroupLabels.STARTED_EPOCH, Long.toString(report.startedEpoch()));
     }
 
@@ -105,7 +101,8 @@ final class GroupMembership {
                 .flatMap(member -> member.gapInGate().stream())
                 .findFirst()
                 .orElse("");
-        labels.set(GroupLabels.OUTSIDE_GATE, Ascii.truncate(SanitizedText.of(gap), MAX_LABEL_LENGTH, ""));
+        // Without an ellipsis, because readers find the same text at the beginning of a doubt.
+        labels.set(GroupLabels.OUTSIDE_GATE, Ascii.truncate(SanitizedText.of(gap), OwnLabels.MAX_LENGTH, ""));
         Map<String, String> present = membership.member().labels();
         if (present.size() <= MAX_LABELS_BEFORE_CONTENTS || present.containsKey(GroupLabels.IMAGE_CONTENTS)) {
             labels.set(
@@ -120,7 +117,7 @@ final class GroupMembership {
         return images.map(image -> image.getKey() + "=" + image.getValue())
                 .sorted()
                 .reduce((label, next) ->
-                        label.length() + 1 + next.length() > MAX_LABEL_LENGTH ? label : label + " " + next)
+                        label.length() + 1 + next.length() > OwnLabels.MAX_LENGTH ? label : label + " " + next)
                 .orElse("");
     }
 }

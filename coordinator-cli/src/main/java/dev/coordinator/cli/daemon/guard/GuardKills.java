@@ -34,6 +34,10 @@ record GuardKills(Optional<Duration> after, Set<Path> cgroups) {
                         .build());
     }
 
+    boolean includes(GatedUnit unit) {
+        return unit.cgroup().filter(cgroups::contains).isPresent();
+    }
+
     Optional<String> ofProgram() {
         return after.map(time -> "processes that had not stopped within " + DurationText.rough(time.toMillis()));
     }
@@ -41,7 +45,7 @@ record GuardKills(Optional<Duration> after, Set<Path> cgroups) {
     /** The unit of an address has no work to lose. */
     Optional<String> ofGroup(ServicePlan plan) {
         String names = plan.units().stream()
-                .filter(unit -> unit.cgroup().filter(cgroups::contains).isPresent() && !unit.holdsAddress())
+                .filter(unit -> includes(unit) && !unit.holdsAddress())
                 .map(GatedUnit::subject)
                 .distinct()
                 .collect(Collectors.joining(", "));

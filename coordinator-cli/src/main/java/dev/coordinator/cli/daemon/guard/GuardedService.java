@@ -263,11 +263,8 @@ public final class GuardedService {
         List<String> kills = new ArrayList<>();
         byGuard.ofGroup(guarded).ifPresent(kills::add);
         for (MemberPlan member : guarded.members()) {
-            boolean isNamed = member.units().stream()
-                    .anyMatch(unit ->
-                            unit.cgroup().filter(byGuard.cgroups()::contains).isPresent());
             try {
-                if (!isNamed) {
+                if (member.units().stream().noneMatch(byGuard::includes)) {
                     kills.addAll(member.member().killedAtOwnLimit(member, stopTime));
                 }
             } catch (IOException | OutOfMemoryError noResponse) {

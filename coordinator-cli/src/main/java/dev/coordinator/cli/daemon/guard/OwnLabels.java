@@ -1,6 +1,8 @@
 package dev.coordinator.cli.daemon.guard;
 
+import com.google.common.base.Ascii;
 import dev.coordinator.client.Member;
+import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.Membership;
 import dev.coordinator.v1.internal.GroupLabels;
 import java.time.Duration;
@@ -13,6 +15,8 @@ import java.util.function.Consumer;
 
 /** The labels by which {@link SupervisedWork} reports its state. The user's labels come first. For one thread at a time. */
 public final class OwnLabels {
+
+    public static final int MAX_LENGTH = 256;
 
     /** A change reads all labels, and writes them back. Several threads of one instance change some. */
     private static final Object CHANGES = new Object();
@@ -39,6 +43,11 @@ public final class OwnLabels {
                         + noRoom.getMessage() + ".");
             }
         }
+    }
+
+    /** Sets a text for people, which is shortened to fit. */
+    public void setText(String key, String text) {
+        set(key, Ascii.truncate(SanitizedText.of(text), MAX_LENGTH, "..."));
     }
 
     /** Reports how long a start may take in all. Without a time, the label is removed, and leaves room for others. */

@@ -1,8 +1,6 @@
 package dev.coordinator.cli.daemon.run;
 
-import com.google.common.base.Ascii;
 import dev.coordinator.cli.daemon.guard.OwnLabels;
-import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.v1.internal.GroupLabels;
@@ -16,8 +14,6 @@ public final class TermNotices {
 
     /** How each line of the log about a kill begins, also one of the guard. */
     public static final String KILL_PREFIX = "Killed: ";
-
-    private static final int MAX_LABEL_LENGTH = 256;
 
     private final OwnLabels labels;
     private final Epoch epoch;
@@ -38,16 +34,12 @@ public final class TermNotices {
     void killed(String text, boolean endsTerm) {
         alerts.accept(KILL_PREFIX + text + ".");
         if (endsTerm) {
-            setLabel(GroupLabels.KILLED, epoch.number() + " " + text);
+            labels.setText(GroupLabels.KILLED, epoch.number() + " " + text);
         }
     }
 
     void hookFailed(String text) {
         alerts.accept("The " + text + ".");
-        setLabel(GroupLabels.HOOK_FAILED, "the " + text);
-    }
-
-    private void setLabel(String key, String text) {
-        labels.set(key, Ascii.truncate(SanitizedText.of(text), MAX_LABEL_LENGTH, "..."));
+        labels.setText(GroupLabels.HOOK_FAILED, "the " + text);
     }
 }
