@@ -42,6 +42,8 @@ TRIAL_CONFIGURATION = Path("/usr/share/coordinator/single-node.yaml")
 API_PORT = 7400
 ENGINES = ("docker", "podman")
 FOLDER_LABEL = "com.docker.compose.project.working_dir"
+# The containers of `compose run` have the label of the folder too, but are no services.
+SERVICE_LABEL = "com.docker.compose.oneoff=False"
 # The id of systemd's message "Failed with result". A run that ends with success has none, also if it is restarted.
 UNIT_HAS_FAILED = "d9b373ed55a64feb8242e02dbe79a49c"
 
@@ -129,11 +131,17 @@ def identity(module: Any, kind: str, name: str) -> str:
     return os.path.normpath(name)
 
 
+def container_id(module: Any, name: str) -> str:
+    """Empty if no engine has that container."""
+    ids = (output_of(module, engine, "container", "inspect", "--format={{.Id}}", name) for engine in ENGINES)
+    return next(filter(None, ids), "")
+
+
 def exists(module: Any, kind: str, name: str) -> bool:
     if kind == "unit":
         return property_of(module, name, "LoadState") not in ("", "not-found")
     if kind == "container":
-        return any(output_of(module, engine, "container", "inspect", "--format={{.Id}}", name) for engine in ENGINES)
+        return bool(container_id(module, name))
     return kind != "compose" or os.path.isdir(name)
 
 
@@ -155,8 +163,12 @@ def last_crash(module: Any, kind: str, name: str) -> str | None:
         return output_of(module, "journalctl", "--quiet", "--boot", "--lines=1", "--output=short-precise", *matches)
     if kind == "floating_ip":
         return ""
-    subject = f"container={name}" if kind == "container" else f"label={FOLDER_LABEL}={os.path.normpath(name)}"
-    events = ("events", "--since=10m", f"--filter={subject}")
+    if kind == "container":
+        # Docker takes a name as a prefix, so "db" would also match "db-exporter".
+        subject = [f"--filter=container={container_id(module, name) or name}"]
+    else:
+        subject = [f"--filter=label={FOLDER_LABEL}={os.path.normpath(name)}", f"--filter=label={SERVICE_LABEL}"]
+    events = ("events", "--since=10m", *subject)
     of_docker = (f"--until={time.time():.6f}", "--filter=event=die", "--format={{.TimeNano}} {{.Actor.Attributes.exitCode}}")
     of_podman = ("--stream=false", "--filter=event=died", "--format={{.Time}} {{.ContainerExitCode}}")
     ends = output_of(module, "docker", *events, *of_docker)
