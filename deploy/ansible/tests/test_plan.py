@@ -114,6 +114,20 @@ class PlanTest(unittest.TestCase):
             "a new pool for a single host": (site(group={"hosts": "h2"}), all_installed(h2=installed("h2", renamed)), None),
         })
 
+    def test_a_handover_starts_no_second_copy_of_a_new_member(self) -> None:
+        runs = {"unleased": ["worker"]}
+        primary, standby = installed("h1", {**runs, **PRIMARY}), installed("h2", runs)
+        refusal = SiteError("worker runs on h1 without a lease")
+        self.check(partial(plan.require_fitting_machines, folder=OWN), {
+            "it runs only on the primary": (site(), all_installed(h1=primary), refusal),
+            "beside a new host": (site(), all_installed(h1=primary, h2=installed("h2", pools={})), refusal),
+            "it runs on all hosts already": (site(), all_installed(h1=primary, h2=standby), None),
+            "only on the successor": (site(), all_installed(h1=installed("h1", PRIMARY), h2=standby), None),
+            "a single host": (site(group={"hosts": "h1"}), all_installed(h1=primary), None),
+            "a new group": (site(), all_empty(h1=empty("h1", runs)), None),
+            "a new host": (site(group={"hosts": "h1 h2 h3"}), all_installed(h3=installed("h3", runs, pools={})), None),
+        })
+
     def test_an_empty_machine_of_the_cluster_must_be_named(self) -> None:
         self.check(plan.require_named_rebuilds, {
             "unnamed": (site(), all_installed(h3=empty("h3")), cluster(), SiteError("-e coordinator_rebuilt=h3")),

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import sys
+import tempfile
 import unittest
+from pathlib import Path
 from typing import Any
 from unittest import mock
 
@@ -49,3 +51,12 @@ class SurveyTest(unittest.TestCase):
         for name, (member, machine, has_crashed) in table.items():
             with self.subTest(name):
                 self.assertEqual(bool(survey_machine.last_crash(machine, *member)), has_crashed)
+
+    def test_a_member_that_runs_and_is_not_installed_has_no_lease(self) -> None:
+        members = [["unit", name] for name in (r"sync@a\x2db.service", "nginx.service", "worker.service", "idle.service")]
+        with tempfile.TemporaryDirectory() as folder:
+            settings = Path(folder, "orders.shop.env")
+            settings.write_text(r'''RUN_OPTIONS="'--unit=sync@a\\\\x2db.service' --unit=nginx.service"''')
+            with mock.patch.object(survey_machine, "is_running", lambda _, kind, name: name != "idle.service"):
+                group = survey_machine.group(SimulatedMachine(), "orders/shop", members, {"orders/shop": settings})
+        self.assertEqual((group["unleased"], group["dropped"]), (["worker.service"], []))

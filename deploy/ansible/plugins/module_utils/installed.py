@@ -6,7 +6,7 @@ import re
 from typing import Any
 
 # The members are the first words of this variable. The others may contain any text.
-MEMBERS = r"""(?m)^RUN_OPTIONS="?((?:'--compose=[^']*' ?|--(?:floating-ip|unit|compose|container)=[^\s"]+ ?)*)"""
+MEMBERS = r"""(?m)^RUN_OPTIONS="?((?:'--(?:unit|compose)=[^']*' ?|--(?:floating-ip|unit|compose|container)=[^\s"]+ ?)*)"""
 
 
 def node_id_in(configuration: str) -> str:
@@ -29,7 +29,9 @@ def instance_in(settings: str) -> str | None:
 def members_in(settings: str) -> list[tuple[str, str]]:
     """Each with its key in the inventory."""
     options = re.search(MEMBERS, settings)
-    words = re.findall(r"'--([\w-]+)=([^']*)'|--([\w-]+)=(\S+)", options[1] if options else "")
+    # Each of the two kinds of quotes has doubled a backslash, as in an escaped name of a unit.
+    text = options[1].replace("\\" * 4, "\\") if options else ""
+    words = re.findall(r"'--([\w-]+)=([^']*)'|--([\w-]+)=(\S+)", text)
     return [((word[0] or word[2]).replace("-", "_"), word[1] or word[3]) for word in words]
 
 

@@ -196,12 +196,14 @@ def group(module: Any, pool: str, members: list[list[str]], files: dict[str, Pat
     own_addresses = re.findall(r"inet6? ([^/\s]+)", output_of(module, "ip", "-oneline", "address"))
     unit = f"coordctl-service@{settings.stem}.service" if settings else None
     is_primary = unit is not None and has_lease(module, unit)
+    running = [(name, each) for (kind, name), each in zip(members, wanted) if is_running(module, kind, name)]
     return {
         "missing": [[kind, name] for kind, name in members if not exists(module, kind, name)],
         "dropped": [member for member in by_pool.get(pool, []) if member not in wanted],
         "other_pools": [each for each, taken in by_pool.items() if each != pool and set(taken) & set(wanted)],
         "addresses": sum(member in own_addresses for member in wanted),
-        "running": sum(is_running(module, kind, name) for kind, name in members),
+        "running": len(running),
+        "unleased": [name for name, each in running if each not in by_pool.get(pool, [])],
         "last_crashes": last_crashes(module, members) if is_primary else [],
         "unit": unit,
         "instance": instance_in(text) or socket.gethostname(),

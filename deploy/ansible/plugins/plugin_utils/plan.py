@@ -173,6 +173,21 @@ def _require_fitting_hosts(site: Site, work: Work, surveys: Surveys) -> None:
                 f" would have a primary. Keep that name, or first run on each host: coordctl uninstall --pool {other}"
             )
     _require_named_shrink(site, work, surveys)
+    _require_no_second_copy(work, surveys)
+
+
+def _require_no_second_copy(work: Work, surveys: Surveys) -> None:
+    """A standby tries a new member before the other hosts get the change, which would stop the member there."""
+    groups = {host: surveys[host]["groups"].get(work.pool, {}) for host in work.hosts}
+    standbys = [host for host, group in groups.items() if not group.get("is_primary")]
+    for host in (host for host in work.hosts if work.pool in surveys[host]["pools"]):
+        for name in groups[host].get("unleased", []):
+            idle = [each for each in standbys if name not in groups[each].get("unleased", [])]
+            if idle:
+                raise SiteError(
+                    f"{work.place}: the new member {name} runs on {host} without a lease. It would run twice while"
+                    f" {idle[0]} tries the change. Stop it on {host}, and run the playbook again."
+                )
 
 
 def _require_named_shrink(site: Site, work: Work, surveys: Surveys) -> None:
