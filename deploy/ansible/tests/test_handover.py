@@ -6,6 +6,7 @@ import json
 import unittest
 from functools import partial
 from typing import Any, Callable
+from unittest import mock
 
 from plugins.plugin_utils.coordctl import FAILED, OK, Outcome
 from plugins.plugin_utils.errors import SiteError
@@ -125,6 +126,16 @@ class HandoverTest(unittest.TestCase):
     def test_a_return_that_fails_is_reported(self) -> None:
         self.pool.refusals["h1"] = Outcome(REJECTED, "", "")
         self.assertIn("NOT seen to run there again", self.failure(lambda: None))
+
+    def test_a_slow_return_is_no_failure(self) -> None:
+        move = self.pool.move
+
+        def slow_move(command: str, pool: str, to: str, comment: str) -> Outcome:
+            self.pool.sleep(600)
+            return move(command, pool, to, comment)
+
+        with mock.patch.object(self.pool, "move", slow_move):
+            self.assertIn("h1 is unchanged, and again runs the group", self.failure(lambda: None))
 
     def test_a_lost_connection_hands_back_too(self) -> None:
         def lost() -> int:

@@ -68,6 +68,6 @@ class ActionModule(SiteAction):
     def _about_handover(self, work: Work, fault: SiteError, unit: str) -> str:
         return (
             f"{work.place}: the change was not seen to work on {self.host}. {fault} {self.host} keeps the change, also for"
-            " a failover: correct the inventory or restore the old one, and run the playbook again."
+            " a failover: remove the cause or restore the old inventory, and run the playbook again."
             f" See on {self.host}: journalctl --unit {unit}"
         )

@@ -132,13 +132,14 @@ class Handover:
         if former in ("", successor):
             return ""
         end = self._clock.monotonic() + RETURN_SECONDS
-        while self._clock.monotonic() < end:
-            state = self._look()
-            if state.primary == former and state.has_started:
-                return f"{former} is unchanged, and {'still' if state.epoch == before.epoch else 'again'} runs the group."
+        state = self._look()
+        while not (state.primary == former and state.has_started):
+            if self._clock.monotonic() >= end:
+                return f"{former} is unchanged, but the group was NOT seen to run there again within {RETURN_SECONDS} s."
             # A paused pool chooses no primary.
             if state.primary != former and (state.primary or state.is_paused):
                 command = "switchover" if state.primary else "failover"
                 self._coordctl.move(command, self._pool, former, "Ansible returns from a change that has failed")
             self._clock.sleep(PAUSE_SECONDS)
-        return f"{former} is unchanged, but the group was NOT seen to run there again within {RETURN_SECONDS} s."
+            state = self._look()
+        return f"{former} is unchanged, and {'still' if state.epoch == before.epoch else 'again'} runs the group."
