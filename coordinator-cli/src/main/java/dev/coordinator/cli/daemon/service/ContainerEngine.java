@@ -112,8 +112,12 @@ public enum ContainerEngine {
                 Hashing.sha256().hashString(content, StandardCharsets.UTF_8).toString());
     }
 
-    /** Returns the exit statuses of the latest runs of a container that have ended. The engine may have forgotten some. */
-    public List<Integer> lastExits(String container, int count, HostCommands commands) throws IOException {
+    /**
+     * Returns the exit statuses of the latest runs of a container that have ended. The engine may have forgotten some.
+     *
+     * @param id of the container. A name would also match each container whose name begins with it
+     */
+    public List<Integer> lastExits(String id, int count, HostCommands commands) throws IOException {
         List<String> events = switch (this) {
             case DOCKER ->
                 command(
@@ -121,7 +125,7 @@ public enum ContainerEngine {
                         "--since=5m",
                         untilNow(commands),
                         "--format={{.Actor.Attributes.exitCode}}",
-                        "--filter=container=" + container,
+                        "--filter=container=" + id,
                         "--filter=event=die");
             case PODMAN ->
                 command(
@@ -129,7 +133,7 @@ public enum ContainerEngine {
                         "--since=5m",
                         "--stream=false",
                         "--format={{.ContainerExitCode}}",
-                        "--filter=container=" + container,
+                        "--filter=container=" + id,
                         "--filter=event=died");
         };
         List<Integer> all = commands.run(HostCommands.QUICK, events)

@@ -250,12 +250,12 @@ public final class EngineContainer implements GroupMember {
         if (engine().isStopped(commands)) {
             throw new IOException(ContainerEngine.STOPPED); // With live-restore, the container still runs.
         }
-        List<String> now = show(engine(), "{{.State.Status}}", "{{.RestartCount}}", "{{.State.ExitCode}}");
+        List<String> now = show(engine(), "{{.State.Status}}", "{{.RestartCount}}", "{{.State.ExitCode}}", "{{.Id}}");
         // After short runs, Docker waits up to a minute before the next one.
         boolean awaitsRestart = now.get(0).equals("restarting") && now.get(2).equals("0");
         int crashes = restarts.crashes(
                 Objects.requireNonNullElse(Ints.tryParse(now.get(1)), 0),
-                count -> engine().lastExits(name, count, commands));
+                count -> engine().lastExits(now.get(3), count, commands));
         // While Compose replaces a container, it is "removing" and then "created".
         return new ServiceState(
                 !List.of("running", "restarting", "paused", "stopping", "removing", "created")

@@ -180,8 +180,8 @@ final class ServiceInspectionTest {
     @ParameterizedTest
     @CsvSource({"docker, die, 0 0 0, 0", "docker, die, 1 0 2 0, 1", "docker, die, '', 3", "podman, died, 0 3 0, 1"})
     void onlyARunThatHasFailedIsACrash(String engine, String event, String statuses, int crashes) throws IOException {
-        host.addContainer(engine, ".State.Status=running", ".RestartCount=3", ".State.ExitCode=0")
-                .answer("--filter=event=" + event, statuses.replace(' ', '\n'));
+        host.addContainer(engine, ".State.Status=running", ".RestartCount=3", ".State.ExitCode=0", ".Id=4f1e")
+                .respond("--filter=container=4f1e --filter=event=" + event, command -> statuses.replace(' ', '\n'));
 
         assertThat(host.service("--container", "web").members().get(0).state().restarts())
                 .isEqualTo(crashes);
