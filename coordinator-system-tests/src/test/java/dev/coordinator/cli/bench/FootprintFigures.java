@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Benchmark of the starts of {@code coordctl} and of a node, and of the memory of an agent, beside an earlier release.
  * Both releases are installed, and use mutual TLS and default settings. They take turns. Asserts no time.
  *
- * <p>{@code docs/reference/figures.md} says how it is run: {@code -Plong -Drun=footprint}
+ * <p>Run it with {@code -Plong -Drun=footprint}
  */
 @Tag("footprint")
 final class FootprintFigures {

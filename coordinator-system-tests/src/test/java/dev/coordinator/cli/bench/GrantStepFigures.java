@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Benchmark of the steps of a grant, from the client's call to its response, with mutual TLS and default settings. One grant
  * is under way at a time. It fails if a grant doesn't pass the steps in this order.
  *
- * <p>{@code docs/reference/figures.md} says how it is run: {@code -Plong -Drun=grant}
+ * <p>Run it with {@code -Plong -Drun=grant}
  */
 @Tag("grant")
 final class GrantStepFigures {

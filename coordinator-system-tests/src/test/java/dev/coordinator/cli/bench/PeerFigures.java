@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * All use mutual TLS, on the same machine and under the same load. A gRPC echo server without TLS shows the limit of the
  * load generator. Prints the figures and asserts no time.
  *
- * <p>{@code docs/reference/figures.md} says how it is run: {@code -Plong -Drun=peers}
+ * <p>Run it with {@code -Plong -Drun=peers}
  */
 @Tag("peers")
 final class PeerFigures {

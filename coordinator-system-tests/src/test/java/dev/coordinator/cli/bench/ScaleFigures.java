@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Benchmark of a cluster's resource use with more and more instances, each of which checks in every 30 s, while
  * snapshots are taken. Prints the figures and asserts no time.
  *
- * <p>{@code docs/reference/figures.md} says how it is run: {@code -Plong -Drun=scale}
+ * <p>Run it with {@code -Plong -Drun=scale}
  */
 @Tag("scale")
 final class ScaleFigures {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the same time, so that a change in the machine's speed affects all, and grow from size to size. It fails if a response
  * is no renewal, a lease is lost, or instances stay without service.
  *
- * <p>{@code docs/reference/figures.md} says how it is run: {@code -Plong -Drun=site}
+ * <p>Run it with {@code -Plong -Drun=site}
  */
 @Tag("site")
 final class SiteFigures {

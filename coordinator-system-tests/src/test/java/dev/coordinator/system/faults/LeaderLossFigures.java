@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Benchmark of how long check-ins fail when the leader of a resting cluster is lost, beside an earlier release. The two
  * clusters take turns. Prints the figures and asserts no time.
  *
- * <p>{@code docs/reference/figures.md} says how it is run: {@code -Plong -Drun=leader-loss}
+ * <p>Run it with {@code -Plong -Drun=leader-loss}
  */
 @Tag("leader-loss")
 final class LeaderLossFigures {
