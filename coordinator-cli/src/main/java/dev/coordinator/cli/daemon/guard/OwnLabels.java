@@ -1,8 +1,8 @@
 package dev.coordinator.cli.daemon.guard;
 
 import com.google.common.base.Ascii;
-import dev.coordinator.client.Member;
 import dev.coordinator.cli.text.SanitizedText;
+import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
 import dev.coordinator.v1.internal.GroupLabels;
 import java.time.Duration;
