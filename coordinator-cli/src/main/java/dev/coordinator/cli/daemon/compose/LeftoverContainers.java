@@ -43,7 +43,8 @@ final class LeftoverContainers {
                 .toList();
         for (ProjectContainer container : stopped) {
             boolean hasLabel = container.hasLabelOf(config);
-            if (!container.isIn(slice) && !(hasLabel && container.belongsTo(config))) {
+            boolean isOwn = hasLabel ? container.belongsTo(config) : container.isFrom(config.folder());
+            if (!container.isIn(slice) && !(hasLabel && isOwn)) {
                 continue;
             }
             boolean blocks = config.startedServices().stream()
@@ -51,7 +52,8 @@ final class LeftoverContainers {
                     .anyMatch(service ->
                             config.service(service).text("container_name").equals(container.name()));
             // At its own restart, Docker would start the earlier version beside the present one.
-            if ((blocks || container.startsWithDocker()) && !(hasLabel && isDefined(container.service()))) {
+            boolean returns = isOwn && container.startsWithDocker();
+            if ((blocks || returns) && !(hasLabel && isDefined(container.service()))) {
                 run(DOCKER.command("rm", container.id()));
             } else if (blocks) {
                 // Compose finds it by its labels, and gives its anonymous volumes to its successor.

@@ -35,9 +35,7 @@ record ProjectContainer(EngineData data) {
     }
 
     static List<ProjectContainer> ofServices(List<ProjectContainer> containers) {
-        return containers.stream()
-                .filter(each -> !each.label("oneoff").equals("True"))
-                .toList();
+        return containers.stream().filter(each -> !each.isOneOff()).toList();
     }
 
     /** An image that Compose has built gives the label of its project also to {@code docker run}, but not the label "oneoff". */
@@ -89,6 +87,11 @@ record ProjectContainer(EngineData data) {
         return label("service");
     }
 
+    /** Whether {@code compose run} has created it. */
+    boolean isOneOff() {
+        return label("oneoff").equals("True");
+    }
+
     private String label(String name) {
         return data.text("Config", "Labels", LABEL + name);
     }
@@ -107,8 +110,11 @@ record ProjectContainer(EngineData data) {
         return config.services().contains(service()) || isFrom(config.folder());
     }
 
+    /** Whether it was created in that folder, and from no other files than a start by coordctl may read. */
     boolean isFrom(ProjectFolder project) {
-        return project.isAt(folder()) && (files().isEmpty() || files().stream().anyMatch(project::mayRead));
+        return project.isAt(folder())
+                && files().stream()
+                        .allMatch(file -> project.mayRead(file) || file.contains(ComposeProject.RUNTIME_FOLDERS));
     }
 
     boolean isIn(String slice) {

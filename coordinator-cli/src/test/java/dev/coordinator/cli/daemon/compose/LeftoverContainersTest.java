@@ -23,6 +23,10 @@ final class LeftoverContainersTest {
         old  | running | Name: '/shop'                                                        | ""
         tool | exited  | HostConfig: {RestartPolicy: {Name: always}}                          | ""
         app  | exited  | Name: '/shop', HostConfig: {CgroupParent: ''}, Config: {Labels: {com.docker.compose.project: a}} | ""
+        old  | exited  | HostConfig: {RestartPolicy: {Name: always}}, Config: {Labels: {com.docker.compose.project: store}} | rm old
+        old  | exited  | HostConfig: {RestartPolicy: {Name: always}}, Config: {Labels: {com.docker.compose.project.config_files: 'compose.yaml,/run/coordctl-compose/a/start.yaml'}} | rm old
+        more | exited  | HostConfig: {RestartPolicy: {Name: always}}, Config: {Labels: {com.docker.compose.project.config_files: 'compose.yaml,more.yml'}} | ""
+        more | exited  | HostConfig: {RestartPolicy: {Name: always}}, Config: {Labels: {com.docker.compose.project: a, com.docker.compose.project.working_dir: '/a'}} | ""
         """)
     void onlyAStoppedContainerOfTheProjectThatIsInTheWayIsCleared(
             String service, String status, String fields, String command, @TempDir Path root) throws IOException {
