@@ -3,7 +3,7 @@
 # it at each stop, and have their proof only when it succeeds. A Docker that doesn't respond can't prevent that.
 #
 # Arguments: CGROUPS IDS KILL_TIME FOLDER PROJECT SERVICES [COMMAND...]
-#   IDS        a file with the containers that coordctl has seen. Docker is asked for newer ones
+#   IDS        a file with the containers that coordctl has seen. Docker is asked for newer ones, except those of "compose run"
 #   KILL_TIME  the file in which the guard records its time to kill
 #   PROJECT    its name; may be empty
 #   SERVICES   its active services, separated by spaces
@@ -53,7 +53,7 @@ label=label=com.docker.compose
 # A question would start a Docker that the operator has stopped.
 if [ -n "$ids$(running)" ] && timeout -s KILL 2 systemctl --quiet is-active docker.service; then
     listed=$(timeout -s KILL 2 docker --context default ps --no-trunc --format '{{.Label "com.docker.compose.service"}}={{.ID}}' \
-        --filter "$label.oneoff" --filter "$label.project${project:+=$project}" --filter "$label.project.working_dir=$folder")
+        --filter "$label.oneoff=False" --filter "$label.project${project:+=$project}" --filter "$label.project.working_dir=$folder")
     for container in $listed; do
         case " $services " in
             *" ${container%=*} "*) ids="$ids ${container#*=}" ;;

@@ -183,11 +183,18 @@ final class ComposeOverride {
                 .toList();
     }
 
-    /** Whether the operator has given the line to all active services, and not to this one. It may be meant for all hosts. */
-    boolean isLeftOutsideByChoice(String service) throws IOException {
-        return !config.startedServices().contains(service)
-                && config.servicesOutside(slice).stream().noneMatch(config.startedServices()::contains)
-                && leftOutside().contains(service);
+    /**
+     * Whether a container outside the slice may be meant for all hosts, as a backup or an agent is. No start by coordctl creates a
+     * one-off or a service of an inactive profile. But if the operator's files leave an active service outside too, it is no choice.
+     */
+    boolean isLeftOutsideByChoice(ProjectContainer container) throws IOException {
+        List<String> active = config.startedServices();
+        if (unsupplied().stream().anyMatch(active::contains)) {
+            return false;
+        }
+        return container.isOneOff()
+                || (!active.contains(container.service())
+                        && withAllProfiles().services().contains(container.service()));
     }
 
     private Set<String> wanted() throws IOException {

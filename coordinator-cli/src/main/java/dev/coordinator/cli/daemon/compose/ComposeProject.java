@@ -348,15 +348,18 @@ public final class ComposeProject implements GroupMember {
         return ungated.stopCommand(config(), cgroupTree.orElseThrow(), command);
     }
 
-    /** Its name is unknown while Compose can't read it, so it takes the containers of its slice and of its folder. */
+    /**
+     * Its name and services are unknown while Compose can't read it, so it takes the containers of its slice. If that has none, it
+     * takes those of its folder. Otherwise these may be meant for all hosts.
+     */
     @Override
     public boolean stopUninspected() throws IOException {
-        List<String> ids = DOCKER.isStopped(commands)
-                ? List.of()
-                : ProjectContainer.ofAllProjects(commands).stream()
-                        .filter(each -> each.isUp() && (each.isIn(slice) || isFromFolder(each)))
-                        .map(ProjectContainer::id)
-                        .toList();
+        List<ProjectContainer> all = DOCKER.isStopped(commands) ? List.of() : ProjectContainer.ofAllProjects(commands);
+        boolean isGated = all.stream().anyMatch(each -> each.isIn(slice));
+        List<String> ids = all.stream()
+                .filter(each -> each.isUp() && (isGated ? each.isIn(slice) : isFromFolder(each)))
+                .map(ProjectContainer::id)
+                .toList();
         if (!ids.isEmpty()) {
             commands.run(
                     HostCommands.QUICK,

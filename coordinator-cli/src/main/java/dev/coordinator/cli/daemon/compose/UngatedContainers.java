@@ -53,7 +53,7 @@ final class UngatedContainers {
             throws IOException {
         List<ProjectContainer> found = new ArrayList<>();
         for (ProjectContainer each : labelled) {
-            if (!each.isIn(slice) && each.belongsTo(files.config()) && !files.isLeftOutsideByChoice(each.service())) {
+            if (!each.isIn(slice) && each.belongsTo(files.config()) && !files.isLeftOutsideByChoice(each)) {
                 found.add(each);
             }
         }

@@ -143,10 +143,11 @@ final class ComposeProjectTest {
     @CsvSource(delimiter = '|', textBlock = """
         web    | ''                                                 | true
         added  | ''                                                 | true
-        web    | com.docker.compose.oneoff: 'True'                  | true
         web    | com.docker.compose.project.working_dir: '/a/shop'  | true
         other  | com.docker.compose.project.working_dir: '/a/shop'  | false
-        added  | com.docker.compose.project.config_files: 'a/compose.yaml,a/more.yml' | true
+        added  | com.docker.compose.project.config_files: 'a/compose.yaml,a/compose.override.yaml' | true
+        web    | com.docker.compose.project.config_files: 'a/compose.yaml,a/more.yml' | true
+        other  | com.docker.compose.project.config_files: 'a/compose.yaml,a/more.yml' | false
         other  | com.docker.compose.project.config_files: 'a/monitoring.yml'          | false
         """)
     void aProjectIsTheContainersWithItsLabel(String service, String label, boolean belongs) throws IOException {
@@ -177,6 +178,46 @@ final class ComposeProjectTest {
         assertThat(project.runsOutsideGate()).isEqualTo(belongs);
     }
 
+    /** Compose ignores the override file if it is given {@code -f}, as in many lines of a crontab. */
+    @ParameterizedTest
+    @CsvSource({
+        "agent, False, false, false",
+        "agent, True, false, false",
+        "web, True, false, false",
+        "web, False, false, true",
+        "web, True, true, true"
+    })
+    void aOneOffOrAnInactiveProfileMayRunOnAllHostsBesideAGatedProject(
+            String service, String oneOff, boolean hasOwnOverride, boolean belongs) throws IOException {
+        if (hasOwnOverride) {
+            Files.writeString(override, "services: {web: {}}");
+        }
+        docker.define("{name: shop, services: {web: {}, agent: {profiles: [x]}}}");
+        ComposeProject project = docker.started();
+        docker.container(
+                service,
+                "HostConfig: {CgroupParent: ''}, Config: {Labels: {com.docker.compose.oneoff: '" + oneOff + "'}}");
+        host.populate("system.slice/docker-" + service + ".scope");
+
+        docker.lookAgain();
+
+        assertThat(project.runsOutsideGate()).isEqualTo(belongs);
+        assertThat(project.gapInGate().isPresent()).isEqualTo(belongs);
+    }
+
+    @Test
+    void aServiceThatStillNeedsInstallLeavesAnInactiveProfileAlone() throws IOException {
+        docker.define("{name: shop, services: {web: {}, agent: {profiles: [x]}}}");
+        ComposeProject project = docker.started();
+        docker.container("agent", "HostConfig: {CgroupParent: ''}");
+        host.populate("system.slice/docker-agent.scope");
+        docker.define("{name: shop, services: {web: {}, mailer: {}, agent: {profiles: [x]}}}");
+
+        docker.lookAgain();
+
+        assertThat(project.runsOutsideGate()).isFalse();
+    }
+
     @Test
     void aPrimaryFindsAReplacedContainerAtItsNextQuestion() throws IOException {
         ComposeProject project = docker.started();
@@ -202,7 +243,7 @@ final class ComposeProjectTest {
         });
         host.addService("nginx.service", "ActiveState=active").addService("idle.service", "ActiveState=inactive");
         docker.container("web", "HostConfig: {CgroupParent: ''}");
-        docker.container("db", "State: {Status: exited}");
+        docker.container("db", "HostConfig: {CgroupParent: ''}, State: {Status: exited}");
         docker.container(
                 "foreign",
                 "HostConfig: {CgroupParent: ''}, Config: {Labels: {com.docker.compose.project.working_dir: '/a'}}");
@@ -213,6 +254,17 @@ final class ComposeProjectTest {
 
         assertThat(host.changes())
                 .containsExactly("docker --context default stop web", "systemctl stop -- nginx.service");
+    }
+
+    @Test
+    void whatRunsBesideAGatedProjectStaysIfThatIsRefused() throws IOException {
+        docker.container("web", "");
+        docker.container("agent", "HostConfig: {CgroupParent: ''}");
+
+        assertThat(host.service("--compose=" + docker.folder()).stopUninspected())
+                .hasSize(1);
+
+        assertThat(host.changes()).containsExactly("docker --context default stop web");
     }
 
     @ParameterizedTest
