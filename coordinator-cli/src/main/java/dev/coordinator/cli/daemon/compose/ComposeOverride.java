@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,13 @@ final class ComposeOverride {
             # If you edit this file, coordctl no longer updates it.
             services:
             """;
+
+    /** What {@code uninstall} leaves. It counts as no file. */
+    private static final String EMPTIED = """
+            # Emptied by 'coordctl uninstall'. You can delete this file.
+            services: {}
+            """;
+
     private static final Pattern SERVICE = Pattern.compile("(?m)^  \"(.+)\":$");
 
     private final ComposeProgram compose;
@@ -50,10 +58,7 @@ final class ComposeOverride {
         this.compose = compose;
         this.folder = folder;
         this.slice = slice;
-        List<Path> existing = ProjectFolder.DEFAULT_FILES.stream()
-                .map(name -> overrideOf(folder, name))
-                .filter(path -> Files.exists(path, LinkOption.NOFOLLOW_LINKS))
-                .toList();
+        List<Path> existing = existingIn(folder);
         Set<String> own = existing.size() == 1 ? servicesIfOwn(existing.get(0), slice) : Set.of();
         this.listed = own;
         this.file = folder.mainFile()
@@ -81,10 +86,25 @@ final class ComposeOverride {
         return folder.path().resolve(ProjectFolder.overrideOf(mainFile));
     }
 
-    private static Set<String> servicesIfOwn(Path file, String slice) throws IOException {
-        String text = Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+    private static List<Path> existingIn(ProjectFolder folder) throws IOException {
+        List<Path> existing = new ArrayList<>();
+        for (String name : ProjectFolder.DEFAULT_FILES) {
+            Path file = overrideOf(folder, name);
+            if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !textOf(file).equals(EMPTIED)) {
+                existing.add(file);
+            }
+        }
+        return existing;
+    }
+
+    private static String textOf(Path file) throws IOException {
+        return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
                 ? Files.readString(file, StandardCharsets.ISO_8859_1)
                 : "";
+    }
+
+    private static Set<String> servicesIfOwn(Path file, String slice) throws IOException {
+        String text = textOf(file);
         Set<String> services =
                 SERVICE.matcher(text).results().map(line -> line.group(1)).collect(Collectors.toSet());
         return text.equals(textFor(services, slice)) ? services : Set.of();
@@ -244,8 +264,16 @@ final class ComposeOverride {
         if (services.isEmpty()) {
             Files.deleteIfExists(file.orElseThrow());
         } else {
-            DurableFiles.writeAtomically(
-                    file.orElseThrow(), textFor(services, slice).getBytes(StandardCharsets.UTF_8), "rw-r--r--");
+            write(file.orElseThrow(), textFor(services, slice));
         }
+    }
+
+    /** Compose would reject the file as soon as the operator removes a service. It isn't deleted, because a script may name it. */
+    static void empty(Path file) throws IOException {
+        write(file, EMPTIED);
+    }
+
+    private static void write(Path file, String text) throws IOException {
+        DurableFiles.writeAtomically(file, text.getBytes(StandardCharsets.UTF_8), "rw-r--r--");
     }
 }

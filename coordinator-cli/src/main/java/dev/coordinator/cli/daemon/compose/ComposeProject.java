@@ -118,9 +118,13 @@ public final class ComposeProject implements GroupMember {
     }
 
     /** Returns the override file of coordctl, unless other hosts may share the folder. It needs no inspection. */
-    public Optional<Path> removableOverride() throws IOException {
+    public Optional<Path> unsharedOverride() throws IOException {
         Optional<Path> file = ComposeOverride.ownFile(folder, slice);
         return file.isEmpty() || ProjectStorage.isShared(folder.toString(), commands) ? Optional.empty() : file;
+    }
+
+    public static void emptyOverride(Path file) throws IOException {
+        ComposeOverride.empty(file);
     }
 
     /** Returns a command of Compose for this project. */

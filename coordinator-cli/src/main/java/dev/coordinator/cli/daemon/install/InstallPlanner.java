@@ -187,9 +187,8 @@ final class InstallPlanner {
         for (ComposeProject project : group.members(ComposeProject.class)) {
             if (!keptSubjects.contains(project.subject())) {
                 project.runtimeFiles().forEach(plan::remove);
-                // Compose would reject it as soon as the operator removes a service.
-                project.removableOverride()
-                        .ifPresent(file -> plan.add("Remove " + file, () -> Files.deleteIfExists(file)));
+                project.unsharedOverride()
+                        .ifPresent(file -> plan.add("Empty " + file, () -> ComposeProject.emptyOverride(file)));
             }
         }
     }

@@ -138,7 +138,7 @@ final class ProjectStepsTest {
 
     @ParameterizedTest
     @CsvSource({"ext4, '', false", "nfs4, '', true", "ext4, # mine, true"})
-    void uninstallRemovesItsOwnOverrideUnlessOtherHostsMayNeedIt(String type, String edit, boolean stays)
+    void uninstallEmptiesItsOwnOverrideUnlessOtherHostsMayNeedIt(String type, String edit, boolean stays)
             throws IOException {
         install();
         Path override = docker.folder().resolve("compose.override.yaml");
@@ -147,7 +147,20 @@ final class ProjectStepsTest {
 
         carryOut(new InstallPlanner(root, host).uninstall(HostUnit.of(group()), Optional.of(group())));
 
-        assertThat(Files.exists(override)).isEqualTo(stays);
+        assertThat(Files.readString(override).contains("cgroup_parent")).isEqualTo(stays);
+    }
+
+    @Test
+    void anEmptiedOverrideIsWrittenAgain() throws IOException {
+        install();
+        host.answer(docker.folder().toString(), "ext4");
+        carryOut(new InstallPlanner(root, host).uninstall(HostUnit.of(group()), Optional.of(group())));
+        Path override = docker.folder().resolve("compose.override.yaml");
+        assertThat(override).content().endsWith("services: {}\n");
+
+        install();
+
+        assertThat(override).content().contains("cgroup_parent");
     }
 
     @Test
