@@ -78,8 +78,9 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
         public void setBeanFactory(BeanFactory beans) {
             super.setBeanFactory(beans);
             factory = Optional.of(beans);
-            registrar.beforeStart(() -> beans.getBeanProvider(JobPools.class)
-                    .ifUnique(pools -> pools.schedulerStart().hold(registrar)));
+            registrar.aroundStart(scheduleTasks -> Optional.ofNullable(
+                            beans.getBeanProvider(JobPools.class).getIfUnique())
+                    .ifPresentOrElse(pools -> pools.schedulerStart().hold(registrar, scheduleTasks), scheduleTasks));
         }
 
         @Override

@@ -7,6 +7,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.config.FixedDelayTask;
@@ -23,20 +24,19 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<@Nullable Diversion> diversion = new ThreadLocal<>();
 
-    private Runnable beforeStart = () -> {};
+    private Consumer<Runnable> aroundStart = Runnable::run;
 
     /** @param target receives the schedule, and its cron expression if it has one */
     record Diversion(ZoneId zone, BiFunction<JobSchedule, String, @Nullable ScheduledTask> target, Time time) {}
 
-    /** Sets what happens when the scheduler is chosen, and before it gets the tasks. */
-    void beforeStart(Runnable action) {
-        beforeStart = action;
+    /** The action is called when the scheduler is chosen. It must run its argument, which passes the tasks to the scheduler. */
+    void aroundStart(Consumer<Runnable> action) {
+        aroundStart = action;
     }
 
     @Override
     public void afterPropertiesSet() {
-        beforeStart.run();
-        super.afterPropertiesSet();
+        aroundStart.accept(super::afterPropertiesSet);
     }
 
     /** Diverts what the action schedules on this thread. */

@@ -8,6 +8,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.TaskScheduler;
@@ -25,6 +27,7 @@ final class SchedulerStart {
     private final Time time;
     private final BooleanSupplier isPreparing;
     private final List<Runnable> held = new ArrayList<>();
+    private Optional<Future<?>> nextCheck = Optional.empty();
     private boolean isReleased;
 
     SchedulerStart(Time time, BooleanSupplier isPreparing) {
@@ -32,10 +35,11 @@ final class SchedulerStart {
         this.isPreparing = isPreparing;
     }
 
-    /** Call it before the registrar schedules its tasks. A listener of the refresh may wait for one, so the delay has a limit. */
-    synchronized void hold(ScheduledTaskRegistrar registrar) {
+    /** Holds back what the action schedules. Afterwards the registrar has its own scheduler, which the application may use. */
+    synchronized void hold(ScheduledTaskRegistrar registrar, Runnable scheduleTasks) {
         TaskScheduler scheduler = registrar.getScheduler();
         if (scheduler == null || isReleased || !isPreparing.getAsBoolean()) {
+            scheduleTasks.run();
             return;
         }
         TaskScheduler holding = (TaskScheduler) Proxy.newProxyInstance(
@@ -43,13 +47,21 @@ final class SchedulerStart {
                 new Class<?>[] {TaskScheduler.class},
                 (proxy, method, arguments) -> invoke(scheduler, method, arguments));
         registrar.setTaskScheduler(holding);
-        var limit = time.schedule(ContextRefresh.LIMIT, this::release);
-        held.add(() -> {
-            limit.cancel(false);
-            if (registrar.getScheduler() == holding) {
-                registrar.setTaskScheduler(scheduler);
-            }
-        });
+        try {
+            scheduleTasks.run();
+        } finally {
+            registrar.setTaskScheduler(scheduler);
+        }
+        nextCheck = Optional.of(time.schedule(ContextRefresh.LIMIT, this::releaseUnlessPreparing));
+    }
+
+    /** A listener of the refresh may wait for a task. The beans then start beside it, and the wait for them has a limit too. */
+    private synchronized void releaseUnlessPreparing() {
+        if (!isReleased && isPreparing.getAsBoolean()) {
+            nextCheck = Optional.of(time.schedule(PrimaryRuns.LEASE_CHECK_INTERVAL, this::releaseUnlessPreparing));
+        } else {
+            release();
+        }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // The proxy returns it to the registrar.
@@ -72,6 +84,7 @@ final class SchedulerStart {
 
     synchronized void release() {
         isReleased = true;
+        nextCheck.ifPresent(timer -> timer.cancel(false));
         List<Runnable> due = List.copyOf(held);
         held.clear();
         due.forEach(Runnable::run);

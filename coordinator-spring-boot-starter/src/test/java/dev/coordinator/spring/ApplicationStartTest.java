@@ -29,8 +29,12 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
+import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 
 /** The order of a start: the role, the listeners of the refresh, the beans and listeners of the primary, the first calls. */
 @Timeout(180)
@@ -149,6 +153,47 @@ final class ApplicationStartTest {
         ManualApplications.advanceUntil(time, run::isDone);
 
         assertThat(run).isCompleted();
+    }
+
+    @Test
+    void slowListenerOfTheRefreshLeavesTheBeansTheirTimeBeforeTheScheduler() {
+        PlainJobs jobs = new PlainJobs();
+        ManualApplications.withScheduler(quiet, time)
+                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(PlainJobs.class, () -> jobs)
+                .withBean(PrimaryLifecycle.class, () -> bean(beanStarted::join))
+                .withBean(
+                        RefreshAction.class,
+                        () -> new RefreshAction(() -> {
+                            time.advance(ContextRefresh.LIMIT.plusSeconds(1));
+                            time.awaitSchedulers();
+                            beanStarted.complete(null);
+                        }))
+                .run(context -> assertThat(jobs.daily).succeedsWithin(PATIENCE).isEqualTo(true));
+    }
+
+    @Test
+    void applicationFindsItsOwnSchedulerInTheRegistrar() {
+        CompletableFuture<ScheduledTaskRegistrar> registrar = new CompletableFuture<>();
+        CompletableFuture<TaskScheduler> found = new CompletableFuture<>();
+        ManualApplications.withScheduler(quiet, time)
+                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(PlainJobs.class, PlainJobs::new)
+                .withBean("configurer", SchedulingConfigurer.class, () -> registrar::complete)
+                .withBean(
+                        RefreshAction.class,
+                        () -> new RefreshAction(
+                                () -> found.complete(registrar.join().getScheduler())))
+                .run(context -> assertThat(found).succeedsWithin(PATIENCE).isInstanceOf(ConcurrentTaskScheduler.class));
+    }
+
+    /** Spring calls it after it has started its scheduler. */
+    record RefreshAction(Runnable action) {
+
+        @EventListener(ContextRefreshedEvent.class)
+        void refreshed() {
+            action.run();
+        }
     }
 
     record WaitingListener(CompletableFuture<?> awaited) {
