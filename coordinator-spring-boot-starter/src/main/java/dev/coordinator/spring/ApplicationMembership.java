@@ -38,7 +38,7 @@ import org.springframework.util.ClassUtils;
 final class ApplicationMembership implements SmartLifecycle, DisposableBean, PrimaryListener {
 
     private static final Log LOG = LogFactory.getLog(ApplicationMembership.class);
-    /** How long scheduled runs wait for the listeners of the grant, which may work for the whole term. */
+    /** How long a run after an initial delay waits for the listeners of the grant, which may work for the whole term. */
     static final Duration MAX_LISTENER_WAIT = Duration.ofSeconds(30);
 
     private static final Duration LONG_STOP = Duration.ofSeconds(10);
@@ -224,9 +224,11 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
                         .isPresent();
         awaitWhile(thread, () -> isPrimary.getAsBoolean() && !runs.isUnpreparedAfter(MAX_LISTENER_WAIT));
         if (runs.isUnpreparedAfter(MAX_LISTENER_WAIT)) {
-            startDeferredRuns(epoch);
-            LOG.info("epoch=" + epoch + " a listener of LeaseGrantedEvent has not returned in "
-                    + MAX_LISTENER_WAIT.toSeconds() + " s: the scheduled methods no longer wait for it");
+            runs.markPrepared(epoch);
+            runs.takeDelayed().forEach(Runnable::run);
+            LOG.warn("epoch=" + epoch + " a listener of LeaseGrantedEvent has not returned in "
+                    + MAX_LISTENER_WAIT.toSeconds()
+                    + " s: scheduled runs that were due at the start or on the standby still wait for it");
             awaitWhile(thread, isPrimary);
         }
     }
@@ -268,13 +270,9 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
         }
         if (runs.admit(epoch, this::mayStart)) {
             runNamed("a listener of LeaseGrantedEvent", () -> events.publishEvent(new LeaseGrantedEvent(epoch)));
-            startDeferredRuns(epoch);
+            runs.markPrepared(epoch);
+            runs.takeDeferred().forEach(Runnable::run);
         }
-    }
-
-    private void startDeferredRuns(Epoch epoch) {
-        runs.markPrepared(epoch);
-        runs.takeDeferred().forEach(Runnable::run);
     }
 
     private void runNamed(String name, Runnable part) {

@@ -59,6 +59,9 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
         @SuppressWarnings("ThreadLocalUsage")
         private final ThreadLocal<Boolean> isPeriodic = ThreadLocal.withInitial(() -> false);
 
+        @SuppressWarnings("ThreadLocalUsage")
+        private final ThreadLocal<Boolean> hasInitialDelay = ThreadLocal.withInitial(() -> false);
+
         private final Map<String, JobTask> recordedJobs = new ConcurrentHashMap<>();
         private Optional<BeanFactory> factory = Optional.empty();
         private StringValueResolver resolver = text -> text;
@@ -100,10 +103,13 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
                     || scheduled.fixedRate() >= 0
                     || !scheduled.fixedDelayString().isEmpty()
                     || !scheduled.fixedRateString().isEmpty());
+            hasInitialDelay.set(scheduled.initialDelay() > 0
+                    || !scheduled.initialDelayString().isEmpty());
             try {
                 super.processScheduled(scheduled, method, bean);
             } finally {
                 isPeriodic.remove();
+                hasInitialDelay.remove();
             }
         }
 
@@ -174,6 +180,7 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
                     registrar,
                     SingletonSupplier.of(() -> beans.getBean(JobPools.class).membershipOf(method))::obtain,
                     isPeriodic.get(),
+                    hasInitialDelay.get(),
                     CoordinatorAutoConfiguration.timeOf(beans));
         }
 

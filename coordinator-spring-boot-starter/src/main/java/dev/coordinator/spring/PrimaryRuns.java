@@ -34,6 +34,9 @@ final class PrimaryRuns implements CurrentEpoch {
     private final Time time;
     private final JobCalls calls;
     private final Set<Runnable> deferred = new LinkedHashSet<>();
+    /** Those of the deferred runs whose initial delay has ended on the primary. They wait for a limited time. */
+    private final Set<Runnable> delayed = new LinkedHashSet<>();
+
     private volatile Optional<Epoch> admitted = Optional.empty();
     private long admittedNanos;
     private Optional<Epoch> prepared = Optional.empty();
@@ -169,10 +172,13 @@ final class PrimaryRuns implements CurrentEpoch {
      *
      * @param isFirst whether it also waits for the listeners of the grant. Later runs don't
      */
-    synchronized boolean defer(Runnable onPrimary, boolean isFirst) {
+    synchronized boolean defer(Runnable onPrimary, boolean isFirst, boolean hasInitialDelay) {
         boolean waits = !isAdmitted() || (isFirst && !isPrepared());
         if (waits) {
             deferred.add(onPrimary);
+            if (hasInitialDelay && isAdmitted()) {
+                delayed.add(onPrimary);
+            }
         }
         return waits;
     }
@@ -180,6 +186,15 @@ final class PrimaryRuns implements CurrentEpoch {
     synchronized List<Runnable> takeDeferred() {
         List<Runnable> actions = List.copyOf(deferred);
         deferred.clear();
+        delayed.clear();
+        return actions;
+    }
+
+    /** Takes only the runs that wait for the listeners of the grant for a limited time. */
+    synchronized List<Runnable> takeDelayed() {
+        List<Runnable> actions = List.copyOf(delayed);
+        deferred.removeAll(delayed);
+        delayed.clear();
         return actions;
     }
 

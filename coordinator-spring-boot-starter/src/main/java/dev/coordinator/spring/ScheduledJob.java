@@ -32,6 +32,7 @@ final class ScheduledJob extends ScheduledMethodRunnable {
     private final ScheduledTaskRegistrar registrar;
     private final Supplier<ApplicationMembership> pool;
     private final boolean catchesUp;
+    private final boolean hasInitialDelay;
     private final Time time;
     private final Runnable onPrimary = this::scheduleCatchUp;
     /** Regular runs overlap only as their scheduler allows. A run that catches up overlaps with none. */
@@ -47,11 +48,13 @@ final class ScheduledJob extends ScheduledMethodRunnable {
             ScheduledTaskRegistrar registrar,
             Supplier<ApplicationMembership> pool,
             boolean catchesUp,
+            boolean hasInitialDelay,
             Time time) {
         super(bean, method, qualifier, () -> ObservationRegistry.NOOP);
         this.registrar = registrar;
         this.pool = pool;
         this.catchesUp = catchesUp;
+        this.hasInitialDelay = hasInitialDelay;
         this.time = time;
     }
 
@@ -63,7 +66,7 @@ final class ScheduledJob extends ScheduledMethodRunnable {
     private void runOrDefer() {
         if (catchesUp) {
             skipped = true; // Set first, because the instance can become primary right after the check.
-            if (pool().runs().defer(onPrimary, isFirst.getAndSet(false))) {
+            if (pool().runs().defer(onPrimary, isFirst.getAndSet(false), hasInitialDelay)) {
                 return;
             }
             skipped = false;

@@ -397,7 +397,7 @@ final class ApplicationStartTest {
     }
 
     @Test
-    void scheduledRunWaitsForAListenerOfTheGrantForALimitedTime() {
+    void onlyARunAfterAnInitialDelayStopsWaitingForAListenerOfTheGrant() {
         ApplicationContextRunner scheduling = ManualApplications.withScheduler(quiet, time)
                 .withBean(Coordinator.class, () -> ClientTime.standalone(time))
                 .withBean(DailyJob.class, () -> new DailyJob(done))
@@ -405,17 +405,23 @@ final class ApplicationStartTest {
                         ApplicationListener.class,
                         () -> ApplicationListener.forPayload(event -> {
                             if (event instanceof LeaseGrantedEvent) {
+                                done.add("preparing");
                                 beanStarted.join();
+                                done.add("prepared");
                             }
                         }));
         long start = time.nanoTime();
         CompletableFuture<Void> run = CompletableFuture.runAsync(
-                () -> scheduling.run(context -> beanStarted.join()), task -> new Thread(task).start());
-        ManualApplications.advanceUntil(time, () -> done.contains("daily"));
+                () -> scheduling.run(context -> await().until(() -> done.contains("daily"))),
+                task -> new Thread(task).start());
+        await().until(() -> done.contains("preparing"));
+        ManualApplications.advanceUntil(time, () -> done.contains("delayed"));
+        time.awaitSchedulers();
         beanStarted.complete(null);
 
         assertThat(time.since(start)).isGreaterThanOrEqualTo(ApplicationMembership.MAX_LISTENER_WAIT);
         assertThat(run).succeedsWithin(PATIENCE);
+        assertThat(done).containsExactly("preparing", "delayed", "prepared", "daily");
     }
 
     @EnableScheduling
@@ -431,6 +437,12 @@ final class ApplicationStartTest {
         @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.DAYS)
         void run() {
             done.add("daily");
+        }
+
+        @PrimaryOnly
+        @Scheduled(initialDelay = 8, fixedDelay = 86_400, timeUnit = TimeUnit.SECONDS)
+        void runLater() {
+            done.add("delayed");
         }
     }
 

@@ -51,11 +51,14 @@ final class PrimaryRunsTest {
         Runnable catchUp = () -> {};
         runs.admit(new Epoch(7), epoch -> true);
 
-        assertThat(runs.defer(() -> {}, /* isFirst= */ false)).isFalse();
-        assertThat(runs.defer(catchUp, /* isFirst= */ true)).isTrue();
+        assertThat(runs.defer(() -> {}, /* isFirst= */ false, /* hasInitialDelay= */ false))
+                .isFalse();
+        assertThat(runs.defer(catchUp, /* isFirst= */ true, /* hasInitialDelay= */ false))
+                .isTrue();
 
         runs.markPrepared(new Epoch(7));
-        assertThat(runs.defer(() -> {}, /* isFirst= */ true)).isFalse();
+        assertThat(runs.defer(() -> {}, /* isFirst= */ true, /* hasInitialDelay= */ false))
+                .isFalse();
         assertThat(runs.takeDeferred()).containsExactly(catchUp);
     }
 
