@@ -21,11 +21,14 @@ import org.junit.jupiter.api.io.TempDir;
 final class ElectionFigures {
 
     private static final int RUNS = Integer.getInteger("election.runs", 3);
-    private static final int ROUNDS = Integer.getInteger("election.rounds", 300);
+    private static final int ROUNDS = Integer.getInteger("election.rounds", 200);
     private static final int WARM_UP_ROUNDS = ROUNDS / 3;
 
     /** Lets the work of the step before end. */
     private static final Duration PAUSE = Duration.ofMillis(20);
+
+    /** etcd serves a new watch only every 100 ms, until that has caught up. A real standby has waited much longer. */
+    private static final Duration TIME_AS_STANDBY = Duration.ofMillis(150);
 
     @TempDir
     Path folder;
@@ -81,7 +84,7 @@ final class ElectionFigures {
         long toWork = first.elected().get(1, TimeUnit.MINUTES) - started;
         try (ElectionClient second = product.start(pool, 2, round / ContenderNodes.COUNT)) {
             await("the standby").pollInterval(PAUSE).until(second::hasJoined);
-            Time.system().sleep(PAUSE);
+            Time.system().sleep(TIME_AS_STANDBY);
             assertThat(second.elected()).as("the standby's work").isNotDone();
 
             long shutDown = System.nanoTime();
