@@ -36,6 +36,9 @@ final class ComposeOverride {
             services: {}
             """;
 
+    /** Without a service or a version, Compose 1 takes a file for its oldest format. Later releases warn of a version. */
+    private static final String EMPTIED_FOR_COMPOSE_1 = EMPTIED + "version: '3'\n";
+
     private static final Pattern SERVICE = Pattern.compile("(?m)^  \"(.+)\":$");
 
     private final ComposeProgram compose;
@@ -90,7 +93,8 @@ final class ComposeOverride {
         List<Path> existing = new ArrayList<>();
         for (String name : ProjectFolder.DEFAULT_FILES) {
             Path file = overrideOf(folder, name);
-            if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !textOf(file).equals(EMPTIED)) {
+            if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)
+                    && !List.of(EMPTIED, EMPTIED_FOR_COMPOSE_1).contains(textOf(file))) {
                 existing.add(file);
             }
         }
@@ -269,8 +273,8 @@ final class ComposeOverride {
     }
 
     /** Compose would reject the file as soon as the operator removes a service. It isn't deleted, because a script may name it. */
-    static void empty(Path file) throws IOException {
-        write(file, EMPTIED);
+    static void empty(Path file, ComposeProgram compose) throws IOException {
+        write(file, compose.isPlugin() ? EMPTIED : EMPTIED_FOR_COMPOSE_1);
     }
 
     private static void write(Path file, String text) throws IOException {

@@ -55,6 +55,15 @@ final class ComposeProgram {
         return words;
     }
 
+    /** Whether it is known to be Docker's plugin, and so not Compose 1. */
+    boolean isPlugin() {
+        try {
+            return words().equals(ContainerEngine.DOCKER.command("compose"));
+        } catch (IOException noCompose) {
+            return false;
+        }
+    }
+
     /**
      * Reads the project.
      *

@@ -123,8 +123,8 @@ public final class ComposeProject implements GroupMember {
         return file.isEmpty() || ProjectStorage.isShared(folder.toString(), commands) ? Optional.empty() : file;
     }
 
-    public static void emptyOverride(Path file) throws IOException {
-        ComposeOverride.empty(file);
+    public void emptyOverride(Path file) throws IOException {
+        ComposeOverride.empty(file, compose);
     }
 
     /** Returns a command of Compose for this project. */

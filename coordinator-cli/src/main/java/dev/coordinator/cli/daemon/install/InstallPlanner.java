@@ -188,7 +188,7 @@ final class InstallPlanner {
             if (!keptSubjects.contains(project.subject())) {
                 project.runtimeFiles().forEach(plan::remove);
                 project.unsharedOverride()
-                        .ifPresent(file -> plan.add("Empty " + file, () -> ComposeProject.emptyOverride(file)));
+                        .ifPresent(file -> plan.add("Empty " + file, () -> project.emptyOverride(file)));
             }
         }
     }

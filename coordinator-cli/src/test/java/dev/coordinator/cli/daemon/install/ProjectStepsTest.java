@@ -9,6 +9,7 @@ import dev.coordinator.cli.daemon.compose.FakeDocker;
 import dev.coordinator.cli.daemon.compose.ProjectMounts;
 import dev.coordinator.cli.daemon.install.Installation.InspectedService;
 import dev.coordinator.cli.daemon.service.FakeHost;
+import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -150,13 +151,22 @@ final class ProjectStepsTest {
         assertThat(Files.readString(override).contains("cgroup_parent")).isEqualTo(stays);
     }
 
-    @Test
-    void anEmptiedOverrideIsWrittenAgain() throws IOException {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {"false | services: {}", "true | version: '3'"})
+    void anEmptiedOverrideIsWrittenAgain(boolean isCompose1, String lastLine) throws IOException {
+        if (isCompose1) {
+            host.respond("compose version", command -> {
+                throw new HostCommands.CommandFailedException("unknown command");
+            });
+        }
         install();
         host.answer(docker.folder().toString(), "ext4");
         carryOut(new InstallPlanner(root, host).uninstall(HostUnit.of(group()), Optional.of(group())));
         Path override = docker.folder().resolve("compose.override.yaml");
-        assertThat(override).content().endsWith("services: {}\n");
+        assertThat(override).content().endsWith(lastLine + "\n");
 
         install();
 
