@@ -56,9 +56,8 @@ public enum RulesVersion {
     V8(8),
 
     /**
-     * Not released yet. A pool remembers the terms that have failed since its last good one. From the second on, their
-     * instances rank below the others, and a restarted process takes its lease back only if no other instance ranks
-     * higher by that.
+     * A pool remembers the terms that have failed since its last good one. From the second on, their instances rank
+     * below the others, and a restarted process takes its lease back only if no other instance ranks higher by that.
      */
     V9(9);
 

@@ -7,8 +7,8 @@ import java.io.InterruptedIOException;
 import java.util.List;
 
 /**
- * Stopped containers from an earlier version of a project. A standby never gets the {@code up} that would remove them. Those that
- * block no start stay, and so do all volumes.
+ * Stopped containers from an earlier version of a project. A standby never gets the {@code up} that would remove them. It clears
+ * those that block a start, or that Docker would start by {@code restart: always}. The others stay, and so do all volumes.
  */
 final class LeftoverContainers {
 
