@@ -4,6 +4,8 @@ import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.spring.LeaseGrantedEvent;
 import dev.coordinator.spring.PrimaryLifecycle;
+import dev.coordinator.spring.PrimaryOnly;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +16,9 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.annotation.Order;
 import org.springframework.jms.annotation.EnableJms;
 import org.springframework.jms.annotation.JmsListener;
 import org.springframework.jms.config.JmsListenerEndpointRegistry;
@@ -44,7 +48,8 @@ public class Queues {
         }
         Class<?> listener = isJms ? JmsOrders.class : KafkaOrders.class;
         switch (args[0].substring(args[0].indexOf('-') + 1)) {
-            case "registry" -> consumeOne(isJms ? JmsRegistry.class : KafkaRegistry.class, isJms);
+            case "registry" -> consumeOne(isJms, isJms ? JmsRegistry.class : KafkaRegistry.class);
+            case "registry-and-call" -> consumeOne(isJms, isJms ? JmsRegistry.class : KafkaRegistry.class, WarmUp.class, Prices.class);
             case "handover" -> move(listener, isJms, first -> first.getBean(Membership.class).unelectable("maintenance"));
             case "shutdown" -> move(listener, isJms, ConfigurableApplicationContext::close);
             default -> throw new IllegalArgumentException(args[0]);
@@ -74,8 +79,10 @@ public class Queues {
         System.setProperty("spring.kafka.listener.immediate-stop", "true");
     }
 
-    private static ConfigurableApplicationContext start(String instance, Class<?> listener) {
-        return new SpringApplication(Queues.class, Orders.class, listener).run("--coordinator.instance-id=" + instance);
+    private static ConfigurableApplicationContext start(String instance, Class<?>... beans) {
+        SpringApplication application = new SpringApplication(Queues.class, Orders.class);
+        application.addPrimarySources(List.of(beans));
+        return application.run("--coordinator.instance-id=" + instance);
     }
 
     private static void send(ConfigurableApplicationContext context, boolean isJms, String order) {
@@ -86,8 +93,8 @@ public class Queues {
         }
     }
 
-    private static void consumeOne(Class<?> listener, boolean isJms) throws InterruptedException {
-        send(start("a", listener), isJms, "1");
+    private static void consumeOne(boolean isJms, Class<?>... beans) throws InterruptedException {
+        send(start("a", beans), isJms, "1");
         BEGUN.tryAcquire(30, TimeUnit.SECONDS);
     }
 
@@ -119,6 +126,26 @@ public class Queues {
             BEGUN.release();
             new CompletableFuture<Void>().completeOnTimeout(null, 12, TimeUnit.SECONDS).join();
             event(instance + " ended " + order);
+        }
+    }
+
+    static class WarmUp {
+
+        @Autowired
+        Prices prices;
+
+        @EventListener(ContextRefreshedEvent.class)
+        @Order(0)
+        void refreshed() {
+            prices.load();
+        }
+    }
+
+    static class Prices {
+
+        @PrimaryOnly
+        void load() {
+            event("loaded");
         }
     }
 

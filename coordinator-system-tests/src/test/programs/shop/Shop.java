@@ -40,6 +40,12 @@ public class Shop {
             case "first-calls" -> firstCalls();
             case "unguarded-job" -> run(Cache.class, UnguardedJob.class);
             case "call-in-refresh" -> run(Cache.class, Invoices.class, CallingListener.class);
+            case "refresh-uses-bean" -> run(Cache.class, Report.class, UsingListener.class);
+            case "late-node-question" -> run(Cache.class, AskingRunner.class, Announcement.class);
+            case "slow-bean-alone" -> {
+                System.setProperty("coordinator.enabled", "false");
+                run(SlowBean.class, UnguardedJob.class);
+            }
             case "refresh-awaits-grant" -> run(WaitingListener.class);
             case "late-node" -> run(Invoices.class, Runner.class, Announcement.class);
             case "restart" -> restart();
@@ -171,6 +177,48 @@ public class Shop {
             invoices.send("refresh");
             FINISHED.countDown();
         }
+    }
+
+    static class Report {
+
+        @Autowired
+        Cache cache;
+    }
+
+    static class UsingListener {
+
+        @Autowired
+        Report report;
+
+        @EventListener(ContextRefreshedEvent.class)
+        void refreshed() {
+            event("reported");
+            FINISHED.countDown();
+        }
+    }
+
+    static class AskingRunner implements ApplicationRunner {
+
+        @Autowired
+        Membership membership;
+
+        @Override
+        public void run(ApplicationArguments arguments) {
+            event("primary " + membership.isPrimary());
+            FINISHED.countDown();
+        }
+    }
+
+    static class SlowBean implements PrimaryLifecycle {
+
+        @Override
+        public void start(Epoch epoch) {
+            pause(12_000);
+            event("bean started");
+        }
+
+        @Override
+        public void stop() {}
     }
 
     static class WaitingListener {

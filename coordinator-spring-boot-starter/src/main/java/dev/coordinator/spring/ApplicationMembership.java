@@ -254,7 +254,11 @@ final class ApplicationMembership implements SmartLifecycle, DisposableBean, Pri
     }
 
     private void startBeans(Epoch epoch) {
-        if (refresh.isOverdue() && mayStart(epoch)) {
+        if (!mayStart(epoch)) {
+            return;
+        }
+        refresh.readyRegistries();
+        if (refresh.isOverdue()) {
             LOG.warn("epoch=" + epoch + " the primary starts its work, although a listener of ContextRefreshedEvent has"
                     + " not returned in " + ContextRefresh.LIMIT.toSeconds() + " s");
         }

@@ -8,14 +8,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.core.ResolvableType;
 
 /**
  * Gate that holds the beans of the primary back until the listeners of {@link ContextRefreshedEvent} have returned. Some
- * components are ready only then: before it, Spring's registries of JMS and Kafka listeners ignore a start. Thread-safe.
+ * components are ready only then. It opens sooner for a listener that needs those beans. Thread-safe.
  */
 final class ContextRefresh {
 
@@ -28,6 +30,7 @@ final class ContextRefresh {
     private OptionalLong openedNanos = OptionalLong.empty();
     private Optional<Thread> refreshing = Optional.empty();
     private Optional<Future<?>> limit = Optional.empty();
+    private volatile Runnable readyRegistries = () -> {};
     private volatile boolean isOverdue;
     private volatile boolean haveListenersReturned;
 
@@ -61,21 +64,70 @@ final class ContextRefresh {
                         ResolvableType.forClassWithGenerics(ApplicationListener.class, ContextRefreshedEvent.class))
                 .forEach(listener -> {});
         beginLimit();
-        context.addApplicationListener(new ApplicationListener<ContextRefreshedEvent>() {
-            @Override
-            public void onApplicationEvent(ContextRefreshedEvent event) {
-                if (event.getApplicationContext().equals(context) && !haveListenersReturned) {
-                    haveListenersReturned = true;
-                    open();
-                    action.run();
-                }
-            }
+        context.addApplicationListener(new Listener(context, event -> {
+            haveListenersReturned = true;
+            open();
+            action.run();
+        }));
+    }
 
-            @Override
-            public boolean supportsAsyncExecution() {
-                return false;
+    /** Runs the action before the first listener, on the thread that starts the context. */
+    void beforeListeners(ConfigurableApplicationContext context, Consumer<RefreshListeners> action) {
+        if (haveListenersReturned) {
+            return;
+        }
+        context.addApplicationListener(new FirstListener(context, event -> {
+            RefreshListeners listeners = new RefreshListeners(context.getBeanFactory());
+            List<ApplicationListener<ContextRefreshedEvent>> registries = listeners.registries();
+            readyRegistries = () -> registries.forEach(registry -> registry.onApplicationEvent(event));
+            action.accept(listeners);
+        }));
+    }
+
+    /**
+     * Gives the event to Spring's registries ahead of their turn, so that they accept a start. Only a primary may do that,
+     * because a listener that is registered afterwards starts even without auto-start.
+     */
+    void readyRegistries() {
+        if (!haveListenersReturned) {
+            readyRegistries.run();
+        }
+    }
+
+    /** Reacts to the first refresh of one context. */
+    private class Listener implements ApplicationListener<ContextRefreshedEvent> {
+
+        private final ConfigurableApplicationContext context;
+        private final Consumer<ContextRefreshedEvent> action;
+
+        Listener(ConfigurableApplicationContext context, Consumer<ContextRefreshedEvent> action) {
+            this.context = context;
+            this.action = action;
+        }
+
+        @Override
+        public void onApplicationEvent(ContextRefreshedEvent event) {
+            if (event.getApplicationContext().equals(context) && !haveListenersReturned) {
+                action.accept(event);
             }
-        });
+        }
+
+        @Override
+        public boolean supportsAsyncExecution() {
+            return false;
+        }
+    }
+
+    private final class FirstListener extends Listener implements PriorityOrdered {
+
+        FirstListener(ConfigurableApplicationContext context, Consumer<ContextRefreshedEvent> action) {
+            super(context, action);
+        }
+
+        @Override
+        public int getOrder() {
+            return HIGHEST_PRECEDENCE;
+        }
     }
 
     /** The limit begins with the event, or when the primary is ready before it. */
@@ -95,13 +147,18 @@ final class ContextRefresh {
 
     /** The thread that calls the listeners can't wait for their end. */
     void openIfOwnThread() {
-        boolean isOwnThread;
-        synchronized (this) {
-            isOwnThread = refreshing.equals(Optional.of(Thread.currentThread()));
-        }
-        if (isOwnThread) {
+        if (isOwnThread()) {
             open();
         }
+    }
+
+    /** Whether the caller is the thread that starts the context, and afterwards calls the runners. */
+    synchronized boolean isOwnThread() {
+        return refreshing.equals(Optional.of(Thread.currentThread()));
+    }
+
+    boolean isOpen() {
+        return opened.getCount() == 0;
     }
 
     private void open() {
@@ -130,7 +187,7 @@ final class ContextRefresh {
 
     void awaitOpen() throws InterruptedException {
         beginLimit();
-        if (opened.getCount() > 0) { // An open gate ignores an interrupt.
+        if (!isOpen()) { // An open gate ignores an interrupt.
             opened.await();
         }
     }

@@ -6,6 +6,7 @@ import dev.coordinator.client.PrimaryTask;
 import dev.coordinator.time.Time;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
@@ -27,6 +28,18 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration
 @EnableConfigurationProperties(CoordinatorProperties.class)
 public class CoordinatorAutoConfiguration {
+
+    private static final Set<String> ROLE_QUESTIONS = Set.of(
+            "isPrimary",
+            "fencingToken",
+            "signedFencingToken",
+            "lease",
+            "primary",
+            "status",
+            "isSeated",
+            "isRegistered",
+            "waitForRole",
+            "runIfPrimary");
 
     @Bean
     @ConditionalOnMissingBean
@@ -69,6 +82,13 @@ public class CoordinatorAutoConfiguration {
             }
             if (application.isLocal() && method.equals("whilePrimaryThenHandOver")) {
                 return joined.whilePrimary((PrimaryTask) Objects.requireNonNull(call.getArguments()[0]));
+            }
+            if (method.equals("runIfPrimary")) {
+                application.refresh().openIfOwnThread();
+            }
+            // Without a cluster, the role is known, and the asking thread may be the one that starts the beans.
+            if (!application.isLocal() && ROLE_QUESTIONS.contains(method)) {
+                application.startWait().ifPresent(StartWait::awaitAnswer);
             }
             switch (method) {
                 case "unelectable" ->

@@ -25,17 +25,21 @@ final class EarlyCalls {
     }
 
     /**
-     * Returns when it is the turn of this call, or when it would be skipped anyway. A web request never waits: requests
-     * overlap all the time, so each would pass the delay on to the next ones.
+     * Returns when it is the turn of this call, or when it would be skipped anyway. A web request keeps no distance:
+     * requests overlap all the time, so each would pass the delay on to the next ones.
      *
      * @param waits those that delay the caller
      * @return the place of a call that has waited; pass it to {@link #leave} after the call
      */
-    Optional<LateCall> enter(Method method, List<StartWait> waits, PrimaryRuns runs) {
+    Optional<LateCall> enter(Method method, boolean isRequest, List<StartWait> waits, PrimaryRuns runs) {
         Optional<LateCalls> queue = waits.isEmpty()
                 ? Optional.ofNullable(queues.get(method)).filter(calls -> calls.delays(time.nanoTime()))
                 : Optional.of(queues.computeIfAbsent(method, key -> new LateCalls()));
-        if (queue.isEmpty() || WebRequests.isCalledInRequest()) {
+        if (queue.isEmpty()) {
+            return Optional.empty();
+        }
+        if (isRequest || WebRequests.isCalledInRequest()) {
+            waits.forEach(StartWait::awaitHeldBeans);
             return Optional.empty();
         }
         LateCall place = queue.get().add(time.nanoTime());

@@ -49,9 +49,15 @@ final class JobPools implements SmartLifecycle, ApplicationListener<ContextClose
         this.namedPools = namedPools;
         this.context = context;
         this.earlyCalls = new EarlyCalls(time);
-        this.schedulerStart = new SchedulerStart(
-                time,
-                () -> application.startWait().filter(StartWait::isPreparing).isPresent());
+        this.schedulerStart = new SchedulerStart(time, this::holdsSchedulerBack);
+    }
+
+    /** Without a cluster, the start waits for the beans without a limit. */
+    private boolean holdsSchedulerBack() {
+        return application
+                .startWait()
+                .filter(wait -> application.isLocal() ? !wait.hasEnded() : wait.isPreparing())
+                .isPresent();
     }
 
     @Nullable
@@ -65,9 +71,9 @@ final class JobPools implements SmartLifecycle, ApplicationListener<ContextClose
         boolean isNested = outer != null || application.runs().isInRun();
         Optional<Electability.Limit> limit =
                 job.maxDuration().map(duration -> membership.electability().limit(PrimaryRuns.name(method), duration));
-        Optional<LateCall> late = isNested || isRequest
+        Optional<LateCall> late = isNested
                 ? Optional.empty()
-                : earlyCalls.enter(method, waitsOfCaller(membership), membership.runs());
+                : earlyCalls.enter(method, isRequest, waitsOfCaller(membership), membership.runs());
         innermost.set(membership.runs());
         try {
             return membership
@@ -138,6 +144,14 @@ final class JobPools implements SmartLifecycle, ApplicationListener<ContextClose
                 .flatMap(pool -> pool.startWait().stream())
                 .toList();
         waits.forEach(StartWait::awaitRole);
+        application
+                .refresh()
+                .beforeListeners(
+                        context,
+                        listeners -> application
+                                .startWait()
+                                .filter(wait -> wait.isPending() && listeners.useWorkOfPrimary())
+                                .ifPresent(StartWait::awaitEnd));
         application.refresh().afterListeners(context, () -> {
             waits.forEach(StartWait::awaitPrimaryWork);
             schedulerStart.release();

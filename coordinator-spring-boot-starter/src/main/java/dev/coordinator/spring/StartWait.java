@@ -6,6 +6,7 @@ import dev.coordinator.client.internal.StartingMembership;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BooleanSupplier;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
@@ -48,7 +49,7 @@ final class StartWait {
     /** Delays the rest of the application's start until the primary has started its work. */
     void awaitPrimaryWork() {
         awaitPreparation();
-        if (ended.getCount() > 0 && isPrimary()) {
+        if (!hasEnded() && isPrimary()) {
             LOG.warn(
                     runs.isAdmitted()
                             ? "the application starts, although a listener of LeaseGrantedEvent has not returned"
@@ -74,14 +75,37 @@ final class StartWait {
         }
     }
 
+    /** Delays a web request, but only if it arrives while the listeners of the refresh hold the beans back. */
+    void awaitHeldBeans() {
+        if (isPreparing() && !refresh.isOpen()) {
+            refresh.openIfOwnThread();
+            awaitPreparationWhile(() -> !runs.isAdmitted());
+        }
+    }
+
+    /** Delays a runner that asks for the role. It gets the wait that the start has left out if no node could be reached. */
+    void awaitAnswer() {
+        if (isPending() && refresh.isOwnThread() && membership.waitForRole() && refresh.isOpen()) {
+            awaitPreparation();
+        }
+    }
+
+    boolean hasEnded() {
+        return ended.getCount() == 0;
+    }
+
     /** The beans and the listeners of a grant have returned or failed. */
     void end() {
         ended.countDown();
     }
 
     private void awaitPreparation() {
+        awaitPreparationWhile(() -> true);
+    }
+
+    private void awaitPreparationWhile(BooleanSupplier isNeeded) {
         try {
-            while (isPreparing()) {
+            while (isPreparing() && isNeeded.getAsBoolean()) {
                 time.await(PrimaryRuns.LEASE_CHECK_INTERVAL, ended::await);
             }
         } catch (InterruptedException e) {
@@ -91,7 +115,7 @@ final class StartWait {
 
     /** Whether this instance is primary, and its beans or the listeners of the grant are still awaited. */
     boolean isPreparing() {
-        return ended.getCount() > 0
+        return !hasEnded()
                 && isPrimary()
                 && (refresh.openFor().compareTo(LIMIT) < 0
                         || time.since(joinedNanos).compareTo(LIMIT) < 0);

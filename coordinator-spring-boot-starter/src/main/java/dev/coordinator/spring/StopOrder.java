@@ -18,7 +18,7 @@ final class StopOrder {
     static void declare(ConfigurableListableBeanFactory beans, ApplicationMembership membership) {
         Set<String> used = new LinkedHashSet<>();
         for (String name : beans.getBeanNamesForType(PrimaryLifecycle.class)) {
-            addDependencies(beans, name, used);
+            used.addAll(BeanDependencies.of(beans, name));
         }
         for (String membershipName : beans.getBeanNamesForType(ApplicationMembership.class)) {
             used.stream()
@@ -26,15 +26,6 @@ final class StopOrder {
                             && component.getPhase() == membership.getPhase()
                             && !(component instanceof ApplicationMembership || component instanceof JobPools))
                     .forEach(name -> beans.registerDependentBean(name, membershipName));
-        }
-    }
-
-    /** Adds the indirect ones too: a bean may leave its components to a helper. */
-    private static void addDependencies(ConfigurableListableBeanFactory beans, String name, Set<String> used) {
-        for (String dependency : beans.getDependenciesForBean(name)) {
-            if (used.add(dependency)) {
-                addDependencies(beans, dependency, used);
-            }
         }
     }
 }

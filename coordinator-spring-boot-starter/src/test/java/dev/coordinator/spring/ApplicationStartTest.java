@@ -2,10 +2,12 @@ package dev.coordinator.spring;
 
 import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Epoch;
+import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.ClientTime;
 import dev.coordinator.testing.FreePorts;
 import dev.coordinator.testing.ManualTime;
@@ -27,6 +29,7 @@ import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.TaskScheduler;
@@ -35,6 +38,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.standin.StandInListenerEndpointRegistry;
 
 /** The order of a start: the role, the listeners of the refresh, the beans and listeners of the primary, the first calls. */
 @Timeout(180)
@@ -274,6 +278,86 @@ final class ApplicationStartTest {
                 .withBean(PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
                 .withBean(RefreshListener.class, RefreshListener::new, listener -> listener.setLazyInit(true))
                 .run(context -> assertThat(done).containsExactly("refreshed", "bean"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"bean, true", "bean, false", "helper, true", "grantListener, true"})
+    void listenerOfTheRefreshFollowsTheWorkThatItUses(String dependency, boolean hasCluster) {
+        quiet.withPropertyValues("coordinator.enabled=" + hasCluster)
+                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean("bean", PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
+                .withBean("helper", Object.class, Object::new, helper -> helper.setDependsOn("bean"))
+                .withBean("grantListener", GrantAction.class, () -> new GrantAction(() -> done.add("granted")))
+                .withBean(RefreshListener.class, RefreshListener::new, listener -> listener.setDependsOn(dependency))
+                .run(context -> assertThat(done).containsExactly("bean", "granted", "refreshed"));
+    }
+
+    @Test
+    void listenerOfTheRefreshMayBeALambdaExpression() {
+        quiet.withPropertyValues("coordinator.enabled=false")
+                .withBean(PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
+                .withBean(LambdaListener.class, () -> new LambdaListener(done))
+                .run(context -> assertThat(done).containsExactly("bean", "refreshed"));
+    }
+
+    record LambdaListener(List<String> done) {
+
+        @Bean
+        ApplicationListener<ContextRefreshedEvent> listener(PrimaryLifecycle unusedBean) {
+            return event -> done.add("refreshed");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void jobInAListenerOfTheRefreshFindsTheBeansStartedAndTheRegistriesReady(boolean hasCluster) {
+        StandInListenerEndpointRegistry registry = new StandInListenerEndpointRegistry();
+        quiet.withPropertyValues("coordinator.enabled=" + hasCluster)
+                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(StandInListenerEndpointRegistry.class, () -> registry)
+                .withBean(PrimaryLifecycle.class, () -> bean(() -> done.add("ready " + registry.startsAllListeners())))
+                .withInitializer(onRefresh(context -> assertThatNoException()
+                        .isThrownBy(() -> context.getBean(Membership.class).runIfPrimary(epoch -> done.add("job")))))
+                .run(context -> assertThat(done).containsExactly("ready true", "job"));
+    }
+
+    /** A listener of the refresh may register a listener without auto-start, which a ready registry would start. */
+    @Test
+    void registryOfAStandbyGetsTheEventOnlyInItsTurn() {
+        StandInListenerEndpointRegistry registry = new StandInListenerEndpointRegistry();
+        quiet.withPropertyValues(missingCluster())
+                .withBean(StandInListenerEndpointRegistry.class, () -> registry)
+                .withBean(PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
+                .withInitializer(onRefresh(context -> done.add("ready " + registry.startsAllListeners())))
+                .run(context -> assertThat(done).containsExactly("ready false"));
+    }
+
+    @Test
+    void listenerOfSpringThatUsesABeanDoesNotWaitForAMissingCluster() {
+        quiet.withPropertyValues(missingCluster())
+                .withBean("bean", PrimaryLifecycle.class, () -> bean(() -> {}))
+                .withBean(
+                        StandInListenerEndpointRegistry.class,
+                        StandInListenerEndpointRegistry::new,
+                        registry -> registry.setDependsOn("bean"))
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    record GrantAction(Runnable action) {
+
+        @EventListener
+        void granted(LeaseGrantedEvent event) {
+            action.run();
+        }
+    }
+
+    @Test
+    void listenerOfTheRefreshThatAsksForTheRoleStillPrecedesTheBeans() {
+        quiet.withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
+                .withInitializer(onRefresh(context ->
+                        done.add("primary " + context.getBean(Membership.class).isPrimary())))
+                .run(context -> assertThat(done).containsExactly("primary true", "bean"));
     }
 
     private final class RefreshListener implements ApplicationListener<ContextRefreshedEvent> {

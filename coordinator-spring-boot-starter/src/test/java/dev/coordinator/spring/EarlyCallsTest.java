@@ -4,6 +4,7 @@ import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.coordinator.client.Epoch;
 import dev.coordinator.testing.ManualTime;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -68,7 +68,8 @@ final class EarlyCallsTest {
     }
 
     @Test
-    void webRequestWaitsNeitherForTheBeansNorBehindALateCall() {
+    void webRequestWaitsForTheListenersOfTheRefreshButNotBehindALateCall() {
+        CompletableFuture<Thread> early = new CompletableFuture<>();
         ManualApplications.application(time)
                 .withPropertyValues("spring.application.name=billing", "coordinator.enabled=false")
                 .withBean(Job.class)
@@ -76,25 +77,43 @@ final class EarlyCallsTest {
                     if (event instanceof ContextRefreshedEvent) {
                         awaitIn(tick(context.getBean(Job.class), "tick"), "awaitPreparation");
                         time.advance(Duration.ofSeconds(2));
-                        assertThat(request(context.getBean(Job.class), "early request"))
-                                .succeedsWithin(PATIENCE);
+                        early.complete(request(context.getBean(Job.class), "early request"));
+                        awaitIn(early.join(), "awaitHeldBeans");
                     }
                 }))
                 .run(context -> {
                     try {
                         assertThat(context).hasNotFailed();
-                        await().until(() -> begun.contains("tick"));
+                        await().until(() -> begun.containsAll(List.of("tick", "early request")));
 
-                        assertThat(request(context.getBean(Job.class), "request"))
-                                .succeedsWithin(PATIENCE);
-                        assertThat(begun).containsExactly("tick", "request");
+                        request(context.getBean(Job.class), "request").join(PATIENCE.toMillis());
+                        assertThat(begun).containsExactlyInAnyOrder("tick", "early request", "request");
                     } finally {
                         mayReturn.complete(null);
                     }
                 });
     }
 
-    private Future<?> request(Job job, String name) {
+    @Test
+    void webRequestDoesNotWaitForABeanThatIsStarting() {
+        ManualApplications.application(time)
+                .withPropertyValues("spring.application.name=billing", "coordinator.enabled=false")
+                .withBean(Job.class)
+                .withInitializer(context -> context.getBeanFactory().registerSingleton("bean", new PrimaryLifecycle() {
+                    @Override
+                    public void start(Epoch epoch) {
+                        Thread request = request(context.getBean(Job.class), "request");
+                        await().until(() -> !request.isAlive());
+                        begun.add("bean");
+                    }
+
+                    @Override
+                    public void stop() {}
+                }))
+                .run(context -> assertThat(begun).containsExactly("bean"));
+    }
+
+    private Thread request(Job job, String name) {
         HttpServlet servlet = new HttpServlet() {
             @Override
             protected void doPost(HttpServletRequest request, HttpServletResponse response) {
@@ -105,8 +124,9 @@ final class EarlyCallsTest {
             servlet.service(new MockHttpServletRequest("POST", "/"), new MockHttpServletResponse());
             return true;
         });
-        new Thread(handled).start();
-        return handled;
+        Thread thread = new Thread(handled);
+        thread.start();
+        return thread;
     }
 
     private Thread tick(Job job, String name) {

@@ -37,6 +37,11 @@ record Situation(
                     SPRING,
                     has("listener returned", "ran daily")),
             of(
+                    "slow-bean-alone",
+                    "with `coordinator.enabled=false`, the scheduler follows a bean of 12 s",
+                    SPRING,
+                    has("bean started", "ran daily")),
+            of(
                     "endless-loop",
                     "a warning names the job that holds up a stop",
                     List.of(SPRING, JAVA, PYTHON, NODE, GO),
@@ -77,7 +82,18 @@ record Situation(
                     "a listener of the refresh can call a guarded method",
                     SPRING,
                     has("bean started", "listener returned", "ran refresh")),
+            of(
+                    "refresh-uses-bean",
+                    "one that uses a bean of the primary finds it started",
+                    SPRING,
+                    has("bean started", "listener returned", "reported")),
             of("late-node", "a runner's call runs if the node starts a little later", SPRING, has("ran runner"))
+                    .with(NodeStart.AFTER_REFUSAL),
+            of(
+                            "late-node-question",
+                            "and its `isPrimary()` is true, after the beans",
+                            SPRING,
+                            has("bean started", "primary true"))
                     .with(NodeStart.AFTER_REFUSAL),
             of("restart", "a call right after a restart of the context runs", SPRING, has("ran test")),
             of(
@@ -109,6 +125,12 @@ record Situation(
                     has("executed True").andThen(lacks("ran invoices"))),
             of("jms-registry", "a bean starts the registry of JMS listeners", SPRING_WITH_BROKER, has("a began 1")),
             of("kafka-registry", "a listener of the grant starts that of Kafka", SPRING_WITH_BROKER, has("a began 1")),
+            of(
+                    "jms-registry-and-call",
+                    "also after a guarded call in a listener of the refresh",
+                    SPRING_WITH_BROKER,
+                    has("loaded", "a began 1")),
+            of("kafka-registry-and-call", "the same with Kafka", SPRING_WITH_BROKER, has("loaded", "a began 1")),
             of(
                     "jms-handover",
                     "the guide's listener finishes its message first",
