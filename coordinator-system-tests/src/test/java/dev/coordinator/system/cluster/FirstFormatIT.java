@@ -477,7 +477,8 @@ final class FirstFormatIT {
      * three grants before it registered the webhook.
      */
     private static Set<Integer> undeliveredGrants(int release) {
-        int last = Map.of(1, 13, 2, 13, 3, 19, 4, 21, 5, 23, 6, 25).getOrDefault(release, 27);
+        int last =
+                Map.of(1, 13, 2, 13, 3, 19, 4, 21, 5, 23, 6, 25, 7, 27, 8, 27).getOrDefault(release, 33);
         return IntStream.rangeClosed(release == 2 ? 4 : 1, last).boxed().collect(Collectors.toSet());
     }
 
