@@ -251,14 +251,14 @@ groups:
 
       - alert: CoordinatorPrimariesLost
         expr: >-
-          sum by (job) (increase(coordinator_pool_changes_total{kind="vacated",cause=~"expired|process_died"}[10m]))
+          sum by (job) (increase(coordinator_pool_changes_total{kind="vacated",cause=~"expired|process_died|work_failed"}[10m]))
           > 2 + 0.05 * max by (job) (coordinator_pools{state="held"})
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.job }}: {{ $value | humanize }} primaries lost in 10 minutes"
           description: >-
             Many primaries died or stopped checking in at once: a rack, a network, or a new release of the application. The nodes
-            log them with event=vacated, and cause=expired or cause=process_died.
+            log them with event=vacated, and the cause expired, process_died or work_failed.
 
       - alert: CoordinatorLateRenewals
         expr: >-

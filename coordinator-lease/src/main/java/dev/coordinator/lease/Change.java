@@ -111,17 +111,12 @@ public record Change(
     /** Whether it is a step of a planned handover: the primary was working, and stops in order. */
     public boolean isPlanned() {
         boolean isStep = kind.changesLease() && kind != ChangeKind.DRAIN_CALLED_OFF;
-        return isStep
-                && trigger.missedCheckIns() == 0
-                && switch (cause()) {
-                    case SWITCHOVER, SCHEDULED, FAILBACK, CORDONED, RELEASED, LEFT -> true;
-                    default -> false;
-                };
+        return isStep && trigger.missedCheckIns() == 0 && cause().isPlanned();
     }
 
     /**
      * With GRANTED and VACATED: how long the application has had no working primary, in cluster time. A silent primary
-     * keeps its lease, so this counts from its last check-in. A dead process is reported at once, so that outage counts
+     * keeps its lease, so this counts from its last check-in. A crash is reported at once, so that outage counts
      * from the report. A planned handover is no outage unless it takes long. After the primary has left it never is,
      * because the pool may have been idle.
      */
@@ -131,7 +126,7 @@ public record Change(
         }
         return switch (cause()) {
             case FIRST -> 0;
-            case PROCESS_DIED -> vacantForMillis;
+            case PROCESS_DIED, WORK_FAILED -> vacantForMillis;
             default -> Math.max(vacantForMillis, previousSilentForMillis);
         };
     }
@@ -284,7 +279,24 @@ public record Change(
         /** The selected instance was already primary. */
         PRIMARY_ALREADY,
         /** The process of the holder or the designated instance exited without leaving. */
-        PROCESS_DIED
+        PROCESS_DIED,
+        /** The holder reported that its work has failed. */
+        WORK_FAILED,
+        /** The holder reported a part that keeps failing, and another instance could take over. */
+        GAVE_WAY;
+
+        /** Whether a working primary stops in order. */
+        boolean isPlanned() {
+            return switch (this) {
+                case SWITCHOVER, SCHEDULED, FAILBACK, GAVE_WAY, CORDONED, RELEASED, LEFT -> true;
+                default -> false;
+            };
+        }
+
+        /** Whether the rules have selected the successor, and no operator. */
+        boolean isAutomaticMove() {
+            return this == FAILBACK || this == GAVE_WAY;
+        }
     }
 
     /**
@@ -323,6 +335,10 @@ public record Change(
         /** Trigger for an instance that must not be primary, with the reason that it has reported. */
         static Trigger unelectable(InstanceAttributes reported) {
             return withComment(ChangeCause.UNELECTABLE, reported.unelectableReason());
+        }
+
+        static Trigger failed(WorkFacts.TermFailure failure) {
+            return withComment(ChangeCause.WORK_FAILED, failure.reason());
         }
 
         Trigger withMissedCheckIns(int checkIns) {
@@ -368,7 +384,9 @@ public record Change(
             /** It is not in the preferred site, and the chosen instance is. */
             OTHER_SITE,
             /** One of its terms has failed. The chosen instance has had no such term, or only an earlier one. */
-            TERM_FAILED
+            TERM_FAILED,
+            /** It has joined while terms failed, and the chosen instance has waited longer. */
+            JOINED_LATER
         }
     }
 }

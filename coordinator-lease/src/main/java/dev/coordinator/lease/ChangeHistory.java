@@ -146,7 +146,7 @@ final class ChangeHistory {
             Change change = each.next();
             if (isGrant(change)) {
                 restarts += switch (change.cause()) {
-                    case EXPIRED, PROCESS_DIED, SUPERSEDED, UNELECTABLE -> RESTARTS_PER_FAILURE;
+                    case EXPIRED, PROCESS_DIED, WORK_FAILED, SUPERSEDED, UNELECTABLE -> RESTARTS_PER_FAILURE;
                     case LEFT, RELEASED -> 1;
                     default -> 0;
                 };

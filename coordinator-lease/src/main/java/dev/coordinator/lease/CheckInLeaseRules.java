@@ -66,10 +66,17 @@ final class CheckInLeaseRules {
                     transitions.drain(held, DrainCause.UNELECTABLE, unelectable(), Optional.empty()));
         }
         if (reportsNoEpoch()) {
+            if (instance.attributes().work().failureIn(held.grant().epoch()).isPresent()) {
+                return releaseLease(transitions.releasedBy(instance.attributes()));
+            }
             transitions.grant(instance, transitions.endLease(Trigger.of(ChangeCause.ANSWER_LOST)));
             return granted();
         }
-        return claimsOtherEpoch(held) ? endedEpoch() : renewed(held);
+        if (claimsOtherEpoch(held)) {
+            return endedEpoch();
+        }
+        Optional<LeaseState.Draining> givingWay = GiveWayRules.startIfDue(context, instance, held);
+        return givingWay.isPresent() ? assignPlannedDrain(givingWay.get()) : renewed(held);
     }
 
     private RoleAssignment assignDraining(LeaseState.Draining draining) {
@@ -98,6 +105,9 @@ final class CheckInLeaseRules {
         }
         if (claimsOtherEpoch(draining.held())) {
             return endedEpoch();
+        }
+        if (draining.cause() == DrainCause.GIVING_WAY && GiveWayRules.areAllPartsPaused(instance)) {
+            return renewed(transitions.callOff(draining, Trigger.of(ChangeCause.PAUSED)));
         }
         LeaseState.Draining renewed = transitions.renew(draining, claimsEpochOf(draining.held()));
         return RoleAssignment.handover(renewed, context.now(), pool.settings().leaseValidMillis());
@@ -321,7 +331,7 @@ final class CheckInLeaseRules {
                 case UNELECTABLE -> RoleReason.REPORTED_UNELECTABLE;
                 case CORDONED -> RoleReason.CORDONED;
                 case EVICTED -> RoleReason.EVICTED;
-                case FORCED, SWITCHOVER, FAILBACK -> RoleReason.HANDOVER;
+                case FORCED, SWITCHOVER, FAILBACK, GIVING_WAY -> RoleReason.HANDOVER;
             };
         }
     }

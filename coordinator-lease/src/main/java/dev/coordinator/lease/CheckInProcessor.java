@@ -57,7 +57,8 @@ final class CheckInProcessor {
                 CheckInExtras.NONE);
     }
 
-    CommandResult checkIn(Command.CheckIn checkIn) {
+    CommandResult checkIn(Command.CheckIn received) {
+        Command.CheckIn checkIn = context.usesRules(RulesVersion.V10) ? received : received.withoutWork();
         Optional<Pool> known = pools.find(checkIn.pool());
         boolean isThere = known.filter(pool -> !(pool.leaseState() instanceof LeaseState.Deleted))
                 .isPresent();
@@ -296,7 +297,9 @@ final class CheckInProcessor {
             return kept;
         }
         boolean keepsAddress = kept.address().equals(instance.attributes().address());
-        return kept.withElectable(kept.electable(), "").withAddress(keepsAddress ? kept.address() : "");
+        return kept.withElectable(kept.electable(), "")
+                .withAddress(keepsAddress ? kept.address() : "")
+                .withWork(WorkFacts.NONE);
     }
 
     /** Whether an earlier incarnation of this instance holds the lease, and the new one reported it as dead. */

@@ -163,6 +163,28 @@ public sealed interface Command {
                     account);
         }
 
+        public boolean reportsWork() {
+            return !attributes.work().equals(WorkFacts.NONE);
+        }
+
+        public CheckIn withoutWork() {
+            return new CheckIn(
+                    pool,
+                    instance,
+                    incarnation,
+                    supersedes,
+                    nonce,
+                    seq,
+                    attributes.withWork(WorkFacts.NONE),
+                    reportedEpoch,
+                    release,
+                    mayCreatePool,
+                    write,
+                    defaultTtlMillis,
+                    jobs,
+                    account);
+        }
+
         /** The same check-in with another stated lease and another default; 0 for none. */
         public CheckIn withLeaseTtl(long statedMillis, long defaultMillis) {
             return new CheckIn(
@@ -190,8 +212,15 @@ public sealed interface Command {
      * Ends one incarnation of an instance.
      *
      * @param processDied whether its process has exited without leaving, and its agent sends this in its name
+     * @param failure present if it leaves because its work has failed
      */
-    record Leave(PoolName pool, InstanceId instance, IncarnationId incarnation, long seq, boolean processDied)
+    record Leave(
+            PoolName pool,
+            InstanceId instance,
+            IncarnationId incarnation,
+            long seq,
+            boolean processDied,
+            Optional<WorkFacts.TermFailure> failure)
             implements Command {
 
         public Leave {
@@ -203,8 +232,24 @@ public sealed interface Command {
             this(pool, instance, incarnation, seq, false);
         }
 
-        public Leave withoutProcessDied() {
-            return new Leave(pool, instance, incarnation, seq);
+        /** Leave without a report about the work. */
+        public Leave(PoolName pool, InstanceId instance, IncarnationId incarnation, long seq, boolean processDied) {
+            this(pool, instance, incarnation, seq, processDied, Optional.empty());
+        }
+
+        /** The oldest version of the rules that knows all of it. */
+        public RulesVersion neededRules() {
+            if (failure.isPresent()) {
+                return RulesVersion.V10;
+            }
+            return processDied ? RulesVersion.V4 : RulesVersion.V1;
+        }
+
+        /** The closest leave that these rules know. As the death of the process, a failure still fails the term. */
+        public Leave knownTo(RulesVersion rules) {
+            return rules.isAtLeast(neededRules())
+                    ? this
+                    : new Leave(pool, instance, incarnation, seq, rules.isAtLeast(RulesVersion.V4));
         }
     }
 

@@ -26,7 +26,7 @@ final class DoubtRules {
                 : List.of();
     }
 
-    /** Whether a failback would return the lease to a host on which the work has failed. */
+    /** Whether the host of a preferred instance reports a failure, a refusal, or a doubt about its job. */
     static boolean barsFailback(ApplyContext context, Instance preferred) {
         ReportedJobs report = preferred.pool().reportOf(preferred);
         return doubtsItsJob(context, preferred)

@@ -1,10 +1,13 @@
 package dev.coordinator.lease;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
 
 /** Labels by which {@code coordctl} describes its host; see {@code docs/reference/pools.md}. */
-final class HostLabels {
+public final class HostLabels {
 
     /** The latest epoch in which the host's group has run. Only the host of a group has it. */
     static final String STARTED_EPOCH = "coordinator/started-epoch";
@@ -17,27 +20,33 @@ final class HostLabels {
     private static final String PART_DOWN = "coordinator/part-down";
     private static final String STILL_STARTING = "coordinator/still-starting";
 
-    /** A host of release 1.5.0 reports a slow start as a part that is down, with these words. */
+    private static final Pattern EPOCH = Pattern.compile("[1-9][0-9]{0,15}");
+
+    /** These words in a part that is down mean a slow start. Logs of version 9 depend on them. */
     private static final String WORDS_OF_A_SLOW_START = "is still starting";
 
     private HostLabels() {}
 
-    /** Why the program of an instance has failed, if it is about to leave for that reason. */
-    static Optional<String> failureOf(Instance instance) {
-        return Optional.ofNullable(instance.attributes().labels().get(FAILURE));
+    /**
+     * Returns what these labels say about the work. Version 9 of the rules depends on that, so it must not change. Later
+     * versions read no label: a node converts those of a check-in that has no report.
+     */
+    public static WorkFacts asWorkFacts(Map<String, String> labels) {
+        return new WorkFacts(
+                startedEpoch(labels),
+                Optional.ofNullable(labels.get(FAILURE)).map(reason -> new WorkFacts.TermFailure(0, reason)),
+                List.of());
     }
 
-    /**
-     * Whether the instance has a group, or a program with a liveness check, that is still starting in this epoch. A group
-     * that runs without one of its parts has started, because a side container may never become healthy.
-     */
-    static boolean isYetToStart(Instance instance, LeaseEpoch epoch) {
-        Map<String, String> labels = instance.attributes().labels();
+    /** A group that runs without one of its parts has started, because a side container may never become healthy. */
+    private static OptionalLong startedEpoch(Map<String, String> labels) {
         String started = labels.getOrDefault(STARTED_EPOCH, labels.get(PASSED_EPOCH));
-        if (started == null || started.equals(Long.toString(epoch.number()))) {
-            return false;
-        }
         String partDown = labels.getOrDefault(PART_DOWN, "");
-        return partDown.isEmpty() || labels.containsKey(STILL_STARTING) || partDown.contains(WORDS_OF_A_SLOW_START);
+        boolean runsWithoutPart =
+                !partDown.isEmpty() && !labels.containsKey(STILL_STARTING) && !partDown.contains(WORDS_OF_A_SLOW_START);
+        if (started == null || runsWithoutPart) {
+            return OptionalLong.empty();
+        }
+        return OptionalLong.of(EPOCH.matcher(started).matches() ? Long.parseLong(started) : 0);
     }
 }

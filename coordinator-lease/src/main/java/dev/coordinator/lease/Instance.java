@@ -37,7 +37,7 @@ final class Instance {
     private long yieldsUntilMillis;
     private long claimedForeignEpoch;
     private long forgottenEpoch;
-    private long failedEpoch;
+    private InstanceTurns turns = InstanceTurns.NONE;
     private Liveness liveness = Liveness.LOST;
     private Optional<Suspension> cordon = Optional.empty();
     private Optional<DuplicateId> duplicateId = Optional.empty();
@@ -62,7 +62,7 @@ final class Instance {
         instance.yieldsUntilMillis = snapshot.yieldsUntilMillis();
         instance.claimedForeignEpoch = snapshot.claimedForeignEpoch();
         instance.forgottenEpoch = snapshot.forgottenEpoch();
-        instance.failedEpoch = snapshot.failedEpoch();
+        instance.turns = snapshot.turns();
         instance.liveness = snapshot.liveness();
         instance.cordon = snapshot.cordon();
         instance.duplicateId = snapshot.duplicateId();
@@ -88,7 +88,7 @@ final class Instance {
                 yieldsUntilMillis,
                 claimedForeignEpoch,
                 forgottenEpoch,
-                failedEpoch,
+                turns,
                 liveness,
                 cordon,
                 duplicateId,
@@ -116,11 +116,12 @@ final class Instance {
         updateEligibility(now);
     }
 
-    /** Restarts the hold-down time for a new incarnation. Must be called before the current one is replaced. */
+    /** Restarts the hold-down time for a new incarnation, which may be a repair. Must be called before the current one is replaced. */
     void startIncarnation(ClusterTime now) {
         incarnationHistory.archiveCurrent(seq);
         liveSinceMillis = now.millis();
         eligibleSinceMillis = NOT_ELIGIBLE;
+        turns = turns.withGivenWay(false);
     }
 
     /** Must be called after every change that affects {@link #isEligible}. */
@@ -338,13 +339,12 @@ final class Instance {
         return epoch <= forgottenEpoch;
     }
 
-    /** Epoch of its latest term among the {@link FailedTerms} of its pool; 0 if it has none. */
-    long failedEpoch() {
-        return failedEpoch;
+    InstanceTurns turns() {
+        return turns;
     }
 
-    void setFailedEpoch(long epoch) {
-        failedEpoch = epoch;
+    void setTurns(InstanceTurns newTurns) {
+        turns = newTurns;
     }
 
     boolean isLive() {

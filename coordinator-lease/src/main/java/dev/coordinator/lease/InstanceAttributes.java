@@ -17,6 +17,7 @@ import java.util.TreeMap;
  * @param labels in order of key; not interpreted
  * @param info opaque bytes for operators and tools
  * @param leaseTtlMillis the lease that it states for its pool; 0 for none
+ * @param work since version 10 of the rules
  */
 public record InstanceAttributes(
         boolean electable,
@@ -25,7 +26,8 @@ public record InstanceAttributes(
         String address,
         SortedMap<String, String> labels,
         Info info,
-        long leaseTtlMillis) {
+        long leaseTtlMillis,
+        WorkFacts work) {
 
     /** Default attributes: electable, priority 0, all others empty. */
     public static final InstanceAttributes DEFAULT =
@@ -35,9 +37,10 @@ public record InstanceAttributes(
         labels = labels.isEmpty()
                 ? Collections.emptySortedMap()
                 : Collections.unmodifiableSortedMap(new TreeMap<>(labels));
+        work = work.equals(WorkFacts.NONE) ? WorkFacts.NONE : work; // Shared, to save memory.
     }
 
-    /** Attributes of an instance that states no lease. */
+    /** Attributes of an instance that states no lease, and reports nothing about its work. */
     public InstanceAttributes(
             boolean electable,
             String unelectableReason,
@@ -45,35 +48,44 @@ public record InstanceAttributes(
             String address,
             SortedMap<String, String> labels,
             Info info) {
-        this(electable, unelectableReason, priority, address, labels, info, 0);
+        this(electable, unelectableReason, priority, address, labels, info, 0, WorkFacts.NONE);
     }
 
     public InstanceAttributes withLeaseTtl(long millis) {
         return millis == leaseTtlMillis
                 ? this
-                : new InstanceAttributes(electable, unelectableReason, priority, address, labels, info, millis);
+                : new InstanceAttributes(electable, unelectableReason, priority, address, labels, info, millis, work);
     }
 
     public InstanceAttributes withElectable(boolean value, String reason) {
-        return new InstanceAttributes(value, reason, priority, address, labels, info, leaseTtlMillis);
+        return new InstanceAttributes(value, reason, priority, address, labels, info, leaseTtlMillis, work);
     }
 
     public InstanceAttributes withPriority(int value) {
-        return new InstanceAttributes(electable, unelectableReason, value, address, labels, info, leaseTtlMillis);
+        return new InstanceAttributes(electable, unelectableReason, value, address, labels, info, leaseTtlMillis, work);
     }
 
     public InstanceAttributes withLabels(SortedMap<String, String> value) {
-        return new InstanceAttributes(electable, unelectableReason, priority, address, value, info, leaseTtlMillis);
+        return new InstanceAttributes(
+                electable, unelectableReason, priority, address, value, info, leaseTtlMillis, work);
     }
 
     public InstanceAttributes withAddress(String value) {
-        return new InstanceAttributes(electable, unelectableReason, priority, value, labels, info, leaseTtlMillis);
+        return new InstanceAttributes(
+                electable, unelectableReason, priority, value, labels, info, leaseTtlMillis, work);
+    }
+
+    public InstanceAttributes withWork(WorkFacts value) {
+        return value.equals(work)
+                ? this
+                : new InstanceAttributes(
+                        electable, unelectableReason, priority, address, labels, info, leaseTtlMillis, value);
     }
 
     /** Returns these attributes with the labels and the info of the other ones. */
     InstanceAttributes withDetailsOf(InstanceAttributes other) {
         return new InstanceAttributes(
-                electable, unelectableReason, priority, address, other.labels, other.info, leaseTtlMillis);
+                electable, unelectableReason, priority, address, other.labels, other.info, leaseTtlMillis, work);
     }
 
     /** Without the labels that say where it runs, unless they are the same in the other attributes. */

@@ -30,7 +30,7 @@ public sealed interface LeaseState {
      *
      * @param since when the lease ended or the pool was created
      * @param trigger what ended the previous lease
-     * @param target next primary as selected by an operator or by failback
+     * @param target next primary as selected by an operator or by an automatic move
      */
     record Vacant(ClusterTime since, Trigger trigger, Optional<InstanceId> target) implements LeaseState {
 
@@ -124,7 +124,9 @@ public sealed interface LeaseState {
         /** An instance of higher priority has been healthy for the hold-down time. */
         FAILBACK(true),
         /** An operator evicted the primary's incarnation. */
-        EVICTED(false);
+        EVICTED(false),
+        /** The primary reports a part that keeps failing. */
+        GIVING_WAY(true);
 
         private final boolean planned;
 
@@ -135,6 +137,11 @@ public sealed interface LeaseState {
         /** Whether the primary stays if the drain fails. */
         public boolean isPlanned() {
             return planned;
+        }
+
+        /** Whether the rules have started the drain, and selected its successor. */
+        boolean isAutomaticMove() {
+            return this == FAILBACK || this == GIVING_WAY;
         }
 
         /** Whether the drain ends as soon as the primary is eligible again. */

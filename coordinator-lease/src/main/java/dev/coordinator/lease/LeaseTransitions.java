@@ -96,11 +96,7 @@ final class LeaseTransitions {
     }
 
     private void expire() {
-        LeaseGrant leaseGrant = pool.held().orElseThrow().grant();
-        endLease(pool.instance(leaseGrant.primary())
-                .filter(pool::isHeldBy)
-                .map(this::expiryOf)
-                .orElse(Trigger.of(ChangeCause.EXPIRED)));
+        endLease(pool.holder().map(this::expiryOf).orElse(Trigger.of(ChangeCause.EXPIRED)));
     }
 
     /**
@@ -117,35 +113,55 @@ final class LeaseTransitions {
                 .withMissedCheckIns(holder.isFresh(context.now()) ? 0 : missed);
     }
 
-    /** Trigger of a release. A holder whose work has failed releases as unelectable, with the error as its reason. */
+    /** Trigger of a release of the held lease, with the failure that its sender reports. */
     Trigger releasedBy(InstanceAttributes reported) {
-        return !reported.electable() && context.usesRules(RulesVersion.V4)
-                ? Trigger.unelectable(reported)
-                : Trigger.of(ChangeCause.RELEASED);
+        return FailedTermRules.reportedFailure(
+                        reported, pool.held().orElseThrow().grant().epoch())
+                .filter(failure -> context.usesRules(RulesVersion.V4))
+                .orElse(Trigger.of(ChangeCause.RELEASED));
     }
 
     /**
-     * Ends the held lease; the caller is responsible for the right to do so (S5). If this completes a drain, the
-     * trigger of the drain becomes that of the next grant, and the holder ranks last for one interval. An evicted
-     * incarnation ends with its lease.
+     * Ends the held lease; the caller is responsible for the right to do so (S5). If this completes a drain, the holder
+     * ranks last for one interval. An evicted incarnation ends with its lease.
      */
-    LeaseState.Vacant endLease(Trigger how) {
+    LeaseState.Vacant endLease(Trigger reported) {
         LeaseState.Held held = pool.held().orElseThrow();
         LeaseGrant leaseGrant = held.grant();
         ClusterTime since = ClusterTime.earlier(context.now(), held.deadline());
-        Optional<Instance> holder = pool.instance(leaseGrant.primary()).filter(pool::isHeldBy);
-        FailedTermRules.termEnds(context, pool, how.cause());
+        Optional<Instance> holder = pool.holder();
+        Trigger how = FailedTermRules.withoutFalsePlan(context, pool, reported);
+        boolean hasFailed = FailedTermRules.termEnds(context, pool, how.cause());
         LeaseState.Vacant vacancy = new LeaseState.Vacant(since, how, Optional.empty());
         if (pool.leaseState() instanceof LeaseState.Draining draining) {
-            vacancy = new LeaseState.Vacant(
-                    since, draining.trigger().withMissedCheckIns(how.missedCheckIns()), draining.successor());
+            vacancy = vacancyAfter(draining, vacancy, hasFailed);
             holder.ifPresent(this::yieldForOneInterval);
+            if (draining.trigger().cause() == ChangeCause.GAVE_WAY) {
+                holder.ifPresent(instance -> instance.setTurns(instance.turns().withGivenWay(true)));
+            }
         }
         pool.setLeaseState(vacancy);
         holder.filter(Instance::isEvicted).ifPresent(this::endIncarnation);
         recordVacated(how, leaseGrant.primary(), leaseGrant.epoch().number());
         new JobProcessor(context, pool).leaseEnded(leaseGrant);
         return vacancy;
+    }
+
+    /**
+     * The trigger of a drain becomes that of the next grant, unless it would call a failed term planned. Then only an
+     * operator's choice of the successor remains.
+     */
+    private LeaseState.Vacant vacancyAfter(LeaseState.Draining draining, LeaseState.Vacant plain, boolean hasFailed) {
+        ChangeCause cause = draining.trigger().cause();
+        if (hasFailed && cause.isPlanned() && context.usesRules(RulesVersion.V10)) {
+            return cause.isAutomaticMove()
+                    ? plain
+                    : new LeaseState.Vacant(plain.since(), plain.trigger(), draining.successor());
+        }
+        return new LeaseState.Vacant(
+                plain.since(),
+                draining.trigger().withMissedCheckIns(plain.trigger().missedCheckIns()),
+                draining.successor());
     }
 
     /**
@@ -237,7 +253,7 @@ final class LeaseTransitions {
                 .filter(Instance::isEligible)
                 .isEmpty()) {
             callOff(draining, Trigger.of(ChangeCause.TARGET_LOST));
-        } else if (draining.cause() == DrainCause.FAILBACK && pool.pause().isPresent()) {
+        } else if (draining.cause().isAutomaticMove() && pool.pause().isPresent()) {
             callOff(draining, Trigger.requestedBy(pool.pause().get().requester(), ChangeCause.PAUSED));
         }
     }
@@ -350,6 +366,7 @@ final class LeaseTransitions {
         if (context.usesRules(RulesVersion.V2)) {
             pool.recordPrimaryCheckIn(context.now());
         }
+        instance.setTurns(instance.turns().withGivenWay(false));
         FailedTermRules.termBegins(context, instance);
     }
 
@@ -433,13 +450,19 @@ final class LeaseTransitions {
         Optional<Instance> holder = pool.holderSubjectToFailback();
         if (holder.isPresent() && holder.get().isFresh(context.now()) && isOver(pool.failbackNotBefore())) {
             ranking()
-                    .chooseForFailback(holder.get(), preferred -> DoubtRules.barsFailback(context, preferred))
+                    .chooseForFailback(holder.get(), this::barsFailback)
                     .ifPresent(better -> drain(
                             pool.held().orElseThrow(),
                             DrainCause.FAILBACK,
                             Trigger.of(ChangeCause.FAILBACK),
                             Optional.of(better.id())));
         }
+    }
+
+    /** Whether a failback would return the lease to an instance that has yet to show that it works. */
+    private boolean barsFailback(Instance preferred) {
+        return (context.usesRules(RulesVersion.V10) && preferred.turns().barsFailback())
+                || DoubtRules.barsFailback(context, preferred);
     }
 
     private Ranking ranking() {

@@ -70,7 +70,7 @@ final class LeaveProcessor {
             if (isDeath(leave)) {
                 instance.recordLoss(context.now());
             }
-            new LeaseTransitions(context, instance.pool()).endLeaseOfPredecessor(instance, trigger(leave));
+            new LeaseTransitions(context, instance.pool()).endLeaseOfPredecessor(instance, trigger(leave, held.get()));
             pools.reschedule(context, instance.pool());
         }
         return new CommandResult.Left(held);
@@ -85,25 +85,27 @@ final class LeaveProcessor {
             instance.leave(context.now());
         }
         LeaseTransitions transitions = new LeaseTransitions(context, pool);
-        Optional<LeaseEpoch> ended = Optional.empty();
-        if (pool.isHeldBy(instance)) {
-            ended = pool.held().map(held -> held.grant().epoch());
-            transitions.endLease(withReportedFailure(trigger(leave), instance));
-        }
+        Optional<LeaseEpoch> ended = pool.epochHeldBy(instance.id(), instance.incarnation());
+        ended.ifPresent(epoch -> transitions.endLease(withLabelledFailure(trigger(leave, epoch), instance)));
         transitions.revalidate();
         transitions.fillVacancy();
         pools.reschedule(context, pool);
         return new CommandResult.Left(ended);
     }
 
-    private Trigger trigger(Command.Leave leave) {
-        return Trigger.of(isDeath(leave) ? ChangeCause.PROCESS_DIED : ChangeCause.LEFT);
+    private Trigger trigger(Command.Leave leave, LeaseEpoch held) {
+        return leave.failure()
+                .filter(failure -> failure.concerns(held) && context.usesRules(RulesVersion.V10))
+                .map(Trigger::failed)
+                .orElse(Trigger.of(isDeath(leave) ? ChangeCause.PROCESS_DIED : ChangeCause.LEFT));
     }
 
-    private Trigger withReportedFailure(Trigger trigger, Instance holder) {
-        return HostLabels.failureOf(holder)
-                .filter(failure -> context.usesRules(RulesVersion.V9))
-                .map(failure -> Trigger.withComment(trigger.cause(), failure))
+    /** Only version 9 of the rules takes the reason from a label. */
+    private Trigger withLabelledFailure(Trigger trigger, Instance holder) {
+        return HostLabels.asWorkFacts(holder.attributes().labels())
+                .failure()
+                .filter(failure -> context.usesRules(RulesVersion.V9) && !context.usesRules(RulesVersion.V10))
+                .map(failure -> Trigger.withComment(trigger.cause(), failure.reason()))
                 .orElse(trigger);
     }
 

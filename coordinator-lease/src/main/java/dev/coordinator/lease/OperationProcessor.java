@@ -110,7 +110,7 @@ final class OperationProcessor {
     }
 
     /**
-     * Changes the successor of a running drain. A drain that failback started counts as the operator's from then on.
+     * Changes the successor of a running drain. A drain that the rules have started counts as the operator's from then on.
      */
     private CommandResult retarget(LeaseState.Draining draining, Optional<InstanceId> to) {
         Optional<InstanceId> successor =
@@ -119,7 +119,7 @@ final class OperationProcessor {
             return noSuccessor();
         }
         if (!pool.isTargetChosenByOperator() || !successor.equals(draining.successor())) {
-            DrainCause cause = draining.cause() == DrainCause.FAILBACK ? DrainCause.SWITCHOVER : draining.cause();
+            DrainCause cause = draining.cause().isAutomaticMove() ? DrainCause.SWITCHOVER : draining.cause();
             transitions.drain(new LeaseState.Draining(
                     draining.held(),
                     cause,
@@ -295,8 +295,7 @@ final class OperationProcessor {
             transitions.drain(held, DrainCause.CORDONED, trigger, Optional.empty());
         } else if (pool.leaseState() instanceof LeaseState.Draining draining
                 && draining.cause().isPlanned()) {
-            Optional<InstanceId> named =
-                    draining.cause() == DrainCause.FAILBACK ? Optional.empty() : draining.successor();
+            Optional<InstanceId> named = draining.cause().isAutomaticMove() ? Optional.empty() : draining.successor();
             transitions.drain(draining.held(), DrainCause.CORDONED, trigger, named);
         }
     }
@@ -374,7 +373,7 @@ final class OperationProcessor {
             transitions.drain(held, DrainCause.EVICTED, trigger, Optional.empty());
         } else if (pool.leaseState() instanceof LeaseState.Draining draining
                 && draining.cause() != DrainCause.EVICTED) {
-            boolean named = draining.trigger().cause() != ChangeCause.FAILBACK;
+            boolean named = !draining.trigger().cause().isAutomaticMove();
             transitions.drain(
                     draining.held(), DrainCause.EVICTED, trigger, named ? draining.successor() : Optional.empty());
         }

@@ -46,6 +46,7 @@ final class Pool {
     private PoolJobState jobState = PoolJobState.NONE;
     private PoolShare share = PoolShare.NONE;
     private FailedTerms failedTerms = FailedTerms.NONE;
+    private GiveWayMoves giveWayMoves = GiveWayMoves.NONE;
     private DeadlineQueue.@Nullable PoolDeadline entry;
 
     /** As the {@link StateLedger} has counted it last. */
@@ -70,6 +71,7 @@ final class Pool {
         pool.setCheckpoints(snapshot.checkpoints());
         pool.share = snapshot.share();
         pool.failedTerms = snapshot.failedTerms();
+        pool.giveWayMoves = snapshot.giveWayMoves();
         pool.lastPrimary = snapshot.lastPrimary();
         pool.primaryLastCheckIn = snapshot.primaryLastCheckIn();
         pool.pause = snapshot.pause();
@@ -99,7 +101,8 @@ final class Pool {
                 statedLease,
                 jobState,
                 share,
-                failedTerms);
+                failedTerms,
+                giveWayMoves);
     }
 
     /** Current entry in the deadline queue, which sets it; null if there is none. */
@@ -185,9 +188,14 @@ final class Pool {
 
     /** Holder of the lease, if failback may move it to a preferred instance. */
     Optional<Instance> holderSubjectToFailback() {
-        return settings.failback() && pause.isEmpty() && leaseState instanceof LeaseState.Held held
-                ? instance(held.grant().primary()).filter(this::isHeldBy)
+        return settings.failback() && pause.isEmpty() && leaseState instanceof LeaseState.Held
+                ? holder()
                 : Optional.empty();
+    }
+
+    /** The instance whose current incarnation holds the lease. */
+    Optional<Instance> holder() {
+        return primaryOrDesignated().filter(this::isHeldBy);
     }
 
     /** End of the lease; {@link ClusterTime#NEVER} without a holder. */
@@ -249,7 +257,15 @@ final class Pool {
 
     void forgetFailedTerms() {
         failedTerms = FailedTerms.NONE;
-        instances.forEach(instance -> instance.setFailedEpoch(0));
+        instances.forEach(instance -> instance.setTurns(instance.turns().withoutFailures()));
+    }
+
+    GiveWayMoves giveWayMoves() {
+        return giveWayMoves;
+    }
+
+    void setGiveWayMoves(GiveWayMoves moves) {
+        giveWayMoves = moves;
     }
 
     /** For reports only: no lease rule depends on it. */
@@ -382,6 +398,7 @@ final class Pool {
         share = PoolShare.NONE.withAccount(share.account()).withBorrowed(share.borrowedBytes());
         jobState = PoolJobState.NONE;
         failedTerms = FailedTerms.NONE;
+        giveWayMoves = GiveWayMoves.NONE;
         statedLease = StatedLease.NONE;
         setSettingsOverrides(SettingsOverrides.NONE);
         leaseState = newLeaseState;
@@ -469,6 +486,7 @@ final class Pool {
     Instance addInstance(ApplyContext context, InstanceId id) {
         Instance instance = new Instance(this, id);
         instance.setForgottenEpoch(context.idAllocator().lastEpoch());
+        FailedTermRules.instanceJoins(context, instance);
         instances.put(instance);
         context.idAllocator().register(instance);
         return instance;
@@ -513,7 +531,7 @@ final class Pool {
         return leaseState instanceof LeaseState.Draining draining ? Optional.of(draining.held()) : Optional.empty();
     }
 
-    /** Next primary as selected by an operator or by failback. */
+    /** Next primary as selected by an operator or by an automatic move. */
     Optional<InstanceId> target() {
         if (leaseState instanceof LeaseState.Draining draining) {
             return draining.successor();
@@ -534,7 +552,7 @@ final class Pool {
         } else if (leaseState instanceof LeaseState.Vacant vacant) {
             trigger = Optional.of(vacant.trigger());
         }
-        return trigger.filter(each -> each.cause() != ChangeCause.FAILBACK).isPresent();
+        return trigger.filter(each -> !each.cause().isAutomaticMove()).isPresent();
     }
 
     /** Whether this instance holds the lease or is designated. */
@@ -669,8 +687,8 @@ final class Pool {
     }
 
     /**
-     * Whether no instance wants the lease: all have left in order, and none was lost or evicted. Once they are
-     * forgotten, the end of the last lease decides. For reports only: no lease rule depends on it.
+     * Whether no instance wants the lease: all have left in order, and none was lost or evicted, nor has its work
+     * crashed. Once they are forgotten, the end of the last lease decides. For reports only: no lease rule depends on it.
      */
     boolean isIdle() {
         if (instances().isEmpty()) {
@@ -678,7 +696,9 @@ final class Pool {
                     && (vacant.trigger().cause() == Change.ChangeCause.LEFT
                             || vacant.trigger().cause() == Change.ChangeCause.RELEASED);
         }
-        return (leaseState() instanceof LeaseState.Vacant || leaseState() instanceof LeaseState.Bootstrapping)
+        return ((leaseState() instanceof LeaseState.Vacant vacant
+                                && vacant.trigger().cause() != ChangeCause.WORK_FAILED)
+                        || leaseState() instanceof LeaseState.Bootstrapping)
                 && instances().stream().allMatch(instance -> instance.hasLeft() && !instance.isEvicted());
     }
 

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  *     otherwise 0
  * @param callOffInMillis time until a planned drain is called off, in cluster time; 0 if the holder was not asked to
  *     stop
- * @param target next primary as selected by an operator or by failback
+ * @param target next primary as selected by an operator or by an automatic move
  * @param scheduledSwitchover the scheduled switchover
  * @param displaceable number of departed instances that would make way for new ones in a full pool
  * @param live number of instances that have checked in within the TTL
@@ -66,6 +66,8 @@ public record PoolView(
         int account,
         List<PoolJobs.LabelledInstance> groupHosts,
         Optional<FailingView> failing,
+        GiveWayView givingWay,
+        Optional<FailbackWait> failbackWait,
         Optional<MissingHosts> missingHosts) {
 
     /** Maximum number of notable instances in a view. */
@@ -133,6 +135,8 @@ public record PoolView(
                 pool.share().account(),
                 groupHosts,
                 FailingView.of(pool, now),
+                GiveWayView.of(pool, now),
+                FailbackWait.of(pool, rules),
                 live == pool.instances().size() ? Optional.empty() : MissingHosts.of(pool, now));
     }
 
@@ -307,7 +311,7 @@ public record PoolView(
                     instance.isLive() ? instance.pool().reportOf(instance).problems() : List.of());
         }
 
-        /** A coordctl of release 1.4.0 lacks this label, and runs until its restart. A drain must not leave its group behind. */
+        /** A host with more than ten labels of its own may lack this one. A drain must not leave its group behind. */
         private static InstanceAttributes withHost(Instance instance) {
             InstanceAttributes reported = instance.attributes();
             if (!reported.labels().containsKey(HostLabels.STARTED_EPOCH)) {

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
  *
  * <p>First a filter: live, electable and not cordoned; in a paused pool only the last primary and the instance that an
  * operator selected. Then the order: the instance selected by an operator or by failback; instances that have just
- * released the lease last, the latest release at the end; fresh before stale; after repeated failures, no
- * {@linkplain FailedTerms failed term} or the oldest one; in the preferred site; higher priority; fewer recent losses;
+ * released the lease last, the latest release at the end; fresh before stale; after repeated failures, the
+ * {@linkplain InstanceTurns place in their queue}; in the preferred site; higher priority; fewer recent losses;
  * longest continuously live; id. Failures and losses only affect the order, so a pool with candidates always gets a primary. Only a
  * fresh candidate is chosen.
  *
@@ -43,7 +43,7 @@ final class Ranking implements Comparator<Instance> {
             by = Boolean.compare(other.isFresh(now), one.isFresh(now));
         }
         if (by == 0) {
-            by = Long.compare(failedEpoch(one), failedEpoch(other));
+            by = Long.compare(place(one), place(other));
         }
         if (by == 0) {
             by = Boolean.compare(other.isInPreferredSite(), one.isInPreferredSite());
@@ -64,15 +64,14 @@ final class Ranking implements Comparator<Instance> {
         return instance.isYielding(now) ? instance.yieldsUntil() : ClusterTime.ZERO;
     }
 
-    /** 0 ranks first. Epochs only rise, so they order the failures. */
-    private long failedEpoch(Instance instance) {
-        return pool.failedTerms().affectsRanking() ? instance.failedEpoch() : 0;
+    /** 0 ranks first. */
+    private long place(Instance instance) {
+        return pool.failedTerms().affectsRanking() ? instance.turns().placeAfterFailures() : 0;
     }
 
     /** Whether another candidate would be chosen, and this one ranks below it by a failed term. */
     boolean passesOverForFailure(Instance instance) {
-        return choose().filter(best -> failedEpoch(best) < failedEpoch(instance))
-                .isPresent();
+        return choose().filter(best -> place(best) < place(instance)).isPresent();
     }
 
     /** Best fresh candidate. */
@@ -105,6 +104,16 @@ final class Ranking implements Comparator<Instance> {
                 .filter(instance -> instance.isFresh(now) && !instance.isYielding(now))
                 .filter(instance -> !instance.eligibleFor(holdDown).isAfter(now))
                 .min(this);
+    }
+
+    /** Successor of a primary that gives way: of the fresh candidates that would start, the one that has waited longest. */
+    Optional<Instance> chooseForGivingWay() {
+        return candidates()
+                .filter(instance -> !pool.isPrimary(instance.id()))
+                .filter(instance -> instance.isFresh(now) && !DoubtRules.refusesStart(instance))
+                .min(Comparator.comparingLong(
+                                (Instance instance) -> instance.turns().movedEpoch())
+                        .thenComparing(this));
     }
 
     /** Whether the instance passes the filter of this pool. */
@@ -222,8 +231,10 @@ final class Ranking implements Comparator<Instance> {
         if (compare(other, chosen) < 0) {
             return RankedCandidate.Verdict.NOT_ITS_TURN;
         }
-        if (failedEpoch(other) > failedEpoch(chosen)) {
-            return RankedCandidate.Verdict.TERM_FAILED;
+        if (place(other) > place(chosen)) {
+            return other.turns().failedEpoch() == 0
+                    ? RankedCandidate.Verdict.JOINED_LATER
+                    : RankedCandidate.Verdict.TERM_FAILED;
         }
         if (chosen.isInPreferredSite() && !other.isInPreferredSite()) {
             return RankedCandidate.Verdict.OTHER_SITE;

@@ -127,7 +127,8 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
                 pool.statedLease(),
                 pool.jobState().withoutRequests(),
                 pool.share(),
-                pool.failedTerms().withoutWork());
+                pool.failedTerms().withoutWork(),
+                pool.giveWayMoves());
     }
 
     private Change recoveryChange(PoolSnapshot pool, Trigger trigger) {

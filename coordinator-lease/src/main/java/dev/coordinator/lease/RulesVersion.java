@@ -59,7 +59,14 @@ public enum RulesVersion {
      * A pool remembers the terms that have failed since its last good one. From the second on, their instances rank
      * below the others, and a restarted process takes its lease back only if no other instance ranks higher by that.
      */
-    V9(9);
+    V9(9),
+
+    /**
+     * Instances report their work as {@link WorkFacts}, and no rule reads a label for that. A failed term never
+     * ends as planned. An instance that joins while terms fail ranks below those that have failed before, and no failback
+     * goes to either. A primary with a part that keeps failing gives way. Not released yet.
+     */
+    V10(10);
 
     private final int number;
 
@@ -73,7 +80,7 @@ public enum RulesVersion {
     }
 
     static RulesVersion latest() {
-        return V9;
+        return V10;
     }
 
     /**

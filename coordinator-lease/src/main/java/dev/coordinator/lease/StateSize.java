@@ -118,7 +118,17 @@ public final class StateSize {
                 + ofText(attributes.unelectableReason())
                 + ofText(attributes.address())
                 + ofMap(attributes.labels())
-                + (info == 0 ? 0 : STRING + info);
+                + (info == 0 ? 0 : STRING + info)
+                + of(attributes.work());
+    }
+
+    private static long of(WorkFacts work) {
+        if (work.equals(WorkFacts.NONE)) {
+            return 0;
+        }
+        return RECORD
+                + (long) work.failingParts().size() * MAP_ENTRY
+                + work.texts().mapToLong(StateSize::ofText).sum();
     }
 
     /** The stored part of a report, which has no events. */

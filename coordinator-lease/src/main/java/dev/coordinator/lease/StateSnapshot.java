@@ -63,7 +63,8 @@ public record StateSnapshot(
             StatedLease statedLease,
             PoolJobState jobState,
             PoolShare share,
-            FailedTerms failedTerms) {
+            FailedTerms failedTerms,
+            GiveWayMoves giveWayMoves) {
         public PoolSnapshot {
             dualClaims = List.copyOf(dualClaims);
             history = List.copyOf(history);
@@ -92,7 +93,8 @@ public record StateSnapshot(
                     statedLease,
                     jobState,
                     share,
-                    failedTerms);
+                    failedTerms,
+                    giveWayMoves);
         }
     }
 
@@ -114,7 +116,7 @@ public record StateSnapshot(
             long yieldsUntilMillis,
             long claimedForeignEpoch,
             long forgottenEpoch,
-            long failedEpoch,
+            InstanceTurns turns,
             Liveness liveness,
             Optional<Suspension> cordon,
             Optional<DuplicateId> duplicateId,

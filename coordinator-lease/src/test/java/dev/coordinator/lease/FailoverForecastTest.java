@@ -82,15 +82,16 @@ final class FailoverForecastTest {
         scenario.at(10_000);
         c.priority(5).checksIn();
 
-        assertThat(explain().next()).contains(b.id());
+        // The failure of the primary ends the planned move, so the best candidate follows.
+        assertThat(explain().next()).contains(c.id());
         assertThat(predictions())
-                .containsExactly("10000 DRAINING FAILBACK", "110000 VACATED EXPIRED", "110000 DESIGNATED FAILBACK");
+                .containsExactly("10000 DRAINING FAILBACK", "110000 VACATED EXPIRED", "110000 DESIGNATED EXPIRED");
 
         scenario.at(20_000).tick();
         scenario.at(119_500);
         b.checksIn();
         c.checksIn();
-        scenario.at(120_000).tick().is("DESIGNATED b");
+        scenario.at(120_000).tick().is("DESIGNATED c");
     }
 
     @Test

@@ -93,7 +93,7 @@ final class HandoverTest {
                 .extracting(Change::kind, Change::cause)
                 .endsWith(
                         org.assertj.core.groups.Tuple.tuple(ChangeKind.VACATED, ChangeCause.EXPIRED),
-                        org.assertj.core.groups.Tuple.tuple(ChangeKind.DESIGNATED, ChangeCause.SWITCHOVER));
+                        org.assertj.core.groups.Tuple.tuple(ChangeKind.DESIGNATED, ChangeCause.EXPIRED));
     }
 
     @Test

@@ -29,6 +29,17 @@ final class PoolViewTest {
     }
 
     @Test
+    void aPoolWhoseLastPrimaryHasLeftAfterACrashIsNotIdle() {
+        scenario.a.checksIn();
+        scenario.a.leavesAfterCrash();
+        assertThat(scenario.view().idle()).isFalse();
+
+        scenario.b.checksIn();
+        scenario.b.leaves();
+        assertThat(scenario.view().idle()).isTrue();
+    }
+
+    @Test
     void poolCountsItsInstancesTheLiveOnesAndThePossibleSuccessors() {
         assertCounts(3, 3, 1);
         c.electable(true).checksIn();

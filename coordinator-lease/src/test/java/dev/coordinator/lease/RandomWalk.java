@@ -27,6 +27,7 @@ final class RandomWalk {
 
     private final SplittableRandom random;
     private final RandomJobs jobs;
+    private final RandomWork work;
     private final List<ClientProcess> processes = new ArrayList<>();
     private final long rulesAreRaisedAt;
     private final boolean hasPolicy;
@@ -36,6 +37,7 @@ final class RandomWalk {
     RandomWalk(long seed) {
         random = new SplittableRandom(seed);
         jobs = new RandomJobs(seed);
+        work = new RandomWork(seed);
         rulesAreRaisedAt = List.of(0, 20, Integer.MAX_VALUE).get((int) (seed % 3));
         hasPolicy = seed % 2 == 0;
         hasBudget = seed % 5 < 2;
@@ -68,6 +70,8 @@ final class RandomWalk {
             commands.add(new Command.RaiseRules(RulesVersion.latest()));
         } else if (entries == 1 && hasBudget && rulesAreRaisedAt == 20) {
             commands.add(new Command.RaiseRules(RulesVersion.V6)); // The upgrade then finds a budget.
+        } else if (entries == 1 && rulesAreRaisedAt == 20 && hasPolicy) {
+            commands.add(new Command.RaiseRules(RulesVersion.V9));
         }
         for (int i = random.nextInt(5); i > 0; i--) {
             int roll = random.nextInt(100);
@@ -279,12 +283,13 @@ final class RandomWalk {
                         percent(95) ? renewalHandle : new RenewalHandle(random.nextInt(20)), seq, holding());
             }
             if (percent(6)) {
-                return new Command.Leave(pool, id, incarnation, seq, percent(40));
+                return new Command.Leave(pool, id, incarnation, seq, percent(40), work.failure(grantedEpoch));
             }
             InstanceAttributes instanceAttributes = InstanceAttributes.DEFAULT
                     .withElectable(!percent(12), "")
                     .withPriority(id.value().equals("b") ? 1 : 0)
                     .withLabels(labels)
+                    .withWork(work.facts(grantedEpoch))
                     .withLeaseTtl(statedMillis);
             return new Command.CheckIn(
                     pool,

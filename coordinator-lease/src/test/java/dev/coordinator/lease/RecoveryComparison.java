@@ -111,6 +111,7 @@ public final class RecoveryComparison {
                     .isEqualTo(new PoolJobState(
                             before.jobState().reporters(), ClusterTime.ZERO, List.of(), ClusterTime.ZERO));
             assertThat(after.failedTerms()).isEqualTo(before.failedTerms().withoutWork());
+            assertThat(after.giveWayMoves()).isEqualTo(before.giveWayMoves());
             assertThat(history.remove(history.size() - 1)).satisfies(last -> recordsTheRecovery(before, last));
             assertThat(history).isEqualTo(before.history());
             assertThat(after.instances()).hasSameSizeAs(before.instances());

@@ -276,7 +276,8 @@ final class RecoveryTest {
                         StatedLease.NONE,
                         PoolJobState.NONE,
                         PoolShare.NONE,
-                        FailedTerms.NONE));
+                        FailedTerms.NONE,
+                        GiveWayMoves.NONE));
         StateSnapshot empty = with(
                 paused,
                 new PoolSnapshot(
@@ -295,7 +296,8 @@ final class RecoveryTest {
                         StatedLease.NONE,
                         PoolJobState.NONE,
                         PoolShare.NONE,
-                        FailedTerms.NONE));
+                        FailedTerms.NONE,
+                        GiveWayMoves.NONE));
 
         assertThat(pool.instances()).isNotEmpty();
         RecoveryComparison.check(stored, paused, WALL);

@@ -3,6 +3,8 @@ package dev.coordinator.lease;
 import dev.coordinator.lease.Command.ReportedEpoch;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Test client of one process of an instance. Its attributes stay until they are changed; release, nonce and predecessors
@@ -49,6 +51,12 @@ final class TestInstance {
 
     TestInstance priority(int priority) {
         instanceAttributes = instanceAttributes.withPriority(priority);
+        return this;
+    }
+
+    TestInstance failing(WorkFacts.BrokenPart... parts) {
+        instanceAttributes =
+                instanceAttributes.withWork(new WorkFacts(OptionalLong.empty(), Optional.empty(), List.of(parts)));
         return this;
     }
 
@@ -100,6 +108,11 @@ final class TestInstance {
 
     ReceivedResponse leaves() {
         return scenario.does(new Command.Leave(PoolScenario.POOL, id, incarnation, nextSeq()));
+    }
+
+    ReceivedResponse leavesAfterCrash() {
+        return scenario.does(new Command.Leave(
+                PoolScenario.POOL, id, incarnation, nextSeq(), false, Optional.of(new WorkFacts.TermFailure(0, ""))));
     }
 
     Command.CheckIn checkIn() {

@@ -17,6 +17,7 @@ import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView.PrimaryView;
 import dev.coordinator.lease.ReportedJobs;
+import dev.coordinator.lease.WorkFacts;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.CheckpointOutcome;
@@ -26,6 +27,7 @@ import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.RoleReason;
 import dev.coordinator.v1.Successor;
+import dev.coordinator.v1.WorkReport;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -52,7 +54,8 @@ final class CheckInMapper {
                         request.getAddress(),
                         new TreeMap<>(request.getLabelsMap()),
                         Info.NONE,
-                        request.getLeaseTtlMs()),
+                        request.getLeaseTtlMs(),
+                        WorkFacts.NONE),
                 request.hasHoldingEpoch() ? ReportedEpoch.of(request.getHoldingEpoch()) : ReportedEpoch.UNSPECIFIED,
                 request.getRelease(),
                 true,
@@ -69,7 +72,14 @@ final class CheckInMapper {
                 InstanceId.of(request.getInstanceId()),
                 new IncarnationId(request.getIncarnation()),
                 request.getSeq(),
-                request.getProcessDied());
+                request.getProcessDied(),
+                failure(request.getWork()));
+    }
+
+    private static Optional<WorkFacts.TermFailure> failure(WorkReport work) {
+        return Optional.of(work.getFailure())
+                .filter(failure -> work.hasFailure())
+                .map(failure -> new WorkFacts.TermFailure(failure.getEpoch(), failure.getReason()));
     }
 
     static CheckInResponse response(CommandResult.CheckInResult result, long nextCheckInMillis) {

@@ -31,8 +31,11 @@ public record DoctorReport(List<CheckFinding> entries) {
     /** If a check has more findings of one level than this, the rest is only counted. */
     private static final int MAX_SIMILAR = 10;
 
-    /** An operator may have stopped these hosts, so they are no problem for a script. But a message must tell of them. */
-    private static final Set<String> MISSING_HOSTS = Set.of("hosts-stopped", "standby-lost");
+    /**
+     * No problems for a script: an operator may have stopped these hosts, and the work runs after its primary has given
+     * way. But a message must tell of them.
+     */
+    private static final Set<String> WARNINGS_TO_SEND = Set.of("hosts-stopped", "standby-lost", "gave-way");
 
     private static final int LEVEL_COLUMNS = 9;
 
@@ -74,7 +77,7 @@ public record DoctorReport(List<CheckFinding> entries) {
         }
 
         private CheckFinding forMessage() {
-            return MISSING_HOSTS.contains(check)
+            return WARNINGS_TO_SEND.contains(check)
                     ? new CheckFinding(
                             check, Finding.problem(finding.subject(), finding.message(), finding.remedy()), parts)
                     : this;

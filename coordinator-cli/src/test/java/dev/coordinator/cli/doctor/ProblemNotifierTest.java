@@ -50,7 +50,7 @@ final class ProblemNotifierTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"standby-lost", "hosts-stopped"})
+    @ValueSource(strings = {"standby-lost", "hosts-stopped", "gave-way"})
     void aMissingHostIsDeliveredAlthoughItIsOnlyAWarning(String check) throws Exception {
         Diagnosis lost = ofPool(check, Finding.warning("pool shop", "h2 has not checked in", ""), 0);
 

@@ -3,6 +3,7 @@ package dev.coordinator.lease.scenario;
 import dev.coordinator.lease.CheckpointWrite;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.Command.ReportedEpoch;
+import dev.coordinator.lease.HostLabels;
 import dev.coordinator.lease.IncarnationId;
 import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.lease.SitePreference;
@@ -81,6 +82,9 @@ final class ScenarioCheckIn {
             addLabel("coordinator/part-down", clause.rest());
         } else if (clause.accept("failed", "because")) {
             addLabel("coordinator/failure", clause.rest());
+        } else if (clause.accept("work")) {
+            sender.instanceAttributes =
+                    sender.instanceAttributes.withWork(ScenarioWork.changed(sender.instanceAttributes.work(), clause));
         } else if (clause.accept("address")) {
             sender.instanceAttributes = sender.instanceAttributes.withAddress(clause.take("an address"));
         } else if (clause.accept("superseding")) {
@@ -103,10 +107,12 @@ final class ScenarioCheckIn {
         return true;
     }
 
+    /** As a host of release 1.6.0 does. A node converts its labels. */
     private void addLabel(String key, String value) {
         SortedMap<String, String> labels = new TreeMap<>(sender.instanceAttributes.labels());
         labels.put(key, value);
-        sender.instanceAttributes = sender.instanceAttributes.withLabels(labels);
+        sender.instanceAttributes =
+                sender.instanceAttributes.withLabels(labels).withWork(HostLabels.asWorkFacts(labels));
     }
 
     /** Parses the rest of a clause: {@code name=value} each, where {@code x*9} stands for nine times x. */

@@ -36,8 +36,9 @@ final class ScenarioOperation {
             throw clauses.get(0).unknown();
         }
         if (first.accept("finalizes")) {
+            long version = first.accept("version") ? first.number("a version") : RulesVersion.latestNumber();
             first.end();
-            return new Command.RaiseRules(RulesVersion.of(RulesVersion.latestNumber()));
+            return new Command.RaiseRules(RulesVersion.of((int) version));
         }
         Optional<PolicyChange> policyChange = policyChange(first);
         if (policyChange.isPresent()) {

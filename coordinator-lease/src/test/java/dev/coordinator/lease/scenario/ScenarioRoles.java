@@ -5,6 +5,7 @@ import dev.coordinator.lease.Command.ReportedEpoch;
 import dev.coordinator.lease.IncarnationId;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.WorkFacts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -72,14 +73,19 @@ final class ScenarioRoles {
     private static Command leave(ScenarioInstance sender, TokenReader first, List<TokenReader> clauses) {
         first.end();
         long seq = sender.incarnation.isBare() ? 0 : -1;
+        Optional<WorkFacts.TermFailure> failure = Optional.empty();
         for (TokenReader clause : clauses) {
-            if (!clause.accept("seq")) {
+            if (clause.accept("seq")) {
+                seq = sender.seq(clause.number("a sequence number"));
+            } else if (clause.accept("work", "failed")) {
+                failure = Optional.of(ScenarioWork.failure(clause));
+            } else {
                 throw clause.unknown();
             }
-            seq = sender.seq(clause.number("a sequence number"));
             clause.end();
         }
-        return new Command.Leave(sender.pool, sender.id, sender.incarnation, seq < 0 ? sender.nextSeq() : seq);
+        return new Command.Leave(
+                sender.pool, sender.id, sender.incarnation, seq < 0 ? sender.nextSeq() : seq, false, failure);
     }
 
     private ScenarioInstance process(TokenReader tokenReader) {

@@ -23,8 +23,18 @@ public final class LeaseMetrics {
             ChangeKind.DUAL_CLAIM, Set.of(ChangeCause.NONE),
             ChangeKind.DUPLICATE_ID, Set.of(ChangeCause.NONE),
             ChangeKind.GRANTED,
-                    Set.of(ChangeCause.FIRST, ChangeCause.EXPIRED, ChangeCause.PROCESS_DIED, ChangeCause.UNSAFE_NOW),
-            ChangeKind.VACATED, Set.of(ChangeCause.EXPIRED, ChangeCause.PROCESS_DIED, ChangeCause.UNSAFE_NOW));
+                    Set.of(
+                            ChangeCause.FIRST,
+                            ChangeCause.EXPIRED,
+                            ChangeCause.PROCESS_DIED,
+                            ChangeCause.WORK_FAILED,
+                            ChangeCause.UNSAFE_NOW),
+            ChangeKind.VACATED,
+                    Set.of(
+                            ChangeCause.EXPIRED,
+                            ChangeCause.PROCESS_DIED,
+                            ChangeCause.WORK_FAILED,
+                            ChangeCause.UNSAFE_NOW));
 
     private final Counter changes;
     private final DistributionDataPoint withoutPrimary;

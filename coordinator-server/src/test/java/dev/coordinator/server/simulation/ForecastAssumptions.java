@@ -113,7 +113,7 @@ record ForecastAssumptions(Set<InstanceId> onTime) {
                         instance.yieldsUntilMillis(),
                         0,
                         0,
-                        instance.failedEpoch(),
+                        instance.turns(),
                         instance.liveness(),
                         instance.cordon(),
                         Optional.empty(),

@@ -84,18 +84,17 @@ final class NoLeaseEndsEarly implements LogInvariant {
                 && sender.incarnationId().equals(held.grant().incarnation());
         boolean another = sender.reportedEpoch() instanceof ReportedEpoch.Claimed claimed
                 && claimed.number() != held.grant().epoch().number();
+        boolean hasStopped = !another && (sender.release() || sender.reportedEpoch() instanceof ReportedEpoch.None);
+        boolean leaves = command instanceof Command.Leave;
         return switch (change.cause()) {
-            case RELEASED ->
-                isHolder && !another && (sender.release() || sender.reportedEpoch() instanceof ReportedEpoch.None);
-            case LEFT -> isHolder && command instanceof Command.Leave;
+            case RELEASED -> isHolder && hasStopped;
+            case LEFT -> isHolder && leaves;
+            case WORK_FAILED -> isHolder && (hasStopped || leaves);
             case PROCESS_DIED -> isHolder && command instanceof Command.Leave leave && leave.processDied();
             case UNELECTABLE ->
                 isHolder
                         && isUnelectable(appliedCommand, change.pool(), sender)
-                        && !another
-                        && (sender.release()
-                                || sender.reportedEpoch() instanceof ReportedEpoch.None
-                                || sender.incarnationId().isBare());
+                        && (hasStopped || leaves || (!another && sender.incarnationId().isBare()));
             case ANSWER_LOST -> isHolder && sender.reportedEpoch() instanceof ReportedEpoch.None;
             case SUPERSEDED ->
                 sender.instance().equals(held.grant().primary())

@@ -7,6 +7,7 @@ import dev.coordinator.lease.Change;
 import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.Change.Trigger;
 import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.GiveWayView;
 import dev.coordinator.lease.JobsView;
 import dev.coordinator.lease.LeaseState;
 import dev.coordinator.lease.PoolCheckpoints;
@@ -320,6 +321,8 @@ final class WatchHubTest {
                         JobsView.NONE,
                         0,
                         List.of(),
+                        Optional.empty(),
+                        GiveWayView.NONE,
                         Optional.empty(),
                         Optional.empty()))
                 .toList();

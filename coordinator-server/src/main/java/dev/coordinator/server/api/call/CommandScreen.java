@@ -9,7 +9,6 @@ import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.lease.RenewalHandle;
-import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.lease.StatedLease;
 import dev.coordinator.server.auth.Permission;
@@ -61,12 +60,19 @@ public final class CommandScreen {
 
     void submit(Caller caller, Command request, Urgency urgency, CommandCallback callback) {
         Command command = withAccount(caller, request);
-        if (command instanceof Command.CheckIn checkIn && !checkIn.jobs().isEmpty()) {
-            readVersion(
-                    checkIn.jobs().neededRules(), false, callback, () -> screen(caller, command, urgency, callback));
+        if (command instanceof Command.CheckIn checkIn && hasReport(checkIn)) {
+            readVersion(rulesForReports(checkIn), false, callback, () -> screen(caller, command, urgency, callback));
         } else {
             screen(caller, command, urgency, callback);
         }
+    }
+
+    private static boolean hasReport(Command.CheckIn checkIn) {
+        return checkIn.reportsWork() || !checkIn.jobs().isEmpty();
+    }
+
+    private static RulesVersion rulesForReports(Command.CheckIn checkIn) {
+        return checkIn.reportsWork() ? RulesVersion.V10 : checkIn.jobs().neededRules();
     }
 
     /** Names the caller in a command that can make the state grow. No command waits until the version is known for that. */
@@ -107,9 +113,9 @@ public final class CommandScreen {
                             .ifPresentOrElse(
                                     rejection -> callback.completed(0, rejection.toRejection()),
                                     () -> log.submit(caller.quotaKey(), command, urgency, callback)));
-        } else if (command instanceof Command.Leave leave && leave.processDied()) {
-            readVersion(RulesVersion.V4, true, callback, () -> {
-                Command screened = usesRules(RulesVersion.V4) ? leave : leave.withoutProcessDied();
+        } else if (command instanceof Command.Leave leave) {
+            readVersion(leave.neededRules(), true, callback, () -> {
+                Command screened = leave.knownTo(RulesVersion.of(knownRules.get()));
                 log.submit(caller.quotaKey(), screened, urgency, callback);
             });
         } else if (command instanceof Command.ChangePolicy || concernsRuns(command)) {
@@ -137,7 +143,7 @@ public final class CommandScreen {
         return checkIn.write().isPresent()
                 || checkIn.attributes().leaseTtlMillis() != 0
                 || defaultLease.millis() != 0
-                || !checkIn.jobs().isEmpty();
+                || hasReport(checkIn);
     }
 
     /**
@@ -190,11 +196,11 @@ public final class CommandScreen {
         boolean mayState = usesRules(RulesVersion.V3);
         long stated = checkIn.attributes().leaseTtlMillis();
         String notice = stated == 0 ? "" : mayState ? denial(caller, checkIn) : StatedLease.NOT_FINALIZED;
-        boolean losesJobs =
-                !checkIn.jobs().isEmpty() && !usesRules(checkIn.jobs().neededRules());
-        ReportedJobs jobs = losesJobs ? checkIn.jobs().knownTo(RulesVersion.of(knownRules.get())) : checkIn.jobs();
-        Command screened = checkIn.withJobs(jobs)
-                .withWrite(checkIn.write().filter(write -> rejection.isEmpty()))
+        boolean losesReport = hasReport(checkIn) && !usesRules(rulesForReports(checkIn));
+        Command.CheckIn known = losesReport
+                ? checkIn.withoutWork().withJobs(checkIn.jobs().knownTo(RulesVersion.of(knownRules.get())))
+                : checkIn;
+        Command screened = known.withWrite(checkIn.write().filter(write -> rejection.isEmpty()))
                 .withLeaseTtl(notice.isEmpty() ? stated : 0, mayState ? defaultLease.millis() : 0);
         log.submit(caller.quotaKey(), screened, urgency, new CommandCallback() {
             @Override
@@ -202,7 +208,7 @@ public final class CommandScreen {
                 callback.completed(
                         logIndex,
                         result instanceof CommandResult.CheckInResult checkedIn
-                                ? amended(checkedIn, rejection, notice, losesJobs)
+                                ? amended(checkedIn, rejection, notice, losesReport)
                                 : result);
             }
 
@@ -236,11 +242,11 @@ public final class CommandScreen {
             CommandResult.CheckInResult result,
             Optional<CheckpointResult> rejection,
             String notice,
-            boolean losesJobs) {
+            boolean losesReport) {
         CheckInExtras extras = rejection.map(result.extras()::withWrite).orElse(result.extras());
         extras.write().ifPresent(write -> writeMeter.accept(write.outcome()));
         return notice.isEmpty()
-                ? result.with(extras, losesJobs ? RenewalHandle.NONE : result.renewalHandle())
+                ? result.with(extras, losesReport ? RenewalHandle.NONE : result.renewalHandle())
                 : result.with(extras.withLeaseTtlNotice(notice), RenewalHandle.NONE);
     }
 }

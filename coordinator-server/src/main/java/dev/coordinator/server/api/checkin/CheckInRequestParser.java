@@ -176,7 +176,8 @@ public final class CheckInRequestParser {
                 request.getAddress(),
                 new TreeMap<>(request.getLabelsMap()),
                 Info.of(info.toByteArray()),
-                request.getLeaseTtlMs());
+                request.getLeaseTtlMs(),
+                WorkReportParser.parse(request));
     }
 
     private static boolean isElectable(CheckInRequest request) {
@@ -207,7 +208,8 @@ public final class CheckInRequestParser {
                 InstanceId.of(request.getInstanceId()),
                 new IncarnationId(request.getIncarnation()),
                 request.getSeq(),
-                request.getProcessDied()));
+                request.getProcessDied(),
+                WorkReportParser.failure(request.getWork())));
     }
 
     /**

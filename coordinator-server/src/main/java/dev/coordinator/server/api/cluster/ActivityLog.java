@@ -20,8 +20,12 @@ public final class ActivityLog {
     /** An older change is replayed from the log, and doesn't belong to the current sample. */
     private static final long CURRENT_MILLIS = 60_000;
 
-    private static final Set<ChangeCause> FORCED =
-            Set.of(ChangeCause.EXPIRED, ChangeCause.PROCESS_DIED, ChangeCause.FAILOVER, ChangeCause.UNSAFE_NOW);
+    private static final Set<ChangeCause> FORCED = Set.of(
+            ChangeCause.EXPIRED,
+            ChangeCause.PROCESS_DIED,
+            ChangeCause.WORK_FAILED,
+            ChangeCause.FAILOVER,
+            ChangeCause.UNSAFE_NOW);
 
     /** A change with the index of its log entry. */
     public record LoggedChange(long logIndex, Change change) {}

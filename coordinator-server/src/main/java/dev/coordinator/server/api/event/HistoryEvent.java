@@ -50,8 +50,9 @@ record HistoryEvent(
 
     private static HistoryEvent move(HistoryView history, Change grant, @Nullable Change leaseEnd) {
         String host = history.hostOf(grant.from().isPresent() ? grant.from() : grant.to());
-        // A grant carries the reason for which the primary was asked to stop, even if it then died.
-        boolean hasDied = leaseEnd != null && leaseEnd.cause() == ChangeCause.PROCESS_DIED;
+        // A grant may carry the reason for which the primary was asked to stop, even if it then died.
+        boolean hasDied = leaseEnd != null
+                && (leaseEnd.cause() == ChangeCause.PROCESS_DIED || leaseEnd.cause() == ChangeCause.WORK_FAILED);
         long outage = leaseEnd != null
                         && hasLeftOthersBehind(leaseEnd)
                         && grant.vacantForMillis() >= Change.LONG_HANDOVER_MILLIS
@@ -103,7 +104,7 @@ record HistoryEvent(
             case FIRST -> EventCause.EVENT_CAUSE_START;
             case EXPIRED -> EventCause.EVENT_CAUSE_SILENT;
             case ANSWER_LOST -> EventCause.EVENT_CAUSE_UNREACHABLE;
-            case PROCESS_DIED, SUPERSEDED -> EventCause.EVENT_CAUSE_CRASH;
+            case PROCESS_DIED, WORK_FAILED, SUPERSEDED -> EventCause.EVENT_CAUSE_CRASH;
             case UNELECTABLE -> EventCause.EVENT_CAUSE_UNHEALTHY;
             default -> EventCause.EVENT_CAUSE_FORCED;
         };
@@ -140,6 +141,7 @@ record HistoryEvent(
             case DRAIN_CALLED_OFF, SWITCHOVER_DROPPED, EVICTED, QUIETED, POOL_DELETED -> true;
             default ->
                 isFailure()
+                        || change.cause() == ChangeCause.GAVE_WAY
                         || cause == EventCause.EVENT_CAUSE_FORCED
                         || cause == EventCause.EVENT_CAUSE_UNREACHABLE
                         || cause == EventCause.EVENT_CAUSE_JOB;

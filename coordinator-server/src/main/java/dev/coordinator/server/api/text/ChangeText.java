@@ -195,6 +195,8 @@ public final class ChangeText {
             case NONE, REQUESTED -> ""; // Clear from the operator's name.
             case EXPIRED -> expiry(change);
             case PROCESS_DIED -> "the process has died";
+            case WORK_FAILED -> "the work has failed";
+            case GAVE_WAY -> "it gives way";
             case SUPERSEDED -> "the process was restarted";
             case FIRST -> "the pool's first primary";
             case ANSWER_LOST -> "it had no response from the cluster in time";

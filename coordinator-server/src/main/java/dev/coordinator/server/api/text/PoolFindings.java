@@ -3,6 +3,7 @@ package dev.coordinator.server.api.text;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.lease.DualClaim;
+import dev.coordinator.lease.FailbackWait;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseState;
 import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
@@ -79,6 +80,8 @@ public final class PoolFindings {
         PoolFindings findings = new PoolFindings(pool, isRequired, wallMillis);
         findings.checkPrimary();
         findings.checkFailing();
+        new GiveWayFindings(pool, findings.found).check();
+        pool.failbackWait().ifPresent(findings::reportFailbackWait);
         findings.checkIdentities();
         findings.checkInstances();
         findings.checkOperations();
@@ -111,6 +114,7 @@ public final class PoolFindings {
                         PoolCheck.SWITCHOVER_SCHEDULED,
                         PoolCheck.NO_INSTANCE_CAN_START,
                         PoolCheck.KEEPS_FAILING,
+                        PoolCheck.PART_FAILING,
                         PoolCheck.START_FAILED,
                         PoolCheck.START_REFUSED,
                         PoolCheck.TERM_FAILED,
@@ -201,6 +205,24 @@ public final class PoolFindings {
                                         .map(last -> "; the last one " + ChangeText.ofFailure(last))
                                         .orElse(""),
                         "see the logs of the instances, and: coordctl history " + name + " --since 1h"));
+    }
+
+    private void reportFailbackWait(FailbackWait wait) {
+        String switchover = "coordctl switchover " + name + " --to " + wait.instance();
+        if (wait.hasGivenWay()) {
+            found.warn(
+                    PoolCheck.FAILBACK_WAITS,
+                    "no failback goes to " + wait.instance()
+                            + ", because it has given way for a part that kept failing",
+                    "repair it; then restart it, or run: " + switchover);
+        } else {
+            found.add(
+                    PoolCheck.FAILBACK_WAITS,
+                    Severity.SEVERITY_INFO,
+                    "after a failed term, no failback goes to " + wait.instance() + " until the primary has worked for "
+                            + DurationText.rough(pool.settings().flapWindowMillis()),
+                    "to move the lease now: " + switchover);
+        }
     }
 
     private void checkVacancy() {

@@ -55,12 +55,7 @@ final class CommandCodec {
         if (command instanceof Command.CheckIn checkIn) {
             run.setCheckIn(encodeCheckIn(checkIn));
         } else if (command instanceof Command.Leave leave) {
-            run.setLeave(Leave.newBuilder()
-                    .setPool(leave.pool().value())
-                    .setInstanceId(leave.instance().value())
-                    .setIncarnation(leave.incarnation().bits())
-                    .setSeq(leave.seq())
-                    .setProcessDied(leave.processDied()));
+            run.setLeave(encodeLeave(leave));
         } else if (command instanceof Command.SetPoolSettings set) {
             run.setSetPoolSettings(encodeSet(set));
         } else if (command instanceof Command.Operate operate) {
@@ -97,6 +92,17 @@ final class CommandCodec {
             out.setJobReport(JobCodec.encode(checkIn.jobs()));
         }
         checkIn.supersedes().forEach(each -> out.addSupersedes(each.bits()));
+        return out.build();
+    }
+
+    private static Leave encodeLeave(Command.Leave leave) {
+        Leave.Builder out = Leave.newBuilder()
+                .setPool(leave.pool().value())
+                .setInstanceId(leave.instance().value())
+                .setIncarnation(leave.incarnation().bits())
+                .setSeq(leave.seq())
+                .setProcessDied(leave.processDied());
+        leave.failure().ifPresent(failure -> out.setFailure(WorkCodec.encode(failure)));
         return out.build();
     }
 
@@ -137,13 +143,7 @@ final class CommandCodec {
     private static Command decodeOne(Run run) {
         return switch (run.getRunCase()) {
             case CHECK_IN -> decodeCheckIn(run.getCheckIn());
-            case LEAVE ->
-                new Command.Leave(
-                        new PoolName(run.getLeave().getPool()),
-                        InstanceId.of(run.getLeave().getInstanceId()),
-                        new IncarnationId(run.getLeave().getIncarnation()),
-                        run.getLeave().getSeq(),
-                        run.getLeave().getProcessDied());
+            case LEAVE -> decodeLeave(run.getLeave());
             case SET_POOL_SETTINGS -> decodeSet(run.getSetPoolSettings());
             case OPERATE -> OperationCodec.decode(run.getOperate());
             case UPDATE_CHECKPOINTS -> CheckpointCodec.decode(run.getUpdateCheckpoints());
@@ -181,6 +181,16 @@ final class CommandCodec {
                 in.getDefaultTtlMs(),
                 in.hasJobReport() ? JobCodec.decode(in.getJobReport()) : ReportedJobs.NONE,
                 in.getAccount());
+    }
+
+    private static Command decodeLeave(Leave in) {
+        return new Command.Leave(
+                new PoolName(in.getPool()),
+                InstanceId.of(in.getInstanceId()),
+                new IncarnationId(in.getIncarnation()),
+                in.getSeq(),
+                in.getProcessDied(),
+                in.hasFailure() ? Optional.of(WorkCodec.decode(in.getFailure())) : Optional.empty());
     }
 
     private static Command decodeSet(SetPoolSettings in) {

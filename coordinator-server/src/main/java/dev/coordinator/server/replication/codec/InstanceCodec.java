@@ -11,10 +11,12 @@ import dev.coordinator.lease.IncarnationInfo;
 import dev.coordinator.lease.InstanceAttributes;
 import dev.coordinator.lease.InstanceAttributes.Info;
 import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.InstanceTurns;
 import dev.coordinator.lease.Liveness;
 import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.lease.ReplacedIncarnation;
 import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
+import dev.coordinator.lease.WorkFacts;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -39,7 +41,10 @@ final class InstanceCodec {
                 .setYieldsUntilMs(instance.yieldsUntilMillis())
                 .setAlarmedEpoch(instance.claimedForeignEpoch())
                 .setForgottenEpoch(instance.forgottenEpoch())
-                .setFailedEpoch(instance.failedEpoch())
+                .setFailedEpoch(instance.turns().failedEpoch())
+                .setJoinedEpoch(instance.turns().joinedEpoch())
+                .setMovedEpoch(instance.turns().movedEpoch())
+                .setGaveWay(instance.turns().hasGivenWay())
                 .setPresence(CodecSupport.ordinal(instance.liveness()))
                 .setProfile(encode(instance.attributes()));
         instance.superseded().forEach(incarnation -> out.addSuperseded(incarnation.bits()));
@@ -80,7 +85,7 @@ final class InstanceCodec {
                 in.getYieldsUntilMs(),
                 in.getAlarmedEpoch(),
                 in.getForgottenEpoch(),
-                in.getFailedEpoch(),
+                InstanceTurns.of(in.getFailedEpoch(), in.getJoinedEpoch(), in.getMovedEpoch(), in.getGaveWay()),
                 CodecSupport.enumConstant(Liveness.values(), in.getPresence()),
                 in.hasCordon() ? Optional.of(OperatorActionCodec.suspension(in.getCordon())) : Optional.empty(),
                 in.hasDispute() ? Optional.of(decode(in.getDispute())) : Optional.empty(),
@@ -88,15 +93,18 @@ final class InstanceCodec {
     }
 
     static dev.coordinator.journal.v1.Profile encode(InstanceAttributes instanceAttributes) {
-        return dev.coordinator.journal.v1.Profile.newBuilder()
+        dev.coordinator.journal.v1.Profile.Builder out = dev.coordinator.journal.v1.Profile.newBuilder()
                 .setUnelectable(!instanceAttributes.electable())
                 .setUnelectableReason(instanceAttributes.unelectableReason())
                 .setPriority(instanceAttributes.priority())
                 .setAddress(instanceAttributes.address())
                 .addAllLabels(labels(instanceAttributes.labels()))
                 .setInfo(ByteString.copyFrom(instanceAttributes.info().toBytes()))
-                .setLeaseTtlMs(instanceAttributes.leaseTtlMillis())
-                .build();
+                .setLeaseTtlMs(instanceAttributes.leaseTtlMillis());
+        if (!instanceAttributes.work().equals(WorkFacts.NONE)) {
+            out.setWork(WorkCodec.encode(instanceAttributes.work()));
+        }
+        return out.build();
     }
 
     static InstanceAttributes decode(dev.coordinator.journal.v1.Profile in) {
@@ -110,14 +118,16 @@ final class InstanceCodec {
                 in.getAddress(),
                 labels(in.getLabelsList()),
                 Info.of(in.getInfo().toByteArray()),
-                in.getLeaseTtlMs());
+                in.getLeaseTtlMs(),
+                in.hasWork() ? WorkCodec.decode(in.getWork()) : WorkFacts.NONE);
     }
 
     /** Whether all texts are valid Unicode, so that decoding returns the same texts. */
     static boolean isEncodable(InstanceAttributes instanceAttributes) {
         return CodecSupport.isWellFormed(instanceAttributes.address())
                 && CodecSupport.isWellFormed(instanceAttributes.unelectableReason())
-                && CodecSupport.isWellFormed(instanceAttributes.labels());
+                && CodecSupport.isWellFormed(instanceAttributes.labels())
+                && instanceAttributes.work().texts().allMatch(CodecSupport::isWellFormed);
     }
 
     static List<Label> labels(SortedMap<String, String> labels) {

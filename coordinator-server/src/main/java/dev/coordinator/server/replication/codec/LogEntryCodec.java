@@ -60,14 +60,13 @@ public final class LogEntryCodec {
      */
     public static void requireEncodable(Command command) {
         if (command instanceof Command.Renewal
-                || command instanceof Command.Leave
                 || command instanceof Command.Barrier
                 || command instanceof Command.RaiseRules) {
             return; // They contain no free text.
         }
         if (command instanceof Command.CheckIn checkIn) {
             if (!InstanceCodec.isEncodable(checkIn.attributes())) {
-                throw notEncodable("the address, the reason or a label of instance " + checkIn.instance());
+                throw notEncodable("the address, a reason or a label of instance " + checkIn.instance());
             }
             if (checkIn.write().isPresent()
                     && !CodecSupport.isWellFormed(checkIn.write().get().values())) {
@@ -75,6 +74,10 @@ public final class LogEntryCodec {
             }
             if (!checkIn.jobs().isEmpty() && !JobCodec.isEncodable(checkIn.jobs())) {
                 throw notEncodable("the report about the jobs of instance " + checkIn.instance());
+            }
+        } else if (command instanceof Command.Leave leave) {
+            if (!leave.failure().stream().allMatch(failure -> CodecSupport.isWellFormed(failure.reason()))) {
+                throw notEncodable("the failure of instance " + leave.instance());
             }
         } else if (command instanceof Command.UpdateCheckpoints update) {
             requireEncodable(update.requester(), "the checkpoints of pool " + update.pool());

@@ -11,6 +11,7 @@ import dev.coordinator.journal.v1.StoredFailedTerms;
 import dev.coordinator.journal.v1.Vacant;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.FailedTerms;
+import dev.coordinator.lease.GiveWayMoves;
 import dev.coordinator.lease.IncarnationId;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseEpoch;
@@ -37,6 +38,8 @@ final class PoolCodec {
                 .setLastPrimary(CodecSupport.idText(pool.lastPrimary()))
                 .setPrimarySeenMs(pool.primaryLastCheckIn().millis())
                 .setFailbackNotBeforeMs(pool.failbackNotBefore().millis())
+                .setGiveWayMoves(pool.giveWayMoves().count())
+                .setLastGiveWayMs(pool.giveWayMoves().last().millis())
                 .setAccount(pool.share().account())
                 .setPeakBytes(pool.share().peakBytes())
                 .setKeptBytes(pool.share().keptBytes())
@@ -91,7 +94,10 @@ final class PoolCodec {
                         in.getKeptBytes(),
                         new ClusterTime(in.getKeptUntilMs()),
                         in.getBorrowedBytes()),
-                in.hasFailedTerms() ? decode(in.getFailedTerms()) : FailedTerms.NONE);
+                in.hasFailedTerms() ? decode(in.getFailedTerms()) : FailedTerms.NONE,
+                in.getGiveWayMoves() == 0
+                        ? GiveWayMoves.NONE
+                        : new GiveWayMoves(in.getGiveWayMoves(), new ClusterTime(in.getLastGiveWayMs())));
     }
 
     private static StoredFailedTerms encode(FailedTerms failed) {

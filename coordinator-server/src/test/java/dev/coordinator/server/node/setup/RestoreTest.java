@@ -122,7 +122,7 @@ final class RestoreTest {
     private LoadedBackup backupOfRestored(Map<String, String> values) throws IOException {
         LeaseStateMachine machine = LeaseStateMachine.from(restore(stored, ID_CREATED));
         InstanceAttributes attributes =
-                new InstanceAttributes(true, "", 0, "", new TreeMap<>(), InstanceAttributes.Info.of(new byte[0]), 0);
+                new InstanceAttributes(true, "", 0, "", new TreeMap<>(), InstanceAttributes.Info.of(new byte[0]));
         Command checkIn = new Command.CheckIn(
                 new PoolName("bills"),
                 InstanceId.of("a"),

@@ -20,11 +20,13 @@ import dev.coordinator.lease.DualClaim;
 import dev.coordinator.lease.DuplicateId;
 import dev.coordinator.lease.Eviction;
 import dev.coordinator.lease.FailedTerms;
+import dev.coordinator.lease.GiveWayMoves;
 import dev.coordinator.lease.IncarnationId;
 import dev.coordinator.lease.IncarnationInfo;
 import dev.coordinator.lease.InstanceAttributes;
 import dev.coordinator.lease.InstanceAttributes.Info;
 import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.InstanceTurns;
 import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.lease.LeaseState;
 import dev.coordinator.lease.LeaseState.DrainCause;
@@ -222,7 +224,7 @@ final class FixedValues {
                 0,
                 0,
                 0,
-                0,
+                InstanceTurns.NONE,
                 Liveness.LIVE,
                 Optional.empty(),
                 Optional.empty(),
@@ -256,7 +258,8 @@ final class FixedValues {
                 StatedLease.NONE,
                 PoolJobState.NONE,
                 PoolShare.NONE,
-                FailedTerms.NONE);
+                FailedTerms.NONE,
+                GiveWayMoves.NONE);
         StateSnapshot state = new StateSnapshot(
                 new ClusterTime(5_000),
                 WALL,
@@ -356,7 +359,8 @@ final class FixedValues {
                 StatedLease.NONE,
                 PoolJobState.NONE,
                 PoolShare.NONE,
-                FailedTerms.NONE);
+                FailedTerms.NONE,
+                GiveWayMoves.NONE);
     }
 
     private static PoolSnapshot fullPool(LeaseState leaseState) {
@@ -379,7 +383,8 @@ final class FixedValues {
                 StatedLease.NONE,
                 PoolJobState.NONE,
                 PoolShare.NONE,
-                FailedTerms.NONE);
+                FailedTerms.NONE,
+                GiveWayMoves.NONE);
     }
 
     private static Change grant() {
@@ -428,7 +433,7 @@ final class FixedValues {
                 4_500,
                 6,
                 2,
-                0,
+                InstanceTurns.NONE,
                 Liveness.LIVE,
                 Optional.of(new Suspension(new ClusterTime(35_000), WALL + 7, REQUESTER)),
                 Optional.of(new DuplicateId(OWNER, OTHER, WALL + 8)),
@@ -453,7 +458,7 @@ final class FixedValues {
                 0,
                 0,
                 0,
-                0,
+                InstanceTurns.NONE,
                 Liveness.LEFT,
                 Optional.of(new Suspension(ClusterTime.NEVER, WALL + 9, Requester.NONE)),
                 Optional.empty(),

@@ -15,11 +15,13 @@ import dev.coordinator.lease.DualClaim;
 import dev.coordinator.lease.DuplicateId;
 import dev.coordinator.lease.Eviction;
 import dev.coordinator.lease.FailedTerms;
+import dev.coordinator.lease.GiveWayMoves;
 import dev.coordinator.lease.IncarnationId;
 import dev.coordinator.lease.IncarnationInfo;
 import dev.coordinator.lease.InstanceAttributes;
 import dev.coordinator.lease.InstanceAttributes.Info;
 import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.InstanceTurns;
 import dev.coordinator.lease.JobEvent;
 import dev.coordinator.lease.JobOrders;
 import dev.coordinator.lease.LeaseEpoch;
@@ -51,6 +53,7 @@ import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 import dev.coordinator.lease.StatedLease;
 import dev.coordinator.lease.Suspension;
 import dev.coordinator.lease.TtlCap;
+import dev.coordinator.lease.WorkFacts;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.HostPort;
@@ -178,7 +181,13 @@ public final class RandomValues {
 
     private Command leave() {
         IncarnationId incarnation = incarnation();
-        return new Command.Leave(pool(), instance(), incarnation, incarnation.isBare() ? 0 : positive(), bool());
+        return new Command.Leave(
+                pool(),
+                instance(),
+                incarnation,
+                incarnation.isBare() ? 0 : positive(),
+                bool(),
+                maybe(this::termFailure));
     }
 
     public ReportedEpoch holding() {
@@ -266,7 +275,8 @@ public final class RandomValues {
                 random.nextBoolean() ? StatedLease.NONE : new StatedLease(positive() % 100_000, bool(), time()),
                 bool() ? PoolJobState.NONE : jobState(),
                 bool() ? PoolShare.NONE : new PoolShare(account(), number(), number(), number(), time(), number()),
-                bool() ? FailedTerms.NONE : failedTerms());
+                bool() ? FailedTerms.NONE : failedTerms(),
+                bool() ? GiveWayMoves.NONE : new GiveWayMoves(1 + random.nextInt(7), time()));
     }
 
     private FailedTerms failedTerms() {
@@ -407,7 +417,7 @@ public final class RandomValues {
                 positive(),
                 positive(),
                 positive(),
-                positive(),
+                bool() ? InstanceTurns.NONE : new InstanceTurns(number(), number(), number(), bool()),
                 any(Liveness.class),
                 maybe(() -> new Suspension(time(), random.nextLong(), requester())),
                 maybe(() -> new DuplicateId(incarnationInfo(), incarnationInfo(), random.nextLong())),
@@ -424,7 +434,19 @@ public final class RandomValues {
                 text(),
                 labels(),
                 Info.of(info),
-                bool() ? 0 : positive() % 100_000);
+                bool() ? 0 : positive() % 100_000,
+                bool() ? WorkFacts.NONE : work());
+    }
+
+    private WorkFacts work() {
+        return new WorkFacts(
+                bool() ? OptionalLong.empty() : OptionalLong.of(number()),
+                maybe(this::termFailure),
+                list(3, () -> new WorkFacts.BrokenPart(bool(), text(), text())));
+    }
+
+    private WorkFacts.TermFailure termFailure() {
+        return new WorkFacts.TermFailure(number(), text());
     }
 
     SortedMap<String, String> labels() {

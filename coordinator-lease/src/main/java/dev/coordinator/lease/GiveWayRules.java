@@ -1,0 +1,79 @@
+package dev.coordinator.lease;
+
+import dev.coordinator.lease.Change.ChangeCause;
+import dev.coordinator.lease.Change.Trigger;
+import dev.coordinator.lease.LeaseState.DrainCause;
+import dev.coordinator.lease.WorkFacts.BrokenPart;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Rules by which a primary with a part that keeps failing gives way to another instance, in a planned move. Only version
+ * 10 of the rules stores such parts.
+ *
+ * <p>They act only on a check-in of the primary, whose response then asks it to stop. So they have no deadline.
+ */
+final class GiveWayRules {
+
+    private GiveWayRules() {}
+
+    /** Starts the move if it is due. Called for every renewal, so it returns at once if no part fails. */
+    static Optional<LeaseState.Draining> startIfDue(ApplyContext context, Instance holder, LeaseState.Held held) {
+        if (holder.attributes().work().failingParts().isEmpty()) {
+            return Optional.empty();
+        }
+        Pool pool = holder.pool();
+        List<BrokenPart> parts = failingParts(holder);
+        if (parts.isEmpty()
+                || pool.pause().isPresent()
+                || pool.giveWayMoves().pauseEnd().isAfter(context.now())) {
+            return Optional.empty();
+        }
+        if (pool.giveWayMoves().hasEnded(context.now())) {
+            forgetSuccessors(pool);
+        }
+        return new Ranking(pool, context.now())
+                .chooseForGivingWay()
+                .map(successor -> start(context, holder, successor, held, parts.get(0)));
+    }
+
+    /** An instance that has given way keeps its place: a nightly job needs days to fail again. */
+    private static void forgetSuccessors(Pool pool) {
+        pool.instances().stream()
+                .filter(instance -> !instance.turns().hasGivenWay())
+                .forEach(instance -> instance.setTurns(instance.turns().movedIn(0)));
+    }
+
+    /** The successor goes to the end of the queue too. Otherwise one that crashes would be chosen each time. */
+    private static LeaseState.Draining start(
+            ApplyContext context, Instance holder, Instance successor, LeaseState.Held held, BrokenPart part) {
+        Pool pool = holder.pool();
+        long epoch = held.grant().epoch().number();
+        holder.setTurns(holder.turns().movedIn(epoch));
+        successor.setTurns(successor.turns().movedIn(epoch));
+        pool.setGiveWayMoves(pool.giveWayMoves().withMove(context.now()));
+        return new LeaseTransitions(context, pool)
+                .drain(
+                        held,
+                        DrainCause.GIVING_WAY,
+                        Trigger.withComment(ChangeCause.GAVE_WAY, part.describe()),
+                        Optional.of(successor.id()));
+    }
+
+    /**
+     * Whether an operator has paused all jobs for which the holder gives way. A holder that no longer reports any part
+     * may just have stopped its work, so that move continues.
+     */
+    static boolean areAllPartsPaused(Instance holder) {
+        return !holder.attributes().work().failingParts().isEmpty()
+                && failingParts(holder).isEmpty();
+    }
+
+    /** Without the jobs that an operator has paused. */
+    static List<BrokenPart> failingParts(Instance holder) {
+        return holder.attributes().work().failingParts().stream()
+                .filter(part -> !part.isJob()
+                        || !holder.pool().checkpoints().values().containsKey(PoolJobs.PAUSE + part.name()))
+                .toList();
+    }
+}

@@ -1,0 +1,70 @@
+package dev.coordinator.server.api.text;
+
+import dev.coordinator.common.text.DurationText;
+import dev.coordinator.lease.Change;
+import dev.coordinator.lease.GiveWayView;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.LeaseState;
+import dev.coordinator.lease.PoolView;
+import dev.coordinator.lease.WorkFacts.BrokenPart;
+import java.util.stream.Collectors;
+
+/** The findings of a pool about parts that keep failing, and about the primaries that have given way for them. */
+final class GiveWayFindings {
+
+    private final PoolView pool;
+    private final GiveWayView view;
+    private final FindingList found;
+
+    GiveWayFindings(PoolView pool, FindingList found) {
+        this.pool = pool;
+        this.view = pool.givingWay();
+        this.found = found;
+    }
+
+    void check() {
+        if (!view.failingParts().isEmpty()) {
+            reportFailingParts(pool.primary().orElseThrow().instance());
+        } else if (view.recentMove().isPresent()) {
+            reportMove(view.recentMove().get());
+        }
+    }
+
+    private void reportFailingParts(InstanceId primary) {
+        String parts = view.failingParts().stream().map(BrokenPart::describe).collect(Collectors.joining("; "));
+        String pauseJob = view.failingParts().stream()
+                .filter(BrokenPart::isJob)
+                .findFirst()
+                .map(job -> "; to pause the job: coordctl jobs pause " + pool.name() + " " + job.name())
+                .orElse("");
+        found.problem(
+                PoolCheck.PART_FAILING,
+                "on " + primary + ", " + parts + "; " + outlook(),
+                view.failingParts().size(),
+                "see the log of " + primary + ", and repair the cause" + pauseJob);
+    }
+
+    private String outlook() {
+        if (pool.leaseState() instanceof LeaseState.Draining) {
+            return "it is asked to stop";
+        }
+        if (pool.pause().isPresent()) {
+            return "it stays primary, because the pool is paused";
+        }
+        if (!view.hasSuccessor()) {
+            return "it stays primary, because no other instance can take over";
+        }
+        return view.pauseMillis() == 0
+                ? "it gives way at its next check-in"
+                : "it gives way in " + DurationText.atMost(view.pauseMillis()) + " at the earliest";
+    }
+
+    private void reportMove(Change grant) {
+        String former = grant.from().map(InstanceId::value).orElse("");
+        found.warn(
+                PoolCheck.GAVE_WAY,
+                former + " has given way at " + ChangeText.time(grant.wallMillis()) + ": "
+                        + grant.trigger().requester().comment(),
+                "see the log of " + former + ", and repair the cause; this finding ends after an hour");
+    }
+}
