@@ -13,6 +13,7 @@ import dev.coordinator.client.internal.JobCalls.JobCall;
 import dev.coordinator.client.internal.LeaseTerms;
 import dev.coordinator.client.internal.SimulatedClient.MaybeSimulated;
 import dev.coordinator.client.internal.StartingMembership;
+import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
@@ -49,6 +50,7 @@ final class DefaultMembership
                 ResponseHandler,
                 JobChannel.Provider,
                 ElectionVeto.VetoProvider,
+                WorkReporter.ReporterProvider,
                 LeaseTerms.TermsProvider,
                 MaybeSimulated,
                 StartingMembership {
@@ -561,6 +563,12 @@ final class DefaultMembership
     public synchronized void electable() {
         declaredUnelectable = Optional.empty();
         reportElectability();
+    }
+
+    @Override
+    public WorkReporter workReporter() {
+        return change -> updateReportedState(
+                state -> state.withWork(change.apply(state.work().toBuilder()).build()));
     }
 
     @Override

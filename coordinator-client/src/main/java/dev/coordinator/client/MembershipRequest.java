@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import dev.coordinator.v1.WorkFailure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +37,8 @@ sealed interface MembershipRequest {
         }
     }
 
-    record LeaveMessage(long seq) implements MembershipRequest {}
+    /** @param failure present if the term that this request ends has failed */
+    record LeaveMessage(long seq, Optional<WorkFailure> failure) implements MembershipRequest {}
 
     /** What a check-in reports about the lease. */
     sealed interface LeaseReport {

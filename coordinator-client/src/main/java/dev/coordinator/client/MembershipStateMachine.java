@@ -17,6 +17,7 @@ import dev.coordinator.client.internal.LeaseTerms;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.RoleReason;
+import dev.coordinator.v1.WorkFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -632,7 +633,7 @@ final class MembershipStateMachine {
         checkInSchedule.requestSent(now, timeout);
         effects.add(new Effect.Send(
                 isLeave
-                        ? new MembershipRequest.LeaveMessage(attempt.seq())
+                        ? new MembershipRequest.LeaveMessage(attempt.seq(), unreportedFailure())
                         : new MembershipRequest.CheckInMessage(
                                 attempt.seq(),
                                 reportedState,
@@ -643,6 +644,21 @@ final class MembershipStateMachine {
                                 writes.attachTo(attempt.seq()),
                                 Optional.empty(),
                                 timeout)));
+    }
+
+    /** A leave takes the place of the check-in that would have ended the term, so it must tell that the work has failed. */
+    private Optional<WorkFailure> unreportedFailure() {
+        if (!(localLease instanceof Stopped stopped)) {
+            return Optional.empty();
+        }
+        long epoch = stopped.epoch().number();
+        return Optional.of(reportedState.work().getFailure())
+                .filter(failure -> failure.getEpoch() == epoch)
+                .or(() -> restReason()
+                        .map(reason -> WorkFailure.newBuilder()
+                                .setEpoch(epoch)
+                                .setReason(reason)
+                                .build()));
     }
 
     private Duration attemptTimeout(LeaseTime now) {

@@ -1,6 +1,7 @@
 package dev.coordinator.client;
 
 import dev.coordinator.v1.JobReport;
+import dev.coordinator.v1.WorkReport;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -10,8 +11,10 @@ import java.util.regex.Pattern;
  * @param unelectableReason why the instance must not be primary; empty if it may be
  * @param audience the resource for which fencing tokens are requested; empty if none. Not covered by the handle
  * @param jobs about its scheduled jobs; empty for most instances
+ * @param work about its work; empty for most instances
  */
-record ReportedState(Member member, Optional<String> unelectableReason, String audience, JobReport jobs) {
+record ReportedState(
+        Member member, Optional<String> unelectableReason, String audience, JobReport jobs, WorkReport work) {
 
     private static final int MAX_REASON = 256;
     private static final Pattern SPACES = Pattern.compile("\\s+");
@@ -20,7 +23,7 @@ record ReportedState(Member member, Optional<String> unelectableReason, String a
 
     /** Creates a state without signed tokens. */
     ReportedState(Member member, Optional<String> unelectable) {
-        this(member, unelectable, "", JobReport.getDefaultInstance());
+        this(member, unelectable, "", JobReport.getDefaultInstance(), WorkReport.getDefaultInstance());
     }
 
     ReportedState {
@@ -49,18 +52,22 @@ record ReportedState(Member member, Optional<String> unelectableReason, String a
     }
 
     ReportedState withMember(Member newMember) {
-        return new ReportedState(newMember, unelectableReason, audience, jobs);
+        return new ReportedState(newMember, unelectableReason, audience, jobs, work);
     }
 
     ReportedState withUnelectableReason(Optional<String> reason) {
-        return new ReportedState(member, reason, audience, jobs);
+        return new ReportedState(member, reason, audience, jobs, work);
     }
 
     ReportedState withAudience(String resource) {
-        return new ReportedState(member, unelectableReason, resource, jobs);
+        return new ReportedState(member, unelectableReason, resource, jobs, work);
     }
 
     ReportedState withJobs(JobReport report) {
-        return new ReportedState(member, unelectableReason, audience, report);
+        return new ReportedState(member, unelectableReason, audience, report, work);
+    }
+
+    ReportedState withWork(WorkReport report) {
+        return new ReportedState(member, unelectableReason, audience, jobs, report);
     }
 }

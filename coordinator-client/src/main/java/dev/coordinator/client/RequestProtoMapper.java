@@ -7,6 +7,7 @@ import dev.coordinator.v1.JobReport;
 import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.Renewal;
 import dev.coordinator.v1.SessionRequest;
+import dev.coordinator.v1.WorkReport;
 import java.util.OptionalLong;
 
 /** Mapper from requests of a membership to messages of the public API. */
@@ -60,6 +61,9 @@ final class RequestProtoMapper {
         if (!reportedState.jobs().equals(JobReport.getDefaultInstance())) {
             request.setJobReport(reportedState.jobs());
         }
+        if (!reportedState.work().equals(WorkReport.getDefaultInstance())) {
+            request.setWork(reportedState.work());
+        }
         checkIn.endsWith()
                 .ifPresent(process -> request.getEndsWithProcessBuilder()
                         .setPid((int) process.pid())
@@ -73,12 +77,13 @@ final class RequestProtoMapper {
     }
 
     static LeaveRequest leave(InstanceIncarnation instanceIncarnation, MembershipRequest.LeaveMessage leave) {
-        return LeaveRequest.newBuilder()
+        LeaveRequest.Builder request = LeaveRequest.newBuilder()
                 .setPool(instanceIncarnation.pool())
                 .setInstanceId(instanceIncarnation.instanceId())
                 .setIncarnation(instanceIncarnation.incarnation())
-                .setSeq(leave.seq())
-                .build();
+                .setSeq(leave.seq());
+        leave.failure().ifPresent(failure -> request.getWorkBuilder().setFailure(failure));
+        return request.build();
     }
 
     private static Renewal renewal(MembershipRequest.CheckInMessage checkIn) {

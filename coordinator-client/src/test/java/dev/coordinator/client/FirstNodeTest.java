@@ -90,7 +90,9 @@ final class FirstNodeTest implements ConnectionManager.MembershipCallbacks, Chec
     private void request(ConnectionManager manager) throws Exception {
         int before = responses.get();
         InstanceIncarnation incarnation = new InstanceIncarnation("billing", "billing-1", 5);
-        onLoop(manager, it -> it.current().send(incarnation, new MembershipRequest.LeaveMessage(1), this));
+        onLoop(
+                manager,
+                it -> it.current().send(incarnation, new MembershipRequest.LeaveMessage(1, Optional.empty()), this));
         await().until(() -> responses.get() > before);
     }
 

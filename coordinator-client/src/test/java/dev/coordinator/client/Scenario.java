@@ -6,6 +6,7 @@ import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Directive;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.RoleReason;
+import dev.coordinator.v1.WorkReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,6 +111,15 @@ final class Scenario {
 
     void electable() {
         perform(membershipStateMachine.updateReportedState(now(), reportedState));
+    }
+
+    void reports(WorkReport work) {
+        perform(membershipStateMachine.updateReportedState(now(), reportedState.withWork(work)));
+    }
+
+    void workFails(long epoch, String error) {
+        perform(membershipStateMachine.workEnded(
+                now(), new WorkEnd(new Epoch(epoch), Duration.ofSeconds(2), false, Optional.of(error))));
     }
 
     void signFor(String resource) {

@@ -59,6 +59,8 @@ final class StartChecksIT {
 
         assertThat(cluster.run("doctor", "-o", "json")).isEqualTo(1);
         assertThat(cluster.output()).contains("keeps-failing", "the program has exited with 7");
+        assertThat(cluster.run("pool", "crashing", "-o", "json")).isZero();
+        assertThat(cluster.output()).contains("CHANGE_CAUSE_WORK_FAILED");
         assertThat(cluster.run("pool", "delete", "crashing", "--yes")).isZero();
     }
 

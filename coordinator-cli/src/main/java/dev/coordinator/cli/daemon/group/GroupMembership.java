@@ -15,6 +15,7 @@ import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.MemberStatus;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.ElectionVeto;
+import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.v1.HostProblemKind;
 import dev.coordinator.v1.internal.GroupLabels;
@@ -77,6 +78,7 @@ final class GroupMembership {
         setProblems(HostProblemKind.HOST_PROBLEM_KIND_RAN_ON_STANDBY, report.strayWork().stream());
         readiness.setDoubtsOfGroup(
                 report.doubts().stream().map(SanitizedText::of).toList());
+        WorkReporter.of(membership).startedIn(report.workingEpoch());
         labels.setStillStarting(report.slowStart());
         labels.setText(GroupLabels.PART_DOWN, String.join("; ", report.partsDown()));
         labels.set(GroupLabels.STARTED_EPOCH, Long.toString(report.startedEpoch()));

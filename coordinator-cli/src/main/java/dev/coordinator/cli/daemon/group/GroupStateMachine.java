@@ -275,11 +275,15 @@ final class GroupStateMachine {
         }
         recent(failedStart, now).ifPresent(doubts::add);
         boolean isOnlySlow = phase == GroupPhase.STARTING && givingWay.lasting().isEmpty() && start.isOnlySlow(now);
+        List<String> partsDown = partsDown(now);
+        // A side container may never become healthy, and its term must still become a good one.
+        boolean runsWithoutPart = !partsDown.isEmpty() && !isOnlySlow;
         return new PublishReport(
                 startedEpoch,
+                runsWithoutPart ? guardedEpoch.orElseThrow() : startedEpoch,
                 isOnlySlow ? Optional.of(start.allowedTime(facts.startLimits())) : Optional.empty(),
                 givingWay.veto(),
-                partsDown(now),
+                partsDown,
                 obstacle.filter(StartObstacle::isCertain).map(StartObstacle::text),
                 doubts,
                 failedTerm,

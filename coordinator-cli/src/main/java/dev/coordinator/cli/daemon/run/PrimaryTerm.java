@@ -3,7 +3,6 @@ package dev.coordinator.cli.daemon.run;
 import dev.coordinator.cli.daemon.guard.DaemonReport;
 import dev.coordinator.cli.daemon.guard.DisguisedWork;
 import dev.coordinator.cli.daemon.guard.GuardedProcess;
-import dev.coordinator.cli.daemon.guard.OwnLabels;
 import dev.coordinator.cli.daemon.guard.ProcessSpec;
 import dev.coordinator.cli.daemon.guard.SignalScope;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.StopDeadlines;
@@ -17,9 +16,9 @@ import dev.coordinator.client.KnownPrimary;
 import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
+import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.time.Time;
-import dev.coordinator.v1.internal.GroupLabels;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -45,9 +44,6 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
 
     /** Longest wait for the cluster to receive a failed start. */
     private static final Duration START_REPORT_TIMEOUT = Duration.ofSeconds(5);
-
-    /** The same for a crash. It is short, because a restart of the program may wait for the exit. */
-    private static final Duration CRASH_REPORT_TIMEOUT = Duration.ofSeconds(1);
 
     /** What all terms of an incarnation share. */
     record TermContext(
@@ -76,7 +72,6 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     private boolean hasBegun;
     private boolean hasReleased;
     private boolean mustReportFailure;
-    private boolean hasCrashed;
 
     /** Present while the program runs. */
     private Optional<FailureWatch> failureWatch = Optional.empty();
@@ -188,6 +183,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         if (runConfig.readiness().endTerm() || isUnguarded()) {
             reporter.accept("This host could not start the program, or its guard was killed; handing the lease over.");
             hasReleased = true;
+            WorkReporter.of(membership).failedIn(epoch, "the program could not be started, or its guard was killed");
             membership.release();
             mustReportFailure = isLast;
         }
@@ -226,8 +222,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
                             .orElse("."));
             if (delay.isEmpty()) {
                 if (isFailure(status) && stopReason.isEmpty() && startFailure().isEmpty()) {
-                    hasCrashed = true;
-                    new OwnLabels(membership, alerts).set(GroupLabels.FAILURE, "the program has exited with " + status);
+                    WorkReporter.of(membership).failedIn(epoch, "the program has exited with " + status);
                 }
                 stopReason = Optional.of(StopReason.PROGRAM_ENDED);
                 return OptionalInt.of(runConfig
@@ -307,13 +302,12 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     }
 
     /**
-     * Waits until the cluster knows of a failed start or a crash, if coordctl is about to exit: the request to leave the pool carries no reason. Call it when
+     * Waits until the cluster knows the cause of a failed start, if coordctl is about to exit: only a check-in carries that. Call it when
      * the term has ended, because the release waits for that.
      */
     void awaitLastReport() {
         long start = time.nanoTime();
         await(() -> !awaitsReportOfStart() || time.since(start).compareTo(START_REPORT_TIMEOUT) >= 0);
-        await(() -> !awaitsReportOfCrash() || time.since(start).compareTo(CRASH_REPORT_TIMEOUT) >= 0);
     }
 
     private boolean awaitsReportOfStart() {
@@ -321,14 +315,6 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
                 && !(runConfig.readiness().isDelivered()
                         && asKnownToCluster().isEmpty()
                         && membership.status().role() == MemberRole.UNELECTABLE);
-    }
-
-    private boolean awaitsReportOfCrash() {
-        return hasCrashed
-                && membership.status().failure().isEmpty()
-                && asKnownToCluster()
-                        .filter(known -> !known.labels().containsKey(GroupLabels.FAILURE))
-                        .isPresent();
     }
 
     /** Empty if the last response shows that this term has ended. */

@@ -7,6 +7,7 @@ import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
+import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.v1.HostProblemKind;
 import dev.coordinator.v1.internal.GroupLabels;
@@ -25,6 +26,8 @@ final class ProgramWork implements SupervisedWork {
     private final Consumer<String> alerts;
 
     private JobChannel channel = new JobChannel(report -> {});
+
+    private WorkReporter reporter = change -> {};
 
     /** Present for a program with a liveness check: neither {@code install} nor the cluster counts it as running before a pass. */
     private Optional<OwnLabels> labels = Optional.empty();
@@ -49,7 +52,8 @@ final class ProgramWork implements SupervisedWork {
         report(unit.flatMap(UnitRestarts::earlierFailure));
         if (detector.timeToPass().isPresent()) {
             labels = Optional.of(new OwnLabels(membership, alerts));
-            labels.get().set(GroupLabels.PASSED_EPOCH, "0");
+            reporter = WorkReporter.of(membership);
+            reportPass(0);
         }
         return () -> {};
     }
@@ -73,8 +77,14 @@ final class ProgramWork implements SupervisedWork {
         if (awaited.equals(Optional.of(epoch))) {
             stopWaiting();
             report(Optional.empty());
-            labels.ifPresent(own -> own.set(GroupLabels.PASSED_EPOCH, Long.toString(epoch.number())));
+            reportPass(epoch.number());
         }
+    }
+
+    /** The lease rules read the report, and commands the label. */
+    private void reportPass(long epoch) {
+        reporter.startedIn(epoch);
+        labels.ifPresent(own -> own.set(GroupLabels.PASSED_EPOCH, Long.toString(epoch)));
     }
 
     @Override

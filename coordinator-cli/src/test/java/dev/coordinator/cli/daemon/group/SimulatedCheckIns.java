@@ -16,12 +16,13 @@ import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.ReportedJobs.ProblemKind;
 import dev.coordinator.lease.ReportedJobs.ReportedProblem;
 import dev.coordinator.lease.Role;
-import dev.coordinator.v1.internal.GroupLabels;
+import dev.coordinator.lease.WorkFacts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /** What the client library does for one process of coordctl: it checks in when that is due, and after each change. */
@@ -148,10 +149,10 @@ final class SimulatedCheckIns {
 
     private InstanceAttributes attributes() {
         String reason = isElectable() ? "" : report.flatMap(PublishReport::veto).orElse(restReason);
-        long startedEpoch = report.map(PublishReport::startedEpoch).orElse(0L);
-        Map<String, String> labels =
-                Map.of("site", rank.site(), GroupLabels.STARTED_EPOCH, Long.toString(startedEpoch));
-        return new InstanceAttributes(isElectable(), reason, rank.priority(), "", new TreeMap<>(labels), Info.NONE, 0);
+        long workingEpoch = report.map(PublishReport::workingEpoch).orElse(0L);
+        Map<String, String> labels = Map.of("site", rank.site());
+        return new InstanceAttributes(isElectable(), reason, rank.priority(), "", new TreeMap<>(labels), Info.NONE)
+                .withWork(new WorkFacts(OptionalLong.of(workingEpoch), Optional.empty(), List.of()));
     }
 
     PoolFacts facts() {
