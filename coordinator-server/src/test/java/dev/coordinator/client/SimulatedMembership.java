@@ -5,6 +5,7 @@ import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.MembershipRequest.LeaseReport;
 import dev.coordinator.client.MembershipStateMachine.Effect;
 import dev.coordinator.v1.CheckInResponse;
+import dev.coordinator.v1.WorkReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -64,6 +65,7 @@ public final class SimulatedMembership {
      *
      * @param holdingEpoch empty if the request omits it
      * @param renewal whether it is a renewal by {@code handle}, without attributes
+     * @param work of a leave, only its failure
      */
     public record Request(
             long seq,
@@ -74,7 +76,8 @@ public final class SimulatedMembership {
             long handle,
             long nonce,
             boolean electable,
-            int priority) {}
+            int priority,
+            WorkReport work) {}
 
     /** Reason why a request has no response. */
     public enum FailureKind {
@@ -123,6 +126,11 @@ public final class SimulatedMembership {
 
     public void setPriority(int priority) {
         reportedState = reportedState.withMember(reportedState.member().priority(priority));
+        applyEffects(membershipStateMachine.updateReportedState(now(), reportedState));
+    }
+
+    public void setWork(WorkReport work) {
+        reportedState = reportedState.withWork(work);
         applyEffects(membershipStateMachine.updateReportedState(now(), reportedState));
     }
 
@@ -183,7 +191,10 @@ public final class SimulatedMembership {
     private Request toRequest(MembershipRequest message) {
         int priority = reportedState.member().priority();
         if (!(message instanceof MembershipRequest.CheckInMessage checkIn)) {
-            return new Request(message.seq(), true, OptionalLong.empty(), false, false, 0, 0, true, priority);
+            WorkReport.Builder work = WorkReport.newBuilder();
+            ((MembershipRequest.LeaveMessage) message).failure().ifPresent(work::setFailure);
+            return new Request(
+                    message.seq(), true, OptionalLong.empty(), false, false, 0, 0, true, priority, work.build());
         }
         boolean released = checkIn.leaseReport() instanceof LeaseReport.Released;
         return new Request(
@@ -195,7 +206,8 @@ public final class SimulatedMembership {
                 checkIn.handle(),
                 checkIn.nonce(),
                 !checkIn.reportedState().isUnelectable(),
-                priority);
+                priority,
+                checkIn.reportedState().work());
     }
 
     private static OptionalLong holdingEpoch(LeaseReport leaseReport) {

@@ -1,14 +1,14 @@
 package dev.coordinator.server.simulation;
 
 import dev.coordinator.lease.Change.ChangeKind;
-import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Command;
-import dev.coordinator.lease.LeaseStateMachine;
-import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
+import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.PolicyChange;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolSetting;
 import dev.coordinator.lease.PoolSettings;
+import dev.coordinator.lease.Role;
+import dev.coordinator.lease.RoleReason;
 import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.lease.SettingsOverrides;
 import java.util.ArrayList;
@@ -36,8 +36,14 @@ final class BrokenInstancesRun {
     private final SimulatedInstances instances;
     private final Operators operators;
     private final Map<String, BrokenWork> brokenWork = new HashMap<>();
+
+    /** The first terms of some healthy instances fail. */
+    private final Map<String, BrokenWork> singleFailures = new HashMap<>();
+
     private final AHealthyInstanceWorks rule = new AHealthyInstanceWorks(POOL);
     private int healthyTerms;
+    private int healthyFailures;
+    private int newIds;
     private int failbacks;
 
     private BrokenInstancesRun(long seed, int sentences) {
@@ -58,7 +64,7 @@ final class BrokenInstancesRun {
      *
      * @param mostFailures the most terms that have failed before a healthy instance was primary
      */
-    record Result(int brokenInstances, int mostFailures, int failbacks) {}
+    record Result(int brokenInstances, int mostFailures, int failbacks, int healthyFailures, int newIds) {}
 
     /** @throws SimulationFailure if a rule is violated, with the narrative of the run */
     static Result run(long seed, RulesVersion rules) {
@@ -91,18 +97,17 @@ final class BrokenInstancesRun {
             String id = SimulatedInstances.instanceName(i);
             if (i != healthy && (i == (healthy + 1) % count || random.percent(80))) {
                 brokenWork.put(id, BrokenWork.drawn(random));
+            } else if (random.percent(50)) {
+                singleFailures.put(id, BrokenWork.drawn(random).withSameId());
             }
             int priority = brokenWork.containsKey(id) ? random.oneOf(0, 1, 2, 3) : random.oneOf(0, 0, 0, 1);
-            SimulatedMember member =
-                    new SimulatedMember(POOL, id, priority, SimulatedMember.Kind.LIBRARY, random.percent(60));
-            member.setWork(this::work);
-            members.add(member);
+            members.add(member(id, priority, random.percent(60)));
         }
         return members;
     }
 
     private Result run(RulesVersion rules) {
-        startCluster(rules);
+        cluster.start(instances::sendNudges, rules);
         operators.end(); // They send only the following.
         send(new Command.SetPoolSettings(
                 new PoolName(POOL), context.runPlan().choices().get(0), OperatorAction.REQUESTER));
@@ -114,26 +119,14 @@ final class BrokenInstancesRun {
         PoolSettings settings = context.runPlan().choices().get(0).effective();
         // With failback, a healthy primary loses the lease again.
         int wanted = settings.failback() ? 3 : 1;
-        long limit = (brokenWork.size() + 3) * FLAP_WINDOW_MILLIS;
+        long limit = (1 + singleFailures.size()) * (brokenWork.size() + 3L) * FLAP_WINDOW_MILLIS;
         for (long passed = 0; passed < limit && healthyTerms < wanted; passed += STEP_MILLIS) {
             pass(STEP_MILLIS);
         }
-        if (healthyTerms == 0 && failbacks == 0) {
+        if (healthyTerms == 0) {
             throw rule.broken(POOL, "no healthy instance was primary in " + limit + " ms");
         }
-        return new Result(brokenWork.size(), rule.mostFailures(), failbacks);
-    }
-
-    /** A new cluster would choose the newest rules, so this one starts from a stored state. */
-    private void startCluster(RulesVersion rules) {
-        LeaseStateMachine machine = new LeaseStateMachine();
-        machine.apply(new EntryTimestamp(ClusterTime.ZERO, 1), List.of(new Command.RaiseRules(rules)), change -> {});
-        byte[] snapshot = ReferenceLog.bytes(machine.snapshot());
-        SimulatedLogEntry first = new SimulatedLogEntry(1, new byte[0], context.now(), 0);
-        cluster.start(instances::sendNudges);
-        cluster.collapse();
-        context.referenceLog().startNewLog(first, 0, machine.snapshot(), snapshot, true);
-        cluster.begin(first, snapshot);
+        return new Result(brokenWork.size(), rule.mostFailures(), failbacks, healthyFailures, newIds);
     }
 
     private void send(Command command) {
@@ -150,35 +143,77 @@ final class BrokenInstancesRun {
                 .filter(change -> change.to().isPresent())
                 .count();
         step.sender()
-                .filter(sender -> !brokenWork.containsKey(sender.instance().value()))
-                .ifPresent(sender -> rule.healthyInstanceHasJoined());
+                .filter(sender -> isHealthy(sender.instance().value()))
+                .flatMap(sender -> step.machine().instance(sender.pool(), sender.instance()))
+                .filter(view -> view.live() && view.attributes().electable() && view.role() == Role.STANDBY)
+                .filter(view -> step.checkInResult()
+                        .filter(BrokenInstancesRun::isFromCandidate)
+                        .isPresent())
+                .ifPresent(view -> rule.healthyInstanceIsCandidate());
+    }
+
+    /** The process of a restarted instance is no candidate while the lease of the dead one lasts. */
+    private static boolean isFromCandidate(CommandResult.CheckInResult result) {
+        return result.reason() != RoleReason.PROVE_INCARNATION && result.reason() != RoleReason.PREDECESSOR_HOLDS;
+    }
+
+    private boolean isHealthy(String instance) {
+        return !brokenWork.containsKey(AHealthyInstanceWorks.originOf(instance));
     }
 
     private void work(LibraryClient client, long epoch) {
-        Optional<BrokenWork> broken =
-                Optional.ofNullable(brokenWork.get(client.instance().id()));
-        if (broken.isEmpty()) {
-            healthyTerms++;
-            return;
+        String id = client.instance().id();
+        Optional<BrokenWork> failure = Optional.ofNullable(
+                isHealthy(id) ? singleFailures.remove(id) : brokenWork.get(AHealthyInstanceWorks.originOf(id)));
+        if (isHealthy(id)) {
+            rule.restartCount();
+            healthyTerms += failure.isEmpty() ? 1 : 0;
         }
-        client.inMillis(broken.get().failsAfterMillis(), () -> {
+        failure.ifPresent(work -> client.inMillis(work.failsAfterMillis(), () -> {
             if (client.isWorkingIn(epoch)) {
-                fail(client, epoch, broken.get());
-                rule.termHasFailed(client.instance().id());
+                fail(client, epoch, work);
             }
-        });
+        }));
     }
 
     private void fail(LibraryClient client, long epoch, BrokenWork work) {
         context.runNarrative().add(POOL, () -> client + " fails: " + work);
-        if (work.failure() == BrokenWork.Failure.REPORTED) {
-            client.failWork(epoch, work.failsAfterMillis());
-            return;
+        Runnable restart =
+                () -> context.simulatedTime().inMillis(work.restartMillis(), () -> restart(client.instance(), work));
+        switch (work.failure()) {
+            case REPORTED -> client.failWork(epoch, work.failsAfterMillis());
+            case CRASH_AND_LEAVE -> {
+                client.afterEnd(restart);
+                client.leaveAfterCrash();
+            }
+            case CRASH, CRASH_WITH_AGENT -> {
+                if (work.failure() == BrokenWork.Failure.CRASH_WITH_AGENT) {
+                    client.reportDeath();
+                }
+                client.kill();
+                restart.run();
+            }
         }
-        if (work.failure() == BrokenWork.Failure.CRASH_WITH_AGENT) {
-            client.reportDeath();
+        if (isHealthy(client.instance().id())) {
+            healthyFailures++;
+            rule.restartCount();
+        } else {
+            rule.termHasFailed(client.instance().id());
         }
-        client.kill();
-        context.simulatedTime().inMillis(work.restartMillis(), () -> instances.startClient(client.instance()));
+    }
+
+    private void restart(SimulatedMember member, BrokenWork work) {
+        if (work.returnsUnderNewId()) {
+            String id = AHealthyInstanceWorks.originOf(member.id()) + ++newIds;
+            instances.add(member(id, member.priority(), false));
+        } else {
+            instances.startClient(member);
+        }
+    }
+
+    private SimulatedMember member(String id, int priority, boolean keepsFile) {
+        SimulatedMember member = new SimulatedMember(POOL, id, priority, SimulatedMember.Kind.LIBRARY, keepsFile);
+        member.setWork(this::work);
+        return member;
     }
 }

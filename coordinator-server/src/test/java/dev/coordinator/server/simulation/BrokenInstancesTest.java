@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +18,7 @@ final class BrokenInstancesTest {
 
     private static final RulesVersion NEWEST = RulesVersion.of(RulesVersion.latestNumber());
     private static final long SEEDS = SearchDepth.times(40);
+    private static final long MAX_SEEDS_TO_STARVE = 400;
 
     @Test
     void aHealthyInstanceIsPrimaryAfterOneMoreFailedTermThanThereAreBrokenInstances() {
@@ -29,23 +31,34 @@ final class BrokenInstancesTest {
                 .as("runs that reach the bound")
                 .anyMatch(result -> result.mostFailures() > result.brokenInstances());
         assertThat(results).as("runs with repeated failbacks").anyMatch(result -> result.failbacks() > 1);
+        assertThat(results)
+                .as("runs with new ids, in which a healthy instance has failed once")
+                .anyMatch(result -> result.newIds() > 1 && result.healthyFailures() > 0);
     }
 
     @Test
-    void theRulesOfVersionEightStarveItInBothWays() {
-        List<String> kinds = List.of(AHealthyInstanceWorks.TAKE_TURNS, AHealthyInstanceWorks.KEEPS_THE_LEASE);
+    void theRulesOfVersionEightStarveItByTurnsAndByRestarts() {
+        assertStarves(RulesVersion.V8, AHealthyInstanceWorks.TAKE_TURNS, AHealthyInstanceWorks.KEEPS_THE_LEASE);
+    }
+
+    @Test
+    void theRulesOfVersionNineStarveItByNewIdsAndByFailback() {
+        assertStarves(RulesVersion.V9, AHealthyInstanceWorks.NEW_IDS, AHealthyInstanceWorks.FAILBACK);
+    }
+
+    private static void assertStarves(RulesVersion rules, String... kinds) {
         Set<String> found = new HashSet<>();
 
-        for (long seed = 1; seed <= SEEDS && found.size() < kinds.size(); seed++) {
+        for (long seed = 1; seed <= MAX_SEEDS_TO_STARVE && found.size() < kinds.length; seed++) {
             try {
-                BrokenInstancesRun.run(seed, RulesVersion.V8);
+                BrokenInstancesRun.run(seed, rules);
             } catch (SimulationFailure failure) {
                 assertThat(failure.invariant()).as("%s", failure).isEqualTo("AHealthyInstanceWorks");
-                kinds.stream().filter(failure.toString()::contains).forEach(found::add);
+                Stream.of(kinds).filter(failure.toString()::contains).forEach(found::add);
             }
         }
 
-        assertThat(found).containsExactlyInAnyOrderElementsOf(kinds);
+        assertThat(found).containsExactlyInAnyOrder(kinds);
     }
 
     /** To reproduce a failure: {@code -Dseed=…}. */

@@ -1,5 +1,10 @@
 package dev.coordinator.server.simulation;
 
+import dev.coordinator.lease.ClusterTime;
+import dev.coordinator.lease.Command;
+import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
+import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.replication.PeerTransport.PeerRequestHandler;
 import java.util.ArrayList;
@@ -56,6 +61,18 @@ final class Cluster {
         subscriber = newSubscriber;
         simulatedNodes.forEach(SimulatedNode::boot);
         tick();
+    }
+
+    /** A new cluster would choose the newest rules, so this one starts from a stored state. */
+    void start(ChangeSubscriber newSubscriber, RulesVersion rules) {
+        LeaseStateMachine machine = new LeaseStateMachine();
+        machine.apply(new EntryTimestamp(ClusterTime.ZERO, 1), List.of(new Command.RaiseRules(rules)), change -> {});
+        byte[] snapshot = ReferenceLog.bytes(machine.snapshot());
+        SimulatedLogEntry first = new SimulatedLogEntry(1, new byte[0], simulationContext.now(), 0);
+        start(newSubscriber);
+        collapse();
+        simulationContext.referenceLog().startNewLog(first, 0, machine.snapshot(), snapshot, true);
+        begin(first, snapshot);
     }
 
     void publish(AppliedChanges appliedChanges) {

@@ -35,6 +35,11 @@ final class CoverageCounter {
     void count(AppliedCommand appliedCommand) {
         appliedCommand.changes().forEach(this::count);
         leaseStates(appliedCommand);
+        if (appliedCommand.before().rules() != appliedCommand.after().rules()
+                && appliedCommand.before().pools().stream()
+                        .anyMatch(pool -> AppliedCommand.held(pool).isPresent())) {
+            coverageReport.count(CoverageItem.UPGRADES);
+        }
         appliedCommand
                 .processed()
                 .filter(NothingIsGrantedAfterARestore::isUnsafeNow)
@@ -211,6 +216,7 @@ final class CoverageCounter {
         switch (cause) {
             case SWITCHOVER -> coverageReport.count(CoverageItem.SWITCHOVERS);
             case FAILBACK -> coverageReport.count(CoverageItem.FAILBACKS);
+            case GAVE_WAY -> coverageReport.count(CoverageItem.GIVINGS_WAY);
             case FAILOVER -> coverageReport.count(CoverageItem.FAILOVERS);
             case EVICTED -> coverageReport.count(CoverageItem.PRIMARIES_EVICTED);
             default -> {}

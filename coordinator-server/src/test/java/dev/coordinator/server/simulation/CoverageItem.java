@@ -61,6 +61,8 @@ enum CoverageItem {
     DRAINS_CANCELLED("drains cancelled"),
     SWITCHOVERS("switchovers requested"),
     FAILBACKS("handovers for a higher priority"),
+    GIVINGS_WAY("handovers for a part that keeps failing"),
+    UPGRADES("upgrades from the previous rules while a lease was held"),
     FAILOVERS("forced failovers"),
     UNSAFE_MOVES("unsafe moves"),
     HANDOVERS("handovers completed"),

@@ -113,13 +113,16 @@ final class InstanceFaults {
 
     private void decide(SimulatedClient simulatedClient) {
         if (simulatedClient instanceof LibraryClient member && !simulatedClient.isSuspended()) {
-            switch (seededRandom.below(6)) {
+            switch (seededRandom.below(7)) {
                 case 0 -> member.setElectable(false);
                 case 1, 2 -> member.setElectable(true);
                 case 3 -> member.setPriority(seededRandom.below(3));
                 case 4 -> member.release();
+                case 5 -> member.setPartFails(seededRandom.percent(70));
                 default -> {
-                    if (seededRandom.percent(50)) {
+                    if (seededRandom.percent(30)) {
+                        member.leaveAfterCrash();
+                    } else if (seededRandom.percent(50)) {
                         member.leave();
                     }
                 }

@@ -17,7 +17,9 @@ import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.RoleReason;
+import dev.coordinator.lease.WorkFacts;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
+import dev.coordinator.v1.WorkReport;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +47,7 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
     private Optional<HeldLease> lease = Optional.empty();
     private long lastEpoch;
     private long workingEpoch;
+    private Runnable afterEnd = () -> {};
     private Optional<CheckpointWrite> unanswered = Optional.empty();
 
     /** @param file its state file, which names the processes that this one replaces, if it has one */
@@ -163,6 +166,23 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
         input(() -> membership.setPriority(priority));
     }
 
+    void setPartFails(boolean fails) {
+        context().runNarrative().add(pool(), () -> this + (fails ? " has" : " has no") + " part that keeps failing");
+        WorkReport.Builder work = WorkReport.newBuilder();
+        if (fails) {
+            work.addFailingPartsBuilder().setMember("web");
+        }
+        input(() -> membership.setWork(work.build()));
+    }
+
+    /** As {@code coordctl run} does when its program has crashed. */
+    void leaveAfterCrash() {
+        WorkReport.Builder work = WorkReport.newBuilder();
+        work.getFailureBuilder().setEpoch(lastEpoch).setReason("exit status 1");
+        input(() -> membership.setWork(work.build()));
+        leave();
+    }
+
     void release() {
         context().runNarrative().add(pool(), () -> this + " releases");
         input(membership::release);
@@ -178,6 +198,11 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
         context().runNarrative().add(pool(), () -> this + " is reported dead by its agent");
         InstanceId id = new InstanceId(instance().id());
         submit(Long.MAX_VALUE, new Command.Leave(new PoolName(pool()), id, incarnation, Long.MAX_VALUE, true));
+    }
+
+    /** Runs the task when its membership has ended in order. */
+    void afterEnd(Runnable task) {
+        afterEnd = task;
     }
 
     boolean isOver() {
@@ -222,7 +247,11 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
         PoolName pool = new PoolName(pool());
         InstanceId id = new InstanceId(instance().id());
         if (request.leave()) {
-            submit(request.seq(), new Command.Leave(pool, id, incarnation, request.seq()));
+            Command.Leave leave =
+                    new Command.Leave(pool, id, incarnation, request.seq(), false, failure(request.work()));
+            submit(
+                    request.seq(),
+                    leave.knownTo(context().referenceLog().latest().rules()));
             return;
         }
         ReportedEpoch reportedEpoch = request.holdingEpoch().isPresent()
@@ -238,7 +267,13 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
         InstanceAttributes instanceAttributes = InstanceAttributes.DEFAULT
                 .withElectable(request.electable(), request.electable() ? "" : "not now")
                 .withPriority(request.priority())
-                .withLabels(instance().labels());
+                .withLabels(instance().labels())
+                .withWork(new WorkFacts(
+                        OptionalLong.empty(),
+                        failure(request.work()),
+                        request.work().getFailingPartsList().stream()
+                                .map(part -> new WorkFacts.BrokenPart(false, part.getMember(), ""))
+                                .toList()));
         submit(
                 request.seq(),
                 new Command.CheckIn(
@@ -254,6 +289,13 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
                                 true)
                         .withWrite(unanswered)
                         .withJobs(jobReport(request.seq())));
+    }
+
+    private static Optional<WorkFacts.TermFailure> failure(WorkReport work) {
+        return work.hasFailure()
+                ? Optional.of(new WorkFacts.TermFailure(
+                        work.getFailure().getEpoch(), work.getFailure().getReason()))
+                : Optional.empty();
     }
 
     /** Every fifth check-in reports a failed run, whose work continues in the background. */
@@ -314,6 +356,7 @@ final class LibraryClient extends SimulatedClient implements SimulatedMembership
     public void ended() {
         ended = true;
         kill();
+        afterEnd.run();
     }
 
     @Override

@@ -21,6 +21,7 @@ final class Operators {
     private final Cluster cluster;
     private final SeededRandom seededRandom;
     private boolean over;
+    private boolean hasReverted;
 
     Operators(SimulationContext simulationContext, Cluster cluster, SeededRandom seededRandom) {
         this.simulationContext = simulationContext;
@@ -102,6 +103,7 @@ final class Operators {
 
     /** Reverts everything that prevents a primary, or would move it later. */
     void revertOperations() {
+        hasReverted = true;
         for (int i = 0; i < simulationContext.runPlan().pools(); i++) {
             PoolName pool = pool(i);
             send(new Command.Operate(pool, new Operation.Resume(), OperatorAction.REQUESTER), () -> {});
@@ -176,6 +178,10 @@ final class Operators {
             public void completed(long logIndex, CommandResult commandResult) {
                 simulationContext.referenceLog().answered(logIndex, command, commandResult);
                 then.accept(commandResult);
+                // A node may have held it for seconds.
+                if (hasReverted && !late) {
+                    revertOperations();
+                }
             }
 
             @Override

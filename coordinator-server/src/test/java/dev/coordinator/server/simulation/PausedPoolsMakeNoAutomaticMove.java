@@ -45,7 +45,7 @@ final class PausedPoolsMakeNoAutomaticMove implements LogInvariant {
 
     private static Optional<InstanceId> namedByAnOperator(PoolSnapshot pool) {
         if (pool.leaseState() instanceof LeaseState.Draining draining) {
-            return draining.trigger().cause() == ChangeCause.FAILBACK ? Optional.empty() : draining.successor();
+            return isAutomatic(draining.trigger().cause()) ? Optional.empty() : draining.successor();
         }
         LeaseState.Vacant vacancy = null;
         if (pool.leaseState() instanceof LeaseState.Vacant vacant) {
@@ -53,8 +53,10 @@ final class PausedPoolsMakeNoAutomaticMove implements LogInvariant {
         } else if (pool.leaseState() instanceof LeaseState.Designated designated) {
             vacancy = designated.vacancy();
         }
-        return vacancy == null || vacancy.trigger().cause() == ChangeCause.FAILBACK
-                ? Optional.empty()
-                : vacancy.target();
+        return vacancy == null || isAutomatic(vacancy.trigger().cause()) ? Optional.empty() : vacancy.target();
+    }
+
+    private static boolean isAutomatic(ChangeCause cause) {
+        return cause == ChangeCause.FAILBACK || cause == ChangeCause.GAVE_WAY;
     }
 }

@@ -108,6 +108,12 @@ final class SimulatedInstances {
         }
     }
 
+    /** Starts an instance that the run didn't begin with. */
+    void add(SimulatedMember member) {
+        simulatedMembers.add(member);
+        startClient(member);
+    }
+
     List<SimulatedMember> instances() {
         return simulatedMembers;
     }

@@ -1,5 +1,6 @@
 package dev.coordinator.server.simulation;
 
+import dev.coordinator.lease.RulesVersion;
 import java.util.function.BiConsumer;
 
 /** One run, determined by its seed. */
@@ -73,7 +74,11 @@ final class Simulation {
     }
 
     private Outcome run() {
-        cluster.start(simulatedInstances::sendNudges);
+        if (isUpgraded()) {
+            cluster.start(simulatedInstances::sendNudges, RulesVersion.of(RulesVersion.latestNumber() - 1));
+        } else {
+            cluster.start(simulatedInstances::sendNudges);
+        }
         operators.start(this::bringUp);
         switch (simulationContext.runPlan().loss()) {
             case NONE -> pass(simulationContext.runPlan().faultyMillis());
@@ -115,9 +120,14 @@ final class Simulation {
         }
     }
 
-    /** In every other run the cluster is upgraded during the run. Half of these also have a policy. */
+    /** Every other run begins with the previous version of the rules, and is upgraded amid its faults. */
+    private boolean isUpgraded() {
+        return seed % 2 == 0;
+    }
+
+    /** Half of the runs with an upgrade also have a policy. */
     private void bringUp() {
-        if (seed % 2 == 0) {
+        if (isUpgraded()) {
             long upgraded = new SeededRandom(seed)
                     .between(0, simulationContext.runPlan().faultyMillis() / 2);
             simulationContext.simulatedTime().inMillis(upgraded, operators::finalizeUpgrade);

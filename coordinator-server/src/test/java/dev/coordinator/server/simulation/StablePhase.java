@@ -53,7 +53,11 @@ final class StablePhase {
             link.cutUntilNanos = 0;
             link.responsesLostUntilNanos = 0;
             link.requestsDelayedUntilNanos = 0;
-            alive.get(0).inMillis(1, () -> ((LibraryClient) alive.get(0)).setElectable(true));
+            LibraryClient client = (LibraryClient) alive.get(0);
+            client.inMillis(1, () -> {
+                client.setElectable(true);
+                client.setPartFails(false);
+            });
         }
     }
 
