@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"regexp"
-	"strings"
 	"unicode/utf8"
 )
 
@@ -25,7 +24,7 @@ type Checkpoints struct {
 // CheckpointError means that a write of checkpoints wasn't confirmed. The lease isn't affected.
 //
 // With the Reason OUTCOME_UNKNOWN, the next primary may still receive it. It has changed nothing with NOT_PRIMARY, INVALID,
-// TOO_LARGE, CLUSTER_FULL, UPGRADE_NOT_FINALIZED, NODE_TOO_OLD and REJECTED.
+// TOO_LARGE, CLUSTER_FULL, UPGRADE_NOT_FINALIZED and REJECTED.
 type CheckpointError struct {
 	Reason, Message string
 }
@@ -107,10 +106,6 @@ func rejection(err *CheckpointError, mayBeApplied bool) *CheckpointError {
 	return err
 }
 
-func nodeTooOld() *CheckpointError {
-	return &CheckpointError{"NODE_TOO_OLD", "the node runs a release without checkpoints"}
-}
-
 // write is one write of checkpoints. Its exported fields are sent.
 type write struct {
 	Epoch  uint64            `json:"epoch,string"`
@@ -170,7 +165,8 @@ func (q *checkpointQueue) answered(epoch uint64, outcome, message string, hasChe
 		q.endFirst(rejection(&CheckpointError{outcome, message}, mayBeApplied))
 	case "", "NOT_HOLDER":
 		if outcome == "" && epoch == first.Epoch {
-			q.endFirst(rejection(nodeTooOld(), first.attempts > 1))
+			ignored := &CheckpointError{"REJECTED", "the node has ignored the write. Upgrade it to release 1.6.0 first"}
+			q.endFirst(rejection(ignored, first.attempts > 1))
 		} else {
 			q.endFirst(first.tooLate(first.attempts > 1))
 		}
@@ -182,11 +178,7 @@ func (q *checkpointQueue) answered(epoch uint64, outcome, message string, hasChe
 // rejected means that the latest check-in, which carried a write, was rejected as a whole.
 func (q *checkpointQueue) rejected(message string) {
 	q.renewsFirst = true
-	switch {
-	case len(q.writes) == 0:
-	case strings.Contains(message, "checkpointWrite: unknown field"):
-		q.endFirst(rejection(nodeTooOld(), q.writes[0].attempts > 1))
-	default:
+	if len(q.writes) > 0 {
 		q.endFirst(rejection(&CheckpointError{"REJECTED", message}, q.writes[0].attempts > 1))
 	}
 }

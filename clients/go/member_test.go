@@ -65,8 +65,8 @@ func (n *scriptedNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		<-r.Context().Done()
 		return
 	}
-	_ = json.NewEncoder(w).Encode(map[string]string{
-		"role": n.role, "reason": "ROLE_REASON_GRANTED", "epoch": "7", "nonce": "0", "seq": body.Seq, "leaseTtlNotice": "",
+	_ = json.NewEncoder(w).Encode(map[string]any{
+		"role": n.role, "reason": "ROLE_REASON_GRANTED", "epoch": "7", "nonce": "0", "seq": body.Seq, "checkpoints": struct{}{},
 		"leaseValidMs": n.leaseMs, "nextCheckInMs": "50",
 	})
 }

@@ -5,13 +5,9 @@ import (
 	"os"
 	"strconv"
 	"strings"
-	"time"
 )
 
-const (
-	unixPrefix = "unix:"
-	oldAgents  = 10 * time.Minute // how long the process isn't declared after an agent has rejected that field
-)
+const unixPrefix = "unix:"
 
 func isSocket(node string) bool {
 	return strings.HasPrefix(node, unixPrefix)
@@ -49,7 +45,6 @@ func currentProcess() *processIdentity {
 type processDeclaration struct {
 	wanted, warned, watched bool
 	process                 *processIdentity
-	resumesAt               time.Duration // after an old agent has rejected the field
 }
 
 type processWatch struct {
@@ -57,9 +52,9 @@ type processWatch struct {
 	Problem  string
 }
 
-func (m *stateMachine) declareProcess(now time.Duration, r *request) {
+func (m *stateMachine) declareProcess(r *request) {
 	switch {
-	case !m.declaration.wanted || now < m.declaration.resumesAt:
+	case !m.declaration.wanted:
 	case m.declaration.process == nil:
 		m.notWatched("this system has no /proc, by which an agent could identify the process")
 	case !isSocket(r.node):
@@ -73,7 +68,7 @@ func (m *stateMachine) applyProcessWatch(r *request, watch *processWatch) {
 	switch {
 	case r.body["endsWithProcess"] == nil:
 	case watch == nil:
-		m.notWatched("the socket belongs to a node, or to an agent of 1.0.0 or earlier")
+		m.notWatched("the socket doesn't belong to an agent that watches processes")
 	case !watch.Watching:
 		m.notWatched(watch.Problem)
 	default:

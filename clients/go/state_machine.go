@@ -33,7 +33,6 @@ const (
 	maxReturn     = 10 * time.Minute
 	socketReturn  = time.Second // the same for the socket of an agent
 	returnTimeout = 2 * time.Second
-	oldNodes      = time.Minute // how long no lease is stated after a node has rejected that field
 	maxNotices    = 100
 	never         = time.Duration(1 << 62)
 )
@@ -117,7 +116,6 @@ type stateMachine struct {
 	registered  chan struct{} // closed then, if there were any
 
 	superseded    bool
-	statesLeaseAt time.Duration
 	notices       map[string]bool // that were logged
 	clusterIsFull bool
 
@@ -224,13 +222,10 @@ func (m *stateMachine) report(now time.Duration, r *request) {
 	for name, value := range m.attributes {
 		r.body[name] = value
 	}
-	if now < m.statesLeaseAt {
-		delete(r.body, "leaseTtlMs")
-	}
 	if reason := m.unelectableReason(); reason != "" {
 		r.body["electable"], r.body["unelectableReason"] = false, reason
 	}
-	m.declareProcess(now, r)
+	m.declareProcess(r)
 	if len(m.supersedes) > 0 {
 		r.body["supersedes"] = m.supersedes
 	}
@@ -303,18 +298,6 @@ func (m *stateMachine) answered(now time.Duration, r *request, status int, retry
 	}
 	if r.leaves && !transient { // also if it is rejected
 		m.left()
-		return
-	}
-	if status == 400 && r.body["endsWithProcess"] != nil && strings.Contains(string(body), "endsWithProcess: unknown field") {
-		m.declaration.resumesAt = now + oldAgents
-		m.applyProcessWatch(r, nil)
-		m.repeat(now, true)
-		return
-	}
-	if status == 400 && r.body["leaseTtlMs"] != nil && strings.Contains(string(body), "leaseTtlMs: unknown field") {
-		m.statesLeaseAt = now + oldNodes
-		m.notice("the node runs a release that doesn't know it")
-		m.repeat(now, true)
 		return
 	}
 	if status == 400 && r.body["checkpointWrite"] != nil && strings.Contains(string(body), `"STALE_SEQUENCE"`) {
@@ -716,9 +699,9 @@ func (m *stateMachine) applyPrimary(now time.Duration, r *request, a response) {
 		m.endLease(now, "EPOCH_ENDED") // the work of an older grant may still be stopping
 		m.highest = a.epoch
 		m.grant = &grant{epoch: a.epoch, end: end, begin: now, stalls: now + m.progressDeadline}
-		if !a.knowsCheckpoints {
+		if a.checkpoints == nil {
 			m.grant.checkpoints.MayBeOld = true
-			warnf(m.logger, "%s: the checkpoints were not delivered, because the agent or node at %s is older than 1.0.0", m.name, r.node)
+			warnf(m.logger, "%s: the agent or node at %s has delivered no checkpoints. Upgrade it to release 1.6.0 first", m.name, r.node)
 		}
 	case a.valid > 0:
 		m.due = now + minPause // the response came too late
@@ -802,7 +785,6 @@ type response struct {
 
 	checkpoints                        *Checkpoints // nil: no change
 	processWatch                       *processWatch
-	knowsCheckpoints                   bool
 	writeOutcome, writeMessage, notice string
 	budgetNotice                       string
 }
@@ -821,7 +803,7 @@ func parse(body []byte) (response, error) {
 
 		Checkpoints     *Checkpoints
 		CheckpointWrite struct{ Outcome, Message string }
-		LeaseTTLNotice  *string
+		LeaseTTLNotice  string
 		BudgetNotice    string
 		ProcessWatch    *processWatch
 	}
@@ -830,11 +812,7 @@ func parse(body []byte) (response, error) {
 	}
 	a := response{role: raw.Role, reason: raw.Reason, signedToken: raw.SignedFencingToken}
 	a.nextInLine, a.paused, a.processWatch = raw.NextInLine, raw.Paused, raw.ProcessWatch
-	// Nodes of 1.0.0 omit empty checkpoints, but every node or agent that knows them also sends the notice.
-	a.checkpoints, a.knowsCheckpoints = raw.Checkpoints, raw.Checkpoints != nil || raw.LeaseTTLNotice != nil
-	if raw.LeaseTTLNotice != nil {
-		a.notice = *raw.LeaseTTLNotice
-	}
+	a.checkpoints, a.notice = raw.Checkpoints, raw.LeaseTTLNotice
 	a.writeOutcome = strings.TrimPrefix(raw.CheckpointWrite.Outcome, "CHECKPOINT_OUTCOME_")
 	a.writeMessage, a.budgetNotice = raw.CheckpointWrite.Message, raw.BudgetNotice
 	if epoch, err := strconv.ParseUint(raw.Primary.Epoch, 10, 64); err == nil {

@@ -43,7 +43,7 @@ export interface Checkpoints {
 export class CheckpointError extends Error {
   /** With OUTCOME_UNKNOWN, the next primary may still receive the write. Otherwise it has changed nothing. */
   readonly reason:
-    | 'NOT_PRIMARY' | 'INVALID' | 'TOO_LARGE' | 'CLUSTER_FULL' | 'UPGRADE_NOT_FINALIZED' | 'NODE_TOO_OLD' | 'REJECTED'
+    | 'NOT_PRIMARY' | 'INVALID' | 'TOO_LARGE' | 'CLUSTER_FULL' | 'UPGRADE_NOT_FINALIZED' | 'REJECTED'
     | 'OUTCOME_UNKNOWN';
 }
 

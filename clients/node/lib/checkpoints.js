@@ -104,11 +104,6 @@ function rejection(error, mayBeApplied) {
   return mayBeApplied ? new CheckpointError('OUTCOME_UNKNOWN', `a repetition of the write has failed with ${error.message}`) : error;
 }
 
-/** @returns {CheckpointError} */
-function nodeTooOld() {
-  return new CheckpointError('NODE_TOO_OLD', 'the node runs a release without checkpoints');
-}
-
 /**
  * Writes of one grant that wait for their result.
  *
@@ -162,7 +157,8 @@ class CheckpointQueue {
       const mayBeApplied = write.attempts > 1 && (hasCheckpoints || epoch !== write.epoch);
       write.end(rejection(new CheckpointError(outcome, message), mayBeApplied));
     } else if (!outcome && epoch === write.epoch) {
-      write.end(rejection(nodeTooOld(), write.attempts > 1));
+      const ignored = new CheckpointError('REJECTED', 'the node has ignored the write. Upgrade it to release 1.6.0 first');
+      write.end(rejection(ignored, write.attempts > 1));
     } else if (!outcome || outcome === 'NOT_HOLDER') {
       write.end(tooLate(write, write.attempts > 1));
     } else {
@@ -178,8 +174,7 @@ class CheckpointQueue {
   rejected(message) {
     this.#renewsFirst = true;
     const write = this.#writes.shift();
-    const error = message.includes('checkpointWrite: unknown field') ? nodeTooOld() : new CheckpointError('REJECTED', message);
-    write?.end(rejection(error, write.attempts > 1));
+    write?.end(rejection(new CheckpointError('REJECTED', message), write.attempts > 1));
   }
 
   /**

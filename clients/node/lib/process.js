@@ -4,8 +4,6 @@
 const { readFileSync } = require('./builtins.js').fs;
 const { isSocket } = require('./endpoints.js');
 
-const OLD_AGENT = 600_000; // ms for which the field isn't sent after an agent has rejected it
-
 /** @typedef {{ pid: number, startTicks: string, firstMountId: number }} ProcessIdentity */
 
 /**
@@ -28,7 +26,6 @@ function processIdentity(stat = '/proc/self/stat') {
 /** Request to be watched, in the check-ins of one membership. Warns once if no agent does it. */
 class ProcessWatch {
   watching = false; // by the latest response
-  #sendsAt = 0;
   #warned = false;
   #name; #identity; #logger;
 
@@ -46,21 +43,9 @@ class ProcessWatch {
   /**
    * @param {Record<string, unknown>} body
    * @param {string} node
-   * @param {number} now
    */
-  attachTo(body, node, now) {
-    if (this.#identity && isSocket(node) && now >= this.#sendsAt) body.endsWithProcess = this.#identity;
-  }
-
-  /**
-   * The agent doesn't know the field.
-   *
-   * @param {string} node
-   * @param {number} now
-   */
-  rejected(node, now) {
-    this.#sendsAt = now + OLD_AGENT;
-    this.#unwatched(`the agent at ${node} runs release 1.0.0 or an earlier one`);
+  attachTo(body, node) {
+    if (this.#identity && isSocket(node)) body.endsWithProcess = this.#identity;
   }
 
   /**

@@ -26,7 +26,6 @@ const QUICK_WORK = 1_000, STEADY_WORK = 60_000;
 const MIN_RETURN = 120_000, MAX_RETURN = 600_000; // until the first node is tried again
 const RETURN_TIMEOUT = 2_000;
 const MAX_REST = 15_000;
-const OLD_NODES = 60_000; // how long no lease is stated after a node has rejected that field
 const ACCEPTED = ['ROLE_PRIMARY', 'ROLE_DRAINING', 'ROLE_STANDBY', 'ROLE_UNELECTABLE'];
 const MAX_NOTICES = 100;
 
@@ -59,7 +58,6 @@ class MembershipStateMachine {
   #failures = 0;
   #leaving = false;
   #superseded = false;
-  #statesLeaseAt = 0;
   #notices = new Set(); // that were logged
   #clusterIsFull = false;
   #givesUp = Infinity; // when leaving
@@ -113,11 +111,10 @@ class MembershipStateMachine {
       this.#givesUp = Math.min(this.#givesUp, now + LEAVE_PATIENCE);
     } else {
       Object.assign(body, this.#attributes);
-      if (now < this.#statesLeaseAt) delete body.leaseTtlMs;
       if (this.#reason !== null) Object.assign(body, { electable: false, unelectableReason: this.#reason });
       if (this.#nonce !== null) body.nonce = this.#nonce;
       if (this.supersedes.length && !this.registered) body.supersedes = this.supersedes;
-      this.processWatch?.attachTo(body, node, now);
+      this.processWatch?.attachTo(body, node);
       if (grant) {
         body.holdingEpoch = String(grant.epoch);
         grant.writes.attachTo(body);
@@ -147,13 +144,6 @@ class MembershipStateMachine {
     if (request !== this.inFlight) return;
     if (request.leaves && !TRANSIENT.includes(status)) { // also if it is rejected
       this.#left();
-    } else if (status === 400 && request.body.leaseTtlMs && text.includes('leaseTtlMs: unknown field')) {
-      this.#statesLeaseAt = now + OLD_NODES;
-      this.#notice("the node runs a release that doesn't know it");
-      this.#repeat(now);
-    } else if (status === 400 && request.body.endsWithProcess && text.includes('endsWithProcess: unknown field')) {
-      this.processWatch.rejected(request.node, now);
-      this.#repeat(now);
     } else if (status === 400 && request.body.checkpointWrite && text.includes('"STALE_SEQUENCE"')) {
       // A proxy may have sent the request twice, and the first copy was applied.
       this.#retry(now, `${status}: ${message(text)}`, status, 0);
@@ -484,7 +474,7 @@ class MembershipStateMachine {
     }
   }
 
-  #applyPrimary(now, request, { role, epoch, valid, signedToken, checkpoints, knowsCheckpoints }) {
+  #applyPrimary(now, request, { role, epoch, valid, signedToken, checkpoints }) {
     const draining = role === 'ROLE_DRAINING', end = request.sent + valid, grant = this.grant;
     if (grant?.epoch === epoch) {
       if (now < grant.end && !grant.stopped) grant.end = Math.max(grant.end, end);
@@ -499,9 +489,9 @@ class MembershipStateMachine {
       this.#end(now); // the work of an older grant may still be stopping
       this.#highest = epoch;
       this.grant = new Grant(epoch, now, end, this.#progressDeadline);
-      if (!knowsCheckpoints) {
+      if (!checkpoints) {
         this.grant.checkpoints = checkpointsOf({ mayBeOld: true });
-        this.#logger.warn(`${this.#name}: the checkpoints were not delivered, because the agent or node at ${request.node} is older than 1.0.0`);
+        this.#logger.warn(`${this.#name}: the agent or node at ${request.node} has delivered no checkpoints. Upgrade it to release 1.6.0 first`);
       }
     } else if (valid) {
       this.due = now + MIN_PAUSE; // the response came too late
@@ -579,8 +569,6 @@ function parse(text) {
     nextInLine: body.nextInLine ?? [],
     paused: Boolean(body.paused),
     checkpoints: body.checkpoints && checkpointsOf(body.checkpoints),
-    // Nodes of 1.0.0 omit empty checkpoints, but every node or agent that knows them also sends this field.
-    knowsCheckpoints: Boolean(body.checkpoints) || 'leaseTtlNotice' in body,
     writeOutcome: String(body.checkpointWrite?.outcome ?? '').replace('CHECKPOINT_OUTCOME_', ''),
     writeMessage: String(body.checkpointWrite?.message ?? ''),
     processWatch: body.processWatch,

@@ -33,7 +33,7 @@ async function start(t, { leaseMs = 100_000, role = 'ROLE_PRIMARY', then, tls } 
     if (renews && !then) return;
     if (renews && then === 'hang up') return request.destroy();
     response.end(JSON.stringify({
-      role: renews ? then : role, reason: 'ROLE_REASON_GRANTED', epoch: '7', nonce: '0', seq: body.seq, leaseTtlNotice: '',
+      role: renews ? then : role, reason: 'ROLE_REASON_GRANTED', epoch: '7', nonce: '0', seq: body.seq, checkpoints: {},
       leaseValidMs: `${leaseMs}`, nextCheckInMs: '50',
     }));
   });

@@ -23,7 +23,7 @@ class CheckpointError(Exception):
     """A write of checkpoints wasn't confirmed. The lease isn't affected.
 
     With the `reason` OUTCOME_UNKNOWN, the next primary may still receive it. It has changed nothing with NOT_PRIMARY,
-    INVALID, TOO_LARGE, CLUSTER_FULL, UPGRADE_NOT_FINALIZED, NODE_TOO_OLD and REJECTED.
+    INVALID, TOO_LARGE, CLUSTER_FULL, UPGRADE_NOT_FINALIZED and REJECTED.
     """
 
     def __init__(self, reason: str, message: str) -> None:
@@ -117,7 +117,8 @@ class CheckpointQueue:
             may_be_applied = write.attempts > 1 and (has_checkpoints or epoch != write.epoch)
             write.end(_rejection(CheckpointError(outcome, message), may_be_applied))
         elif not outcome and epoch == write.epoch:
-            write.end(_rejection(_node_too_old(), write.attempts > 1))
+            ignored = CheckpointError("REJECTED", "the node has ignored the write. Upgrade it to release 1.6.0 first")
+            write.end(_rejection(ignored, write.attempts > 1))
         elif outcome in ("", "NOT_HOLDER"):
             write.end(_too_late(write, write.attempts > 1))
         else:
@@ -128,8 +129,7 @@ class CheckpointQueue:
         self._renews_first = True
         if self._writes:
             write = self._writes.popleft()
-            too_old = "checkpointWrite: unknown field" in message
-            write.end(_rejection(_node_too_old() if too_old else CheckpointError("REJECTED", message), write.attempts > 1))
+            write.end(_rejection(CheckpointError("REJECTED", message), write.attempts > 1))
 
     def denied(self, message: str) -> None:
         """The primary has just lost its access. A proxy may have delivered a copy of the write before that."""
@@ -147,10 +147,6 @@ def _rejection(error: CheckpointError, may_be_applied: bool) -> CheckpointError:
     if may_be_applied:  # by an earlier attempt
         return CheckpointError("OUTCOME_UNKNOWN", f"a repetition of the write has failed with {error}")
     return error
-
-
-def _node_too_old() -> CheckpointError:
-    return CheckpointError("NODE_TOO_OLD", "the node runs a release without checkpoints")
 
 
 def _too_late(write: Write, may_be_applied: bool) -> CheckpointError:

@@ -4,8 +4,6 @@ from typing import Any, Dict, Mapping, Optional
 
 from ._endpoints import is_socket
 
-OLD_AGENT = 600.0  # seconds for which the field isn't sent after an agent has rejected it
-
 _forks = 0
 
 
@@ -41,17 +39,11 @@ class ProcessWatch:
     def __init__(self, name: str, identity: Optional[Dict[str, Any]], log: Any) -> None:
         self.watching = False  # by the latest response
         self._name, self._identity, self._log = name, identity, log
-        self._sends_at = 0.0
         self._warned = False
 
-    def attach_to(self, body: Dict[str, Any], node: str, now: float) -> None:
-        if self._identity and is_socket(node) and now >= self._sends_at:
+    def attach_to(self, body: Dict[str, Any], node: str) -> None:
+        if self._identity and is_socket(node):
             body["endsWithProcess"] = self._identity
-
-    def rejected(self, node: str, now: float) -> None:
-        """The agent doesn't know the field."""
-        self._sends_at = now + OLD_AGENT
-        self._unwatched(f"the agent at {node} runs release 1.0.0 or an earlier one")
 
     def answered(self, node: str, result: Optional[Mapping[str, Any]]) -> None:
         """Applies the field `processWatch` of the response to an accepted check-in."""

@@ -32,10 +32,7 @@ QUICK_WORK, STEADY_WORK = 1.0, 60.0  # work that returns earlier needs a rest; w
 MAX_REST = 15.0
 MIN_RETURN, MAX_RETURN = 120.0, 600.0  # until the first node is tried again
 RETURN_TIMEOUT = 2.0
-OLD_NODES = 60.0  # how long no lease is stated after a node has rejected that field
 MAX_NOTICES = 100
-
-_OLD_AGENT = "endsWithProcess: unknown field"
 
 
 class ConnectionClosed(OSError):
@@ -69,8 +66,6 @@ class Response:
         self.checkpoints = None
         if stored is not None:
             self.checkpoints = Checkpoints(dict(stored.get("values") or {}), bool(stored.get("mayBeOld")))
-        # Nodes of 1.0.0 omit empty checkpoints, but every node or agent that knows them also sends this field.
-        self.knows_checkpoints = stored is not None or "leaseTtlNotice" in body
         self.write_outcome = str(written.get("outcome", "")).replace("CHECKPOINT_OUTCOME_", "")
         self.write_message, self.notice = str(written.get("message", "")), str(body.get("leaseTtlNotice") or "")
         self.budget_notice = str(body.get("budgetNotice") or "")
@@ -131,7 +126,6 @@ class MembershipStateMachine:
         self._failures = 0
         self._leaving = False
         self._superseded = False
-        self._states_lease_at = 0.0
         self._notices: Set[str] = set()  # that were logged
         self._cluster_is_full = False
         self._gives_up = math.inf  # when leaving
@@ -169,8 +163,6 @@ class MembershipStateMachine:
             self._gives_up = min(self._gives_up, now + LEAVE_PATIENCE)
         else:
             body.update(self._attributes)
-            if now < self._states_lease_at:
-                body.pop("leaseTtlMs", None)
             if self._unelectable_reason is not None:
                 body.update(electable=False, unelectableReason=self._unelectable_reason)
             if self._nonce:
@@ -178,7 +170,7 @@ class MembershipStateMachine:
             if self._supersedes and not self.registered:
                 body["supersedes"] = self._supersedes
             if self._process_watch:
-                self._process_watch.attach_to(body, node, now)
+                self._process_watch.attach_to(body, node)
             if grant:
                 body["holdingEpoch"] = str(grant.epoch)
                 grant.writes.attach_to(body)
@@ -204,13 +196,6 @@ class MembershipStateMachine:
             return
         if request.leaves and status not in TRANSIENT:  # also if it is rejected
             self._left()
-        elif status == 400 and "leaseTtlMs" in request.body and "leaseTtlMs: unknown field" in text:
-            self._states_lease_at = now + OLD_NODES
-            self._notice("the node runs a release that doesn't know it")
-            self._repeat(now)
-        elif status == 400 and self._process_watch and "endsWithProcess" in request.body and _OLD_AGENT in text:
-            self._process_watch.rejected(request.node, now)
-            self._repeat(now)
         elif status == 400 and "checkpointWrite" in request.body and '"STALE_SEQUENCE"' in text:
             # A proxy may have sent the request twice, and the first copy was applied.
             self._retry(now, "%d: %s" % (status, _message(text)), str(status), 0.0)
@@ -545,9 +530,9 @@ class MembershipStateMachine:
             self._end(now)  # the work of an older grant may still be stopping
             self._highest = response.epoch
             self.grant = Grant(response.epoch, now, end, self._progress_deadline)
-            self.grant.checkpoints = response.checkpoints or Checkpoints(may_be_old=not response.knows_checkpoints)
-            if not response.knows_checkpoints:
-                line = "%s: the checkpoints were not delivered, because the agent or node at %s is older than 1.0.0"
+            self.grant.checkpoints = response.checkpoints or Checkpoints(may_be_old=True)
+            if response.checkpoints is None:
+                line = "%s: the agent or node at %s has delivered no checkpoints. Upgrade it to release 1.6.0 first"
                 self._log.warning(line, self._name, request.node)
         elif response.valid:
             self.due = now + MIN_PAUSE  # the response came too late

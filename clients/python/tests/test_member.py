@@ -65,7 +65,7 @@ class Handler(BaseHTTPRequestHandler):
         if "holdingEpoch" in body and not body.get("release"):
             self.server.closing.wait(30)
             return
-        answer = {"role": self.server.role, "reason": "ROLE_REASON_GRANTED", "epoch": "7", "nonce": "0", "leaseTtlNotice": ""}
+        answer = {"role": self.server.role, "reason": "ROLE_REASON_GRANTED", "epoch": "7", "nonce": "0", "checkpoints": {}}
         answer.update(seq=body["seq"], leaseValidMs=str(self.server.lease_ms), nextCheckInMs="50")
         text = json.dumps(answer).encode()
         self.send_response(200)

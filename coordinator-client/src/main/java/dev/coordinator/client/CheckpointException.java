@@ -17,8 +17,6 @@ public final class CheckpointException extends RuntimeException {
         CLUSTER_FULL,
         /** The cluster has no checkpoints until an operator finalizes its upgrade. */
         UPGRADE_NOT_FINALIZED,
-        /** The node runs a release without checkpoints. */
-        NODE_TOO_OLD,
         /** The write was rejected for another cause, such as the access rules. */
         REJECTED,
         /**

@@ -159,7 +159,10 @@ final class CheckpointQueue {
                 rejection(Reason.UPGRADE_NOT_FINALIZED, message, mayBeApplied);
             case CHECKPOINT_OUTCOME_UNSPECIFIED ->
                 response.getEpoch() == epoch.number()
-                        ? rejection(Reason.NODE_TOO_OLD, "the node runs a release without checkpoints", isRepeated())
+                        ? rejection(
+                                Reason.REJECTED,
+                                "the node has ignored the write. Upgrade it to release 1.6.0 first",
+                                isRepeated())
                         : ended;
             case UNRECOGNIZED -> failure(Reason.OUTCOME_UNKNOWN, message);
         };

@@ -62,8 +62,7 @@ public final class CoordinatorBuilder {
 
     /**
      * Sets the longest time that the client waits for a response before it tries another node. The range is 100 ms to 1
-     * h, and the default is 5 s. A node lets a renewal wait for others for at most half of this time. Only nodes of
-     * 1.1.0 don't respect that: for them, choose at least 1 s.
+     * h, and the default is 5 s. A node lets a renewal wait for others for at most half of this time.
      */
     public CoordinatorBuilder attemptTimeout(Duration timeout) {
         this.attemptTimeout = requireInRange("attemptTimeout", timeout, Duration.ofMillis(100));

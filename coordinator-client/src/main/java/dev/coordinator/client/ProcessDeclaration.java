@@ -48,7 +48,7 @@ final class ProcessDeclaration {
         warn(
                 response.hasProcessWatch()
                         ? response.getProcessWatch().getProblem()
-                        : "the socket belongs to a node, or to an agent of 1.0.0 or earlier");
+                        : "the socket doesn't belong to an agent that watches processes");
     }
 
     private void warn(String problem) {
