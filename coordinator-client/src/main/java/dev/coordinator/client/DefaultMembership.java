@@ -292,8 +292,7 @@ final class DefaultMembership
     }
 
     @Override
-    @Deprecated(since = "1.1.0")
-    public void signFor(String resource) {
+    public void requestSignedTokens(String resource) {
         if (resource.isEmpty()) {
             throw new IllegalArgumentException("the name of the resource must not be empty");
         }
@@ -444,8 +443,7 @@ final class DefaultMembership
     }
 
     @Override
-    @Deprecated(since = "1.1.0")
-    public boolean isSeated() {
+    public boolean isRegistered() {
         return snapshot.registered();
     }
 

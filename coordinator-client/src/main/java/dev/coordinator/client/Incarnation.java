@@ -31,14 +31,6 @@ public record Incarnation(long number, List<Long> supersedes) {
     /** Maximum number of superseded incarnations that one check-in may name. */
     public static final int MAX_SUPERSEDED = 16;
 
-    /**
-     * The most incarnations that one can supersede.
-     *
-     * @deprecated Older name of {@link #MAX_SUPERSEDED}.
-     */
-    @Deprecated(since = "1.1.0")
-    public static final int MOST_SUPERSEDED = MAX_SUPERSEDED;
-
     private static final SecureRandom RANDOM = new SecureRandom();
 
     public Incarnation {

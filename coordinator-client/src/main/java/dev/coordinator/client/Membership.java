@@ -53,24 +53,13 @@ public interface Membership extends AutoCloseable {
     OptionalLong fencingToken();
 
     /**
-     * Requests signed fencing tokens for a resource.
-     *
-     * @param resource the name of the resource that verifies the tokens
-     * @deprecated Older name of {@link #requestSignedTokens}, which does the same.
-     */
-    @Deprecated(since = "1.1.0")
-    void signFor(String resource);
-
-    /**
      * Requests signed fencing tokens for a resource that verifies them, from the next check-in on; see {@code
      * docs/guide/fencing.md}. Read them with {@link #signedFencingToken()}. A second call replaces the resource.
      *
      * @param resource the name by which the resource identifies itself: 1 to 256 characters that are allowed in a URI
      * @throws IllegalArgumentException if the name is invalid
      */
-    default void requestSignedTokens(String resource) {
-        signFor(resource);
-    }
+    void requestSignedTokens(String resource);
 
     /**
      * Returns the latest signed fencing token for the resource of {@link #requestSignedTokens}; empty unless {@link
@@ -164,21 +153,11 @@ public interface Membership extends AutoCloseable {
     long incarnation();
 
     /**
-     * Returns whether the cluster has accepted this incarnation.
-     *
-     * @deprecated Older name of {@link #isRegistered()}.
-     */
-    @Deprecated(since = "1.1.0")
-    boolean isSeated();
-
-    /**
      * Returns whether the cluster has ever accepted this incarnation as the current one of its instance. If so, the
      * cluster has also ended the incarnations that this one supersedes, and you can forget them; see
      * {@link Incarnation}.
      */
-    default boolean isRegistered() {
-        return isSeated();
-    }
+    boolean isRegistered();
 
     /**
      * Runs a task on its own thread whenever this instance is primary, once per epoch.

@@ -36,11 +36,11 @@ final class MembershipStateMachineTest {
     @Test
     void tokenSignedForOneResourceIsNotReturnedForAnother() {
         it.response(1, primary(7, 100_000));
-        it.signFor("a");
+        it.requestSignedTokens("a");
         it.response(2, signed("for a"));
         assertThat(it.signed()).contains("for a");
 
-        it.signFor("b");
+        it.requestSignedTokens("b");
         assertThat(it.signed()).isEmpty();
         it.response(2, signed("for a, again"));
         assertThat(it.signed()).isEmpty();

@@ -112,7 +112,7 @@ final class Scenario {
         perform(membershipStateMachine.updateReportedState(now(), reportedState));
     }
 
-    void signFor(String resource) {
+    void requestSignedTokens(String resource) {
         perform(membershipStateMachine.updateReportedState(now(), reportedState.withAudience(resource)));
     }
 

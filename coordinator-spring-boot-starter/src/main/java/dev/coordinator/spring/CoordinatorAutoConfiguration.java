@@ -36,7 +36,6 @@ public class CoordinatorAutoConfiguration {
             "lease",
             "primary",
             "status",
-            "isSeated",
             "isRegistered",
             "waitForRole",
             "runIfPrimary");
