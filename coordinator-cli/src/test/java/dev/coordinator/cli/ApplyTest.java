@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.rpc.BadRequest;
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.UpdatePoolSettingsRequest;
@@ -199,6 +200,6 @@ class ApplyTest {
     void anOlderNodeIsNotExported() {
         pools.pool("orders").clearOwnSettings();
 
-        golden.check(1, cli.run("export"));
+        golden.check(ExitStatus.PRECONDITION.code(), cli.run("export"));
     }
 }

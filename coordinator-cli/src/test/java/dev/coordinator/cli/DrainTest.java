@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.v1.CordonRequest;
 import dev.coordinator.v1.HostProblemKind;
 import dev.coordinator.v1.Job;
@@ -288,13 +289,14 @@ class DrainTest {
     }
 
     @Test
-    void aJobIsSparedEvenIfTheNodeIsTooOldToKnowOfIt() {
+    void anOldNodeIsRefusedBeforeAnyChange() {
         pools.add("backup", "a1", "b1");
-        pools.startJob("backup", "nightly");
-        pools.beforePlan = request -> request.toBuilder().setInterruptJobs(true).build();
+        pools.status.setNewestRulesVersion(8);
 
-        assertThat(drain("--wait-for-jobs 2s").status()).isEqualTo(1);
+        Result result = drain("");
 
+        assertThat(result.status()).isEqualTo(ExitStatus.PRECONDITION.code());
+        assertThat(result.err()).contains("Upgrade it to 1.6.0 first");
         assertThat(pools.operations).isEmpty();
     }
 

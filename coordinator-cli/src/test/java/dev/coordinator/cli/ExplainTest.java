@@ -2,6 +2,7 @@ package dev.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.v1.CandidateVerdict;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
@@ -38,12 +39,10 @@ class ExplainTest {
     }
 
     @Test
-    void anOlderNodeSendsNoText() {
-        answer(ExplainResponse.newBuilder()
-                .setNext("app-2")
-                .addCandidates(Samples.candidate("app-2", CandidateVerdict.CANDIDATE_VERDICT_CHOSEN)));
+    void anOldNodeThatSendsNoTextIsRefused() {
+        answer(ExplainResponse.newBuilder().setNext("app-2"));
 
-        golden.check(0, cli.run("explain", "orders"));
+        golden.check(ExitStatus.PRECONDITION.code(), cli.run("explain", "orders"));
     }
 
     @Test

@@ -4,6 +4,7 @@ import com.google.rpc.Code;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
+import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.CordonResponse;
 import dev.coordinator.v1.GetHistoryResponse;
 import dev.coordinator.v1.GetPolicyResponse;
@@ -28,6 +29,7 @@ import dev.coordinator.v1.PreferSiteResponse;
 import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.PreviewDrainResponse;
 import dev.coordinator.v1.Primary;
+import dev.coordinator.v1.StatusResponse;
 import dev.coordinator.v1.Suspension;
 import dev.coordinator.v1.SwitchOverResponse;
 import dev.coordinator.v1.UncordonResponse;
@@ -74,7 +76,12 @@ final class FakePools {
 
     final ListSitesResponse.Builder sites = ListSitesResponse.newBuilder();
 
+    /** The status of a node of release 1.6.0 whose upgrade was never finalized. */
+    final StatusResponse.Builder status =
+            StatusResponse.newBuilder().setRulesVersion(1).setNewestRulesVersion(9);
+
     FakePools(FakeNode node) {
+        serve(node, ClusterServiceGrpc.getStatusMethod(), request -> status.build());
         serve(node, PoolServiceGrpc.getListPoolsMethod(), this::page);
         serve(node, PoolServiceGrpc.getGetPoolMethod(), this::read);
         serve(node, OverviewServiceGrpc.getPreviewDrainMethod(), this::planDrain);

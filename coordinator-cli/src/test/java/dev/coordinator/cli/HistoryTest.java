@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Timestamp;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.CandidateVerdict;
 import dev.coordinator.v1.Change;
@@ -45,11 +46,17 @@ class HistoryTest {
                         .setSeverity(Severity.SEVERITY_PROBLEM)
                         .addCandidates(Samples.candidate("app-2", CandidateVerdict.CANDIDATE_VERDICT_STALE)),
                 Samples.GRANT.toBuilder(),
-                change("automatic failover is paused by alice@laptop from 10.0.0.9: network"),
-                change("").setFrom("app-1")); // From a node of an older release.
+                change("automatic failover is paused by alice@laptop from 10.0.0.9: network"));
 
         golden.check(0, cli.run("history", "orders"));
         golden.check(0, cli.run("history", "orders", "-o", "wide"));
+    }
+
+    @Test
+    void anOldNodeThatSendsNoTextIsRefused() {
+        answer(change("").setFrom("app-1"));
+
+        golden.check(ExitStatus.PRECONDITION.code(), cli.run("history", "orders"));
     }
 
     @Test

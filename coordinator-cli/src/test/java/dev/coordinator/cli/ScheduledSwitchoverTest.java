@@ -110,7 +110,10 @@ class ScheduledSwitchoverTest {
                 question -> GetPoolResponse.newBuilder().setPool(SCHEDULED).build());
         node.answers(
                 PoolServiceGrpc.getExplainMethod(),
-                question -> ExplainResponse.newBuilder().setPool(SCHEDULED).build());
+                question -> ExplainResponse.newBuilder()
+                        .setPool(SCHEDULED)
+                        .addText("If app-1 failed now, app-2 would be primary within 1m 34s.")
+                        .build());
 
         golden.check(0, cli.run("pool", "orders"));
         golden.check(0, cli.run("explain", "orders"));

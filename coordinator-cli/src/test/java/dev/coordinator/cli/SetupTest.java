@@ -378,14 +378,13 @@ class SetupTest {
     }
 
     @Test
-    void onlyAFileThatRelease110WouldMisreadHasANewFormat() throws IOException {
+    void aNodeFileOfTheFirstFormatIsRead() throws IOException {
         setup(CLUSTER);
+        NodeFile written = node("n1");
+        assertThat(written.text()).contains("node_file_format: 2");
 
-        setup("--move n2=10.0.0.5 --witness n3");
-
-        assertThat(file("n1.node")).content().contains("node_file_format: 1");
-        assertThat(file("n2.node")).content().contains("node_file_format: 2");
-        assertThat(file("n3.node")).content().contains("node_file_format: 2");
+        assertThat(NodeFile.parse(written.text().replace("node_file_format: 2", "node_file_format: 1")))
+                .isEqualTo(written);
     }
 
     private String names(String node) throws Exception {

@@ -14,8 +14,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class SiteCommandsTest {
 
@@ -137,9 +135,18 @@ class SiteCommandsTest {
         assertThat(pools.operations).containsExactly("prefer ams for *", "queue: hold jobs", "queue: switch to ams1");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void thePrimariesMoveInTheSameWayIfTheNodeIsTooOldToPlanIt(boolean isOld) {
+    @Test
+    void anOldNodeIsRefusedBeforeAnyChange() {
+        pools.addInSites("idle", "fra1", "ams1");
+        pools.status.setNewestRulesVersion(5);
+
+        assertThat(prefer("ams").err()).contains("Upgrade it to 1.6.0 first");
+
+        assertThat(pools.operations).isEmpty();
+    }
+
+    @Test
+    void onlyAnIdlePoolWithAnInstanceInTheSiteMoves() {
         pools.addInSites("idle", "fra1", "ams1", "ams2");
         pools.instance("idle", "ams2").setPriority(1);
         pools.startJob("idle", "nightly").setResult(JobResult.JOB_RESULT_OK).setHoldable(true);
@@ -147,12 +154,6 @@ class SiteCommandsTest {
         pools.addInSites("long", "fra1", "ams1", "ams9");
         pools.cordon("long", "ams9", "drain host=ams9");
         pools.startJob("long", "nightly");
-        pools.beforePlan = request -> {
-            if (isOld) {
-                throw FakeNode.refusal(Code.INVALID_ARGUMENT, "label must be KEY=VALUE");
-            }
-            return request;
-        };
 
         Result result = prefer("ams --wait-for-jobs 2s");
 

@@ -180,6 +180,7 @@ class SwitchoverTest {
         watchSends(
                 changed(DRAINING),
                 changed(change(ChangeKind.CHANGE_KIND_DRAIN_CALLED_OFF, ChangeCause.CHANGE_CAUSE_TIMED_OUT)
+                        .setText("app-1 stays primary: it did not stop in time")
                         .setFrom("app-1")
                         .setTo("app-1")
                         .setEpoch(17)

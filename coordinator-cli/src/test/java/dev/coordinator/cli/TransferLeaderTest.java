@@ -111,7 +111,7 @@ class TransferLeaderTest extends ThreeNodeTestCase {
         answer(two, status("n2", NodeRole.NODE_ROLE_CANDIDATE).clearLeaderId());
         one.answers(ClusterOperationsServiceGrpc.getTransferLeadershipMethod(), question -> {
             both();
-            return TransferLeadershipResponse.getDefaultInstance(); // As an older node does.
+            return TransferLeadershipResponse.getDefaultInstance();
         });
 
         assertThat(cli.run("cluster", "transfer-leader", "--wait-for", "1ms").status())

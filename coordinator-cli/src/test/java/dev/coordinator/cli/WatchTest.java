@@ -257,6 +257,7 @@ class WatchTest {
                 .setCause(ChangeCause.CHANGE_CAUSE_EXPIRED)
                 .setFrom("app-0")
                 .setEpoch(16)
+                .setText("app-0 is no longer primary")
                 .setTime(Samples.NOON)
                 .build();
     }

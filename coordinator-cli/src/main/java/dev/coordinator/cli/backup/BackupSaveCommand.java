@@ -157,7 +157,7 @@ public final class BackupSaveCommand extends CliCommand {
         }
     }
 
-    /** The newest confirmation on any node counts, so one node is enough. Release 1.2.0 records none. */
+    /** The newest confirmation on any node counts, so one node is enough. */
     private void confirm(ClusterClient cluster) {
         ConfirmBackupRequest.Builder request = ConfirmBackupRequest.newBuilder();
         Optional.ofNullable(maxAge)

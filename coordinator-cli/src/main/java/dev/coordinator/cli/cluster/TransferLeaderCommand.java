@@ -59,8 +59,8 @@ public final class TransferLeaderCommand extends ClusterOperation {
                         .setRequestedBy(requester.requestedBy(context))
                         .setComment(requester.comment())
                         .build());
-        // The leader may have changed before the request reached it. Older nodes don't report the former leader.
-        String former = begun.getFormerLeaderId().isEmpty() ? before : begun.getFormerLeaderId();
+        // The leader may have changed before the request reached it.
+        String former = begun.getFormerLeaderId();
         if (!wait.shouldWait()) {
             context.printIfJson(result(clusterStatus, former, false));
             return 0;

@@ -109,7 +109,8 @@ public final class ErrorReporter {
         hint(details.reason()).ifPresent(context::printDiagnostic);
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
             context.printDiagnostic("The node doesn't support this request: it is older than this coordctl, or not a"
-                    + " Coordinator node.");
+                    + " Coordinator node. Upgrade a node before release " + OldNode.OLDEST_RELEASE
+                    + " to that release first.");
         }
         return ExitStatus.of(rejection);
     }

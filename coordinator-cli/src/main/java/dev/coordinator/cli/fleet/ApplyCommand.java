@@ -136,7 +136,6 @@ public final class ApplyCommand extends CliCommand {
         try {
             Optional<Pool> pool = client.find(entry.name());
             Map<String, String> wanted = PoolsFile.values(entry.settings());
-            // An older node doesn't tell settings from defaults.
             Map<String, String> own =
                     pool.map(each -> PoolsFile.values(each.getOwnSettings())).orElse(Map.of());
             Set<String> others = Sets.difference(own.keySet(), wanted.keySet());

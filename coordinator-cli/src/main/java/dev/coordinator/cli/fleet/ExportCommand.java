@@ -2,7 +2,7 @@ package dev.coordinator.cli.fleet;
 
 import com.google.protobuf.Struct;
 import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.command.OldNode;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.cli.text.MessageJson;
@@ -36,8 +36,7 @@ public final class ExportCommand extends CliCommand {
         Map<String, PoolSettings> pools = new TreeMap<>();
         for (Pool pool : new PoolWorkers(context).listPools(prefix)) {
             if (!pool.hasOwnSettings()) {
-                context.printError("The node is older than this coordctl: it doesn't tell settings from defaults.");
-                return ExitStatus.FAILED.code();
+                throw OldNode.refusal();
             }
             if (!PoolsFile.values(pool.getOwnSettings()).isEmpty()) {
                 pools.put(pool.getName(), pool.getOwnSettings());

@@ -87,6 +87,9 @@ abstract class FleetCommand extends CliCommand {
     /** The command and its label, with which each comment in the history starts. */
     abstract String mark();
 
+    /** Refuses a node whose responses this command would misread. */
+    void requireSupportedNode(PoolWorkers workers) {}
+
     /** Says what was asked for and doesn't exist; empty if it exists. */
     abstract Optional<String> missing(PoolWorkers workers, List<PoolMembers> pools);
 
@@ -150,6 +153,7 @@ abstract class FleetCommand extends CliCommand {
         }
         PoolWorkers workers = new PoolWorkers(context);
         List<PoolMembers> pools = survey(workers);
+        requireSupportedNode(workers);
         Optional<String> missing = missing(workers, pools);
         if (missing.isPresent()) {
             context.printError(missing.get());

@@ -4,7 +4,6 @@ import dev.coordinator.v1.DrainStep;
 import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.PreviewDrainResponse;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -21,11 +20,7 @@ final class NodePlan {
         this.node = node;
     }
 
-    /** @param pools all pools that the request concerns */
-    static NodePlan read(
-            Function<PreviewDrainRequest, PreviewDrainResponse> node,
-            PreviewDrainRequest request,
-            List<PoolMembers> pools) {
+    static NodePlan read(Function<PreviewDrainRequest, PreviewDrainResponse> node, PreviewDrainRequest request) {
         NodePlan plan = new NodePlan(node);
         PreviewDrainResponse page = plan.add(request);
         String token = "";
@@ -35,13 +30,6 @@ final class NodePlan {
             page = plan.add(request.toBuilder().setPageToken(token).build());
         }
         plan.drainedLabels = page.getDrainedLabels();
-        if (page.getTruncated()) {
-            // A node of release 1.0 has no further pages.
-            pools.forEach(pool -> plan.add(request.toBuilder()
-                    .setPool(pool.name())
-                    .setDrainedLabels(plan.drainedLabels)
-                    .build()));
-        }
         return plan;
     }
 

@@ -1,6 +1,8 @@
 package dev.coordinator.cli.fleet;
 
+import dev.coordinator.cli.command.OldNode;
 import dev.coordinator.cli.fleet.PoolStep.StepResult;
+import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.DrainStep;
 import dev.coordinator.v1.DrainStepKind;
 import dev.coordinator.v1.HoldJobsRequest;
@@ -8,11 +10,11 @@ import dev.coordinator.v1.JobServiceGrpc;
 import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.PreviewDrainResponse;
+import dev.coordinator.v1.StatusRequest;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import picocli.CommandLine.Mixin;
 
 /** Command that moves primaries by the plan of a node, and spares their scheduled jobs. */
@@ -36,8 +38,14 @@ abstract class NodePlanCommand extends FleetCommand {
     /** Prints what the operator should know about a plan. */
     void warnOf(NodePlan plan, List<PoolMembers> pools) {}
 
-    /** @param pools those that the request concerns, for a command that can plan in place of an older node */
-    PreviewDrainResponse preview(PatientClient client, PreviewDrainRequest request, Supplier<List<PoolMembers>> pools) {
+    @Override
+    final void requireSupportedNode(PoolWorkers workers) {
+        // An old node may plan a switchover during a job, or leave out pools.
+        OldNode.refuse(workers.call(
+                client -> client.read(ClusterServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())));
+    }
+
+    private static PreviewDrainResponse preview(PatientClient client, PreviewDrainRequest request) {
         return client.read(OverviewServiceGrpc.getPreviewDrainMethod(), request);
     }
 
@@ -48,14 +56,14 @@ abstract class NodePlanCommand extends FleetCommand {
     /** Pools that wait for a job come last, so that they don't hold up the others. */
     @Override
     final List<PoolStep> plan(PoolWorkers workers, List<PoolMembers> pools, Set<String> failed) {
-        NodePlan plan = workers.call(client -> NodePlan.read(
-                page -> preview(client, page, () -> pools), request().build(), pools));
+        NodePlan plan = workers.call(
+                client -> NodePlan.read(page -> preview(client, page), request().build()));
         drainedLabels = plan.drainedLabels();
         warnOf(plan, pools);
         return pools.stream()
                 .filter(pool -> !failed.contains(pool.name()))
                 .sorted(Comparator.comparing(pool -> plan.step(pool.name())
-                        .flatMap(step -> awaitedJob(pool, step))
+                        .flatMap(NodePlanCommand::awaitedJob)
                         .isPresent()))
                 .flatMap(pool -> plan
                         .step(pool.name())
@@ -70,7 +78,7 @@ abstract class NodePlanCommand extends FleetCommand {
         if (step.getKind() == DrainStepKind.DRAIN_STEP_KIND_SKIP) {
             return PoolStep.of(pool.name(), StepResult.LEFT, reason(step));
         }
-        String note = awaitedJob(pool, step)
+        String note = awaitedJob(step)
                 .map(job -> "it waits for the end of the job " + job)
                 .orElse(step.getWarning());
         return describe(pool, step, PoolStep.of(pool.name(), StepResult.PLANNED, note));
@@ -80,11 +88,7 @@ abstract class NodePlanCommand extends FleetCommand {
         return skipped.getText() + (skipped.getRemedy().isEmpty() ? "" : ". " + skipped.getRemedy());
     }
 
-    /** A node of release 1.0 plans a switchover even during a job, so this looks at the pool too. */
-    private Optional<String> awaitedJob(PoolMembers pool, DrainStep step) {
-        if (step.getKind() == DrainStepKind.DRAIN_STEP_KIND_SWITCH_OVER && !interruptsJobs()) {
-            return pool.runningJob();
-        }
+    private static Optional<String> awaitedJob(DrainStep step) {
         return Optional.of(step.getJob()).filter(job -> !job.isEmpty());
     }
 
@@ -99,9 +103,7 @@ abstract class NodePlanCommand extends FleetCommand {
                 .setDrainedLabels(drainedLabels)
                 .setPlannedSuccessor(successor)
                 .build();
-        Supplier<List<PoolMembers>> current =
-                () -> client.find(pool).flatMap(client::members).stream().toList();
-        return preview(client, request, current).getStepsList().stream().findFirst();
+        return preview(client, request).getStepsList().stream().findFirst();
     }
 
     /**
@@ -118,7 +120,7 @@ abstract class NodePlanCommand extends FleetCommand {
                 holdJobs(client, pool.name());
                 continue; // A run may have started before the hold.
             }
-            Optional<String> job = next.flatMap(step -> awaitedJob(pool, step));
+            Optional<String> job = next.flatMap(NodePlanCommand::awaitedJob);
             if (job.isEmpty()) {
                 return next;
             }

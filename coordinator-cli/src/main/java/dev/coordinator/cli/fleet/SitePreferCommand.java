@@ -13,16 +13,12 @@ import dev.coordinator.v1.OverviewServiceGrpc;
 import dev.coordinator.v1.PolicyServiceGrpc;
 import dev.coordinator.v1.PreferSiteRequest;
 import dev.coordinator.v1.PreviewDrainRequest;
-import dev.coordinator.v1.PreviewDrainResponse;
 import dev.coordinator.v1.Site;
 import dev.coordinator.v1.SitePreference;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -45,9 +41,6 @@ public final class SitePreferCommand extends NodePlanCommand {
 
     @Parameters(paramLabel = "SITE", description = "The site, as nodes and instances name it.")
     private String site = "";
-
-    /** Whether a node has rejected the request for a plan, as those of release 1.2.0 do. */
-    private volatile boolean hasOldNode;
 
     @Override
     void validate() {
@@ -125,25 +118,6 @@ public final class SitePreferCommand extends NodePlanCommand {
     @Override
     PreviewDrainRequest.Builder goal() {
         return PreviewDrainRequest.newBuilder().setToSite(site);
-    }
-
-    @Override
-    PreviewDrainResponse preview(PatientClient client, PreviewDrainRequest request, Supplier<List<PoolMembers>> pools) {
-        if (!hasOldNode) {
-            try {
-                return super.preview(client, request, pools);
-            } catch (StatusRuntimeException rejection) {
-                if (rejection.getStatus().getCode() != Status.Code.INVALID_ARGUMENT) {
-                    throw rejection;
-                }
-                hasOldNode = true;
-            }
-        }
-        PreviewDrainResponse.Builder plan = PreviewDrainResponse.newBuilder();
-        for (PoolMembers pool : pools.get()) {
-            pool.move().intoSite(request, drained()).ifPresent(step -> plan.addSteps(step.setPool(pool.name())));
-        }
-        return plan.build();
     }
 
     @Override

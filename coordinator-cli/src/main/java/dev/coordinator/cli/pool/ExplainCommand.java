@@ -1,6 +1,7 @@
 package dev.coordinator.cli.pool;
 
 import dev.coordinator.cli.command.CliCommand;
+import dev.coordinator.cli.command.OldNode;
 import dev.coordinator.cli.command.ReadOptions;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.Style;
@@ -52,8 +53,8 @@ public final class ExplainCommand extends CliCommand {
     }
 
     private void show(ExplainResponse response) {
-        if (response.getTextCount() == 0) { // From a node of an older release.
-            context.print("Next primary: " + (response.getNext().isEmpty() ? "none" : response.getNext()));
+        if (response.getTextCount() == 0) {
+            throw OldNode.refusal();
         }
         response.getTextList().forEach(context::printWrapped);
         if (!isPlain(response.getCourseList())) {

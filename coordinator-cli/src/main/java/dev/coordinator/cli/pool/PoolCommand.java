@@ -100,7 +100,7 @@ public final class PoolCommand extends CliCommand {
         return list;
     }
 
-    /** Origin of the interval, the TTL and the margin; empty if the node is too old to report it. */
+    /** Origin of the interval, the TTL and the margin; empty if this coordctl doesn't know it. */
     private static String timing(TimingSource source) {
         return switch (source) {
             case TIMING_SOURCE_DEFAULT -> "the defaults";

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.pool;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import dev.coordinator.cli.command.OldNode;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.KeyValueList;
 import dev.coordinator.cli.text.SanitizedText;
@@ -17,7 +18,6 @@ import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.PoolState;
-import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.Suspension;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -37,28 +37,7 @@ public final class PoolText {
     /** As the API defines it for {@code Finding.rank}. */
     private static final int RANK_WITHOUT_FINDINGS = 100;
 
-    private static final Finding OVERDUE = Finding.newBuilder()
-            .setCheck("renewal")
-            .setSeverity(Severity.SEVERITY_WARNING)
-            .setTitle("renewal overdue")
-            .setText("the primary is overdue with its check-in")
-            .setRank(7)
-            .build();
-
     private PoolText() {}
-
-    /**
-     * Adds the finding that the primary is overdue, for nodes of the first release, which report no findings.
-     *
-     * @param pool as it was read: a renewal since then would be unknown
-     */
-    public static Pool withOverdue(Pool pool) {
-        PoolSettings settings = pool.getSettings();
-        boolean isOverdue = pool.getState() == PoolState.POOL_STATE_HELD
-                && pool.getFindingsCount() == 0
-                && pool.getLeaseRemainingMs() < settings.getLeaseTtlMs() - settings.getCheckInIntervalMs() * 8 / 5;
-        return isOverdue ? pool.toBuilder().addFindings(OVERDUE).build() : pool;
-    }
 
     /** What the node found: "no successor; paused". Without findings the state: "held". */
     public static String summary(Pool pool) {
@@ -71,7 +50,7 @@ public final class PoolText {
         return listed(pool).findFirst().map(Finding::getTitle).orElseGet(() -> Formats.fromEnum(pool.getState()));
     }
 
-    /** The lower, the more urgent; for sorting. Nodes of older releases report no findings, only the state. */
+    /** The lower, the more urgent; for sorting. */
     public static int rank(Pool pool) {
         int rankOfState =
                 pool.getState() == PoolState.POOL_STATE_HELD ? RANK_WITHOUT_FINDINGS : RANK_WITHOUT_FINDINGS - 1;
@@ -156,13 +135,12 @@ public final class PoolText {
         return "by " + suspension.getActor() + comment + "; " + until;
     }
 
-    /** The node's description of a change. Nodes of older releases send none: "granted from app-1 to app-2". */
+    /** The node's description of a change. */
     public static String describe(Change change) {
-        if (!change.getText().isEmpty()) {
-            return change.getText();
+        if (change.getText().isEmpty()) {
+            throw OldNode.refusal();
         }
-        String from = change.getFrom().isEmpty() ? "" : " from " + change.getFrom();
-        return Formats.fromEnum(change.getKind()) + from + (change.getTo().isEmpty() ? "" : " to " + change.getTo());
+        return change.getText();
     }
 
     /** "app-2 (chosen), app-3 (lower priority)". */

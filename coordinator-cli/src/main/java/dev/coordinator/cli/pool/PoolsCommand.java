@@ -71,7 +71,7 @@ public final class PoolsCommand extends CliCommand {
     private static Table table(List<Pool> pools, boolean wide, ZoneId zone) {
         return new Columns<Pool>()
                 .add("POOL", Pool::getName)
-                .add("STATE", pool -> state(PoolText.withOverdue(pool)))
+                .add("STATE", pool -> state(pool))
                 .add("PRIMARY", pool -> pool.getPrimary().getInstanceId())
                 .add("EPOCH", PoolText::epoch)
                 .add("LEASE LEFT", PoolText::leaseLeft)

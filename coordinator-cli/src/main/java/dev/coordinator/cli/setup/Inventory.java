@@ -39,12 +39,16 @@ record Inventory(
 
     static final String FILE = "setup.json";
 
+    /**
+     * An inventory has the lowest format that fits. The id of a revision is a hash that includes the format, so another rule
+     * would give each stored folder a new revision.
+     */
     private static final int FORMAT = 1;
 
-    /** Has sites, witnesses, moves or aliases, which release 1.1.0 would drop. */
+    /** Has sites, witnesses, moves or aliases. */
     private static final int FORMAT_WITH_LAYOUT = 2;
 
-    /** Has a caller for backups or with two tokens, which release 1.2.0 would misread. */
+    /** Has a caller for backups or with two tokens. */
     private static final int FORMAT_WITH_NEW_CALLERS = 3;
 
     private static final int MAX_FORMER_TOKENS = 10;

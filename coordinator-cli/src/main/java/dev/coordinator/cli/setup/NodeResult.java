@@ -1,5 +1,6 @@
 package dev.coordinator.cli.setup;
 
+import dev.coordinator.cli.command.OldNode;
 import dev.coordinator.v1.PushRevisionResponse;
 
 /**
@@ -35,6 +36,18 @@ record NodeResult(PushedNode node, PushVerdict verdict, PushRevisionResponse res
         NO_MEMBER
     }
 
+    /** A node that names neither its data directory nor the members could bring a revoked token back, and so gets no push. */
+    static NodeResult responded(PushedNode node, PushRevisionResponse response) {
+        return response.getStorageId() == 0 && response.getMembersCount() == 0
+                ? tooOld(node)
+                : new NodeResult(node, PushVerdict.UNCHANGED, response, "");
+    }
+
+    static NodeResult tooOld(PushedNode node) {
+        return failed(
+                node, PushVerdict.UNABLE, "it runs a release before " + OldNode.OLDEST_RELEASE + ". " + OldNode.REMEDY);
+    }
+
     static NodeResult failed(PushedNode node, PushVerdict verdict, String error) {
         return new NodeResult(node, verdict, PushRevisionResponse.getDefaultInstance(), error);
     }
@@ -49,11 +62,8 @@ record NodeResult(PushedNode node, PushVerdict verdict, PushRevisionResponse res
                 && (response.getChangesCount() > 0 || response.getPreviousRevision() != revision);
     }
 
-    /** Release 1.2.0 says so only in its text. */
     boolean lacksCertificate() {
-        return response.getChangesCertificate()
-                || (isOfOlderRelease()
-                        && response.getChangesList().stream().anyMatch(change -> change.startsWith("new certificate")));
+        return response.getChangesCertificate();
     }
 
     /** Whether the node would get more than new dates in its certificate. */
@@ -61,15 +71,6 @@ record NodeResult(PushedNode node, PushVerdict verdict, PushRevisionResponse res
         return response.getChangesKeyOrNames()
                 || response.getNeedsAllNodes()
                 || response.getChangesCount() > (lacksCertificate() ? 1 : 0);
-    }
-
-    /** Release 1.2.0 takes the permission for backups for a mistake. */
-    boolean isTooOldForBackups() {
-        return verdict == PushVerdict.REFUSED && error.contains("invalid access rules") && error.contains("backup");
-    }
-
-    boolean isOfOlderRelease() {
-        return error.isEmpty() && response.getMembersCount() == 0;
     }
 
     /** @param isCheck whether no node was meant to install the revision */

@@ -68,15 +68,6 @@ record PushReport(int revision, boolean isCheck, List<NodeResult> results) {
         return has(PushVerdict.REFUSED);
     }
 
-    /** Says if a complete push doesn't carry the promise of docs/operate/security.md. */
-    Optional<String> warning() {
-        return !isCheck && results.stream().anyMatch(NodeResult::isOfOlderRelease)
-                ? Optional.of(
-                        "Warning: a node runs release 1.2.0, where a restore or an outdated file can bring a revoked token"
-                                + " back. Push again when all nodes are upgraded.")
-                : Optional.empty();
-    }
-
     ExitStatus status() {
         if (has(PushVerdict.REFUSED) || has(PushVerdict.UNABLE)) {
             return ExitStatus.PRECONDITION;
@@ -151,9 +142,6 @@ record PushReport(int revision, boolean isCheck, List<NodeResult> results) {
 
     /** Only the operator knows which of two copies of the folder is right. */
     private String adviceIfOthersAccept(String command) {
-        if (results.stream().anyMatch(NodeResult::isTooOldForBackups)) {
-            return " A caller for backups needs release 1.3.0 or later. Upgrade all nodes. Then: " + command;
-        }
         String unknown = results.stream()
                 .filter(result -> result.verdict() == PushVerdict.REFUSED
                         && !result.node().isInFolder())

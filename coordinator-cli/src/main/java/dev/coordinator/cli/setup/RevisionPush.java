@@ -133,7 +133,7 @@ final class RevisionPush {
                 : result;
     }
 
-    /** Nodes of release 1.2.0 name no members. All nodes of the folder then count. */
+    /** If no node has named the members, all nodes of the folder count. */
     private static boolean mayBeMember(NodeResult result, List<PushTarget> members) {
         return members.isEmpty()
                 || members.stream()
@@ -235,7 +235,7 @@ final class RevisionPush {
             Optional<FailedAttempt> failure = result.failure();
             if (failure.isEmpty()) {
                 acceptedTokens.put(node.name(), token);
-                return new NodeResult(node, PushVerdict.UNCHANGED, result.orThrow(), "");
+                return NodeResult.responded(node, result.orThrow());
             }
             if (!failure.get().isDenied()) {
                 return failed(node, failure.get());
@@ -260,8 +260,7 @@ final class RevisionPush {
             return NodeResult.failed(node, PushVerdict.BUSY, attempt.description());
         }
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-            return NodeResult.failed(
-                    node, PushVerdict.UNABLE, "its release has no --push" + install + ", or upgrade it");
+            return NodeResult.tooOld(node);
         }
         return attempt.isTlsFailure()
                 ? NodeResult.failed(node, PushVerdict.UNABLE, attempt.description() + install)

@@ -374,7 +374,6 @@ public final class SetupCommand extends CliCommand {
         changes.warnings(report.before(), report.after()).forEach(context::printError);
         plan.warnings().forEach(context::printError);
         report.pushed().flatMap(push -> push.error(steps.setup() + " --push")).ifPresent(context::printError);
-        report.pushed().flatMap(PushReport::warning).ifPresent(context::printError);
         plan.renewal().obstacle().ifPresent(context::printError);
         return plan.renewal().obstacle().isPresent()
                 ? ExitStatus.PRECONDITION

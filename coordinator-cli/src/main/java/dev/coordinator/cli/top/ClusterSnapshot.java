@@ -2,7 +2,6 @@ package dev.coordinator.cli.top;
 
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
-import dev.coordinator.cli.pool.PoolText;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.Instance;
@@ -188,7 +187,7 @@ record ClusterSnapshot(
         }
 
         Pool extrapolate(Pool pool, TimePoint now) {
-            return PoolText.withOverdue(pool).toBuilder()
+            return pool.toBuilder()
                     .setLeaseRemainingMs(Math.max(0, pool.getLeaseRemainingMs() - millisUntil(now)))
                     .build();
         }

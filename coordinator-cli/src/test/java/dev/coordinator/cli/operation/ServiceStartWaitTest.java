@@ -41,11 +41,8 @@ final class ServiceStartWaitTest {
     }
 
     @Test
-    void aSlowStartIsAwaitedByTheWordsOfAHostOfRelease150() {
-        GroupSighting slow = reported("3", "db is still starting after 2m");
-
-        assertThat(verdict(second -> second < 300 ? slow : reported("7")).text())
-                .isEqualTo("The service runs on h2");
+    void wordsAloneAreNoSlowStart() {
+        assertThat(reported("3", "db is still starting after 2m").state()).isEqualTo(SightedState.PART_DOWN);
     }
 
     @Test
@@ -115,7 +112,7 @@ final class ServiceStartWaitTest {
     }
 
     @Test
-    void anOldHostThatReportsNothingIsNoFailure() {
+    void aHostThatReportsNothingIsNoFailure() {
         StartVerdict verdict = verdict(second -> reported(""));
 
         assertThat(verdict.isSuccess()).isTrue();

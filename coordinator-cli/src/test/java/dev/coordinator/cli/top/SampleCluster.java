@@ -11,12 +11,14 @@ import dev.coordinator.cli.top.ClusterSnapshot.PoolDetails;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolListing;
 import dev.coordinator.cli.top.ClusterSnapshot.TimePoint;
 import dev.coordinator.testing.ManualTime;
+import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolState;
 import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.Role;
+import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.StatusResponse;
 import java.time.Instant;
 import java.util.List;
@@ -90,7 +92,15 @@ final class SampleCluster {
                         vacant("d-vacant").toBuilder()
                                 .addAllFindings(Samples.VACANT.getFindingsList())
                                 .build(),
-                        pool("e-silent").toBuilder().setLeaseRemainingMs(70_000).build(),
+                        pool("e-silent").toBuilder()
+                                .setLeaseRemainingMs(70_000)
+                                .addFindings(Finding.newBuilder()
+                                        .setCheck("renewal")
+                                        .setSeverity(Severity.SEVERITY_WARNING)
+                                        .setTitle("renewal overdue")
+                                        .setText("the primary is overdue with its check-in")
+                                        .setRank(7))
+                                .build(),
                         vacant("f-old")),
                 false,
                 dataSource);

@@ -36,10 +36,10 @@ public record NodeFile(
         RevokedTokens revoked,
         NodeLayout layout) {
 
-    private static final String FORMAT = "1";
+    private static final String FORMAT = "2";
 
-    /** Has a site, a witness or a move of this node, which release 1.1.0 would ignore. */
-    private static final String FORMAT_WITH_LAYOUT = "2";
+    /** The first format only lacks the keys of the {@link NodeLayout}. */
+    private static final List<String> READABLE_FORMATS = List.of("1", FORMAT);
 
     /** The last key, whose absence shows that a copy was cut off. */
     private static final String END = "end_of_file";
@@ -82,7 +82,7 @@ public record NodeFile(
                 joins: %s
                 has_other_nodes: %s
                 http_port: %s
-                """.formatted(node, node, format(), node, clusterId, revision, cluster, joins, hasOtherNodes, httpPort)
+                """.formatted(node, node, FORMAT, node, clusterId, revision, cluster, joins, hasOtherNodes, httpPort)
                 + layout.text()
                 + block("ca_certificate", caCertificate)
                 + block("certificate", certificate)
@@ -91,13 +91,6 @@ public record NodeFile(
                 + (history.entries().isEmpty() ? "" : block("history", history.text()))
                 + (revoked.ids().isEmpty() ? "" : block("revoked_tokens", String.join("\n", revoked.ids())))
                 + END + ": true\n";
-    }
-
-    private String format() {
-        boolean needsLayout = !layout.site().orElse("").isEmpty()
-                || layout.witness().orElse(false)
-                || ("," + layout.formerAddresses()).contains("," + node + "=");
-        return needsLayout ? FORMAT_WITH_LAYOUT : FORMAT;
     }
 
     private static String block(String name, String text) {
@@ -116,7 +109,7 @@ public record NodeFile(
             throw new IllegalArgumentException(
                     "is not a node file. Copy NODE.node from the folder of `coordctl setup`");
         }
-        if (!List.of(FORMAT, FORMAT_WITH_LAYOUT).contains(values.get("node_file_format"))) {
+        if (!READABLE_FORMATS.contains(values.get("node_file_format"))) {
             throw new IllegalArgumentException("was written by a newer release. Install that release first");
         }
         String unused = require(values, END);

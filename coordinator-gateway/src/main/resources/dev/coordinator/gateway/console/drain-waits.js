@@ -53,8 +53,9 @@ export async function awaitStart(path, isStopped) {
     if (!trouble || isStopped() || performance.now() > Math.min(startEnd, partEnd)) {
       return trouble?.text ?? '';
     }
-    // Hosts up to release 1.5.0 report a slow start only by these words.
-    if (trouble.check === 'part-down' && !allowedSeconds && !trouble.text.includes('is still starting')) {
+    if (allowedSeconds) {
+      partEnd = Infinity; // The label may arrive after the finding.
+    } else if (trouble.check === 'part-down') {
       partEnd = Math.min(partEnd, performance.now() + PART_PATIENCE_MS);
     }
     await delay(RETRY_MS);

@@ -15,8 +15,8 @@ import java.util.Optional;
 public final class ReportedWork {
 
     /**
-     * Words in a part that is down, by which releases up to 1.5.0 tell a slow start from a failure. Their hosts report nothing
-     * else, and their commands and consoles read nothing else. So never change them.
+     * Words in a part that is down, by which version 9 of the lease rules recognizes a slow start if the host has no room for
+     * {@link GroupLabels#STILL_STARTING}. Commands read only that label.
      */
     public static final String STILL_STARTING = "is still starting";
 
@@ -70,9 +70,8 @@ public final class ReportedWork {
         }
         Optional<Duration> slowStart = number(instance.getLabelsMap(), GroupLabels.STILL_STARTING)
                 .map(seconds -> Duration.ofSeconds(Longs.constrainToRange(seconds, 0, MAX_START_SECONDS)));
-        boolean isOnlySlow = slowStart.isPresent() || parts.stream().allMatch(part -> part.contains(STILL_STARTING));
         return new GroupSighting(
-                isOnlySlow ? SightedState.STARTING : SightedState.PART_DOWN,
+                parts.isEmpty() || slowStart.isPresent() ? SightedState.STARTING : SightedState.PART_DOWN,
                 String.join("; ", parts),
                 slowStart.orElse(Duration.ZERO));
     }

@@ -1,7 +1,7 @@
 /**
  * The rules by which a command moves the primary of a pool, and judges the result.
  * Nodes plan with them. So does {@code coordctl} for {@code
- * rebalance}, and in place of a node that is too old. They are not part of the API, and may change in any release.
+ * rebalance}. They are not part of the API, and may change in any release.
  */
 @NullMarked
 package dev.coordinator.v1.internal;

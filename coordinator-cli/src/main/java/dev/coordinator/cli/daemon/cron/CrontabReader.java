@@ -133,7 +133,7 @@ final class CrontabReader implements FollowedCrontab.Reader {
         return unusedNames.contains(name);
     }
 
-    /** Whether a line now has a job under a name that wins: a host of an earlier release has read the line later. */
+    /** Whether a line now has a job under a name that wins: a host without the permission {@code read} has read the line later. */
     boolean isOutdated() {
         try {
             return choices.entrySet().stream()

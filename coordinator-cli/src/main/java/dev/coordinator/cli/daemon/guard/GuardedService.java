@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  */
 public final class GuardedService {
 
-    /** File in the runtime folder of a coordctl that ends a forced start. One of release 1.3.0 may still run after an upgrade. */
+    /** File in the runtime folder of a coordctl that ends a forced start. Without it, {@code force-start} refuses. */
     public static final String STRAY_WORK_MARK = "stops-stray-work";
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);

@@ -86,7 +86,7 @@ public final class ForceStartCommand extends CliCommand {
         if (!Files.exists(Path.of(ManagedService.RUNTIME_FOLDERS, group.key(), GuardedService.STRAY_WORK_MARK))) {
             throw new UnsafeServiceException(
                     unit.unit()
-                            + " still runs an earlier release, which wouldn't stop the service when the cluster is back",
+                            + " still runs a release before 1.6.0, which wouldn't stop the service when the cluster is back",
                     "Run: systemctl restart " + unit.unit());
         }
         if (!yes && !context.confirm(warning(group, unit), pool)) {

@@ -35,7 +35,7 @@ final class GroupStartTest {
         pool.pass(SimulatedGroupHost.START_TIMEOUT.plusSeconds(55));
         assertThat(h2.hasTerm()).isTrue();
         assertThat(h2.client.delivered().slowStart()).isPresent();
-        // Commands of release 1.5.0 know a slow start only by these words.
+        // Version 9 of the lease rules reads these words.
         assertThat(h2.client.delivered().partsDown()).containsExactly("the group is still starting after 2m");
 
         assertThat(pool.passUntil(Duration.ofSeconds(10), h1::serves)).isTrue();

@@ -483,7 +483,7 @@ final class InstallCommandTest {
         assertRefused(text + "deep: " + "[".repeat(20), 2, "is damaged. Copy it again");
         assertRefused(text.replace("may: [read]", "may: [fly]"), 2, "fly");
         assertRefused(text.replace("node: \"n1\"", "node: \"../n1\""), 2, "must be a name");
-        assertRefused(text.replace("node_file_format: 1", "node_file_format: 3"), 2, "newer release");
+        assertRefused(text.replace("node_file_format: 2", "node_file_format: 3"), 2, "newer release");
         assertRefused("endpoints = n1:7400\ntoken = secret\n", 2, "is not a node file");
     }
 
