@@ -27,7 +27,7 @@ public final class GroupLabels {
     /** The same with a hash of its content in place of each id, because one image can have two ids. */
     public static final String IMAGE_CONTENTS = "coordinator/image-contents";
 
-    /** What can start without the lease, for people. The host also reports it as a doubt, for nodes up to release 1.5.0. */
+    /** What can start without the lease, for people. The host also reports it as a doubt, for clusters whose lease rules are below version 8. */
     public static final String OUTSIDE_GATE = "coordinator/outside-gate";
 
     /** Set by a unit that {@code install} has written, also for a program. {@code uninstall} takes it back. */

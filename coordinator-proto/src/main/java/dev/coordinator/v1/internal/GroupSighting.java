@@ -16,7 +16,7 @@ public record GroupSighting(SightedState state, String reason, Duration allowedT
 
     /** How far the group is. */
     public enum SightedState {
-        /** The instance is a program or a client, or is of a release before 1.4.0. */
+        /** The instance is a program or a client. */
         NOT_REPORTED,
         STARTING,
         PART_DOWN,

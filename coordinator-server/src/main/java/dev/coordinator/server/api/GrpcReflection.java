@@ -21,7 +21,7 @@ final class GrpcReflection {
         return () -> withErrorDetails(ProtoReflectionServiceV1.newInstance().bindService());
     }
 
-    /** Older version of the protocol, which most tools still use. */
+    /** The version v1alpha of the protocol, which most tools of other projects use. */
     @SuppressWarnings("deprecation")
     static BindableService v1Alpha() {
         return ProtoReflectionService.newInstance();

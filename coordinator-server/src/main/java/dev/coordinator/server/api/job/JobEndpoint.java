@@ -222,7 +222,7 @@ public final class JobEndpoint extends JobServiceGrpc.JobServiceImplBase {
                 } else if (!status.job().getStoppable()) {
                     responder.fail(notOperable(
                                     "the primary can't stop a run of job " + key.job()
-                                            + ". That needs 'coordctl cron' or 'coordctl run' of a release after 1.1.0, and a finalized upgrade of the cluster")
+                                            + ". That needs 'coordctl cron' or 'coordctl run' of release 1.6.0 or later, and a finalized upgrade of the cluster")
                             .orElseThrow());
                 } else {
                     Operation stop = new Operation.StopRun(
@@ -324,7 +324,7 @@ public final class JobEndpoint extends JobServiceGrpc.JobServiceImplBase {
         String job = "job " + status.job().getName();
         if (action != JobAction.RESUME && status.silentPrimary().isPresent()) {
             return notOperable("the primary " + status.silentPrimary().get() + " would ignore this request for " + job
-                    + ": it doesn't announce its jobs. Upgrade it if it is of release 1.0.0, or stop it");
+                    + ": it doesn't announce its jobs. Stop it, or run the job with 'coordctl run' or 'coordctl cron'");
         }
         if (action != JobAction.RUN) {
             return Optional.empty();

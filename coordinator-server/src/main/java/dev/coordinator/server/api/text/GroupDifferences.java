@@ -43,7 +43,7 @@ final class GroupDifferences {
                 .map(text -> "the hosts have different images: " + text);
     }
 
-    /** One image has different ids in Docker's two stores. Hosts up to release 1.5.0 report only the id. */
+    /** One image has different ids in Docker's two stores. A host without room for the label of the contents reports only the id. */
     private static boolean haveSameContent(List<LabelledInstance> hosts, String name) {
         Set<String> contents = hosts.stream()
                 .filter(host -> !entryOf(host, GroupLabels.IMAGES, name).isEmpty())

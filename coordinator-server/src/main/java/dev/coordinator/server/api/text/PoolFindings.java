@@ -433,7 +433,7 @@ public final class PoolFindings {
                     found.warn(
                             PoolCheck.JOB_PAUSE_IGNORED,
                             text,
-                            "upgrade that instance if it is of release 1.0.0, or stop it");
+                            "stop that instance, or run the job with 'coordctl run' or 'coordctl cron'");
                 case UNREADABLE -> found.warn(PoolCheck.JOB_UNREADABLE, text, clear);
             }
         }
