@@ -206,21 +206,6 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Units, alerts and examples of release 0.1.0 link to these pages. Each line is a name and its text. -->
-            <id>moved-pages</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>sh</executable>
-              <arguments>
-                <argument>-ec</argument>
-                <argument>mkdir -p target/moved-pages; while read -r name text; do echo "$text" >"target/moved-pages/$name"; done &lt;src/assembly/moved-pages.txt</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <execution>
             <!-- target/package: the files of the Linux packages -->
             <id>package-files</id>
             <phase>package</phase>
@@ -254,7 +239,7 @@
               <attach>false</attach>
               <verbose>false</verbose>
               <deb>${project.build.directory}/coordinator_[[version]]_all.deb</deb>
-              <controlDir>${project.basedir}/../deploy/package/deb</controlDir>
+              <controlDir>${project.build.directory}/package-scripts/deb</controlDir>
               <dataSet>
                 <data>
                   <type>directory</type>
@@ -303,7 +288,7 @@
               <attach>false</attach>
               <verbose>false</verbose>
               <deb>${project.build.directory}/coordctl_[[version]]_all.deb</deb>
-              <controlDir>${project.basedir}/../deploy/package/deb-host</controlDir>
+              <controlDir>${project.build.directory}/package-scripts/deb-host</controlDir>
               <dataSet>
                 <data>
                   <type>directory</type>
@@ -474,7 +459,7 @@
                     </entry>
                   </entries>
                   <beforeInstallation>
-                    <file>${project.basedir}/../deploy/package/rpm/pre</file>
+                    <file>${project.build.directory}/package-scripts/rpm-pre</file>
                   </beforeInstallation>
                   <afterInstallation>
                     <file>${project.basedir}/../deploy/package/rpm/post</file>
@@ -552,6 +537,9 @@
                       <noreplace>true</noreplace>
                     </entry>
                   </entries>
+                  <beforeInstallation>
+                    <file>${project.build.directory}/package-scripts/rpm-host-pre</file>
+                  </beforeInstallation>
                   <afterInstallation>
                     <file>${project.basedir}/../deploy/package/rpm-host/post</file>
                   </afterInstallation>

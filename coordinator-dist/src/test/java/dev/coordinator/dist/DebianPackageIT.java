@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.dist.Unpacked.Ended;
 import dev.coordinator.testing.InstalledTools;
 import java.io.File;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Contents of the two .deb files. {@code host-tests/run} installs them. */
 final class DebianPackageIT {
@@ -98,6 +102,48 @@ final class DebianPackageIT {
         assertThat(product.run(root.resolve("usr/bin/coordctl").toString(), "--version")
                         .status())
                 .isZero();
+    }
+
+    @SuppressWarnings("try") // The streams only keep the jar open, as a running coordctl does.
+    @ParameterizedTest
+    @ValueSource(strings = {"coordinator", "coordctl"})
+    void anUpgradeIsRefusedWhileAReleaseBefore160IsInstalledOrRuns(String name) throws Exception {
+        InstalledTools.require("dpkg-deb");
+        Unpacked product = new Unpacked(scratch);
+        Path root = scratch.toRealPath().resolve("root");
+        assertThat(product.run("dpkg-deb", "--raw-extract", built(name).toString(), root.toString()))
+                .isEqualTo(new Ended(0, ""));
+        Path jar = root.resolve("usr/share/coordinator/lib/coordctl.jar");
+        Path present = Files.move(jar, scratch.resolve("present.jar"));
+        Path old = Files.writeString(scratch.resolve("old.jar"), "dev/coordinator/cli/Main.class");
+        Path script = root.resolve("DEBIAN/preinst");
+        Files.writeString(script, Files.readString(script).replace("jar=/usr/", "jar='" + root + "'/usr/"));
+        String preinst = script.toString();
+        Ended passed = new Ended(0, "");
+
+        assertThat(product.run(preinst, "install")).as("first installation").isEqualTo(passed);
+
+        Files.copy(old, jar);
+        assertRefused(product.run(preinst, "upgrade"), "This machine has");
+        assertRefused(product.run(preinst, "install"), "This machine has"); // In place of the other package.
+        assertThat(product.run(preinst, "abort-upgrade")).isEqualTo(passed);
+
+        try (InputStream unused = Files.newInputStream(jar)) {
+            Files.copy(present, jar, StandardCopyOption.REPLACE_EXISTING);
+            assertRefused(
+                    product.run(preinst, "upgrade"),
+                    "process " + ProcessHandle.current().pid());
+        }
+        try (InputStream unused = Files.newInputStream(jar)) {
+            assertThat(product.run(preinst, "upgrade")).as("after the restart").isEqualTo(passed);
+            Files.copy(present, jar, StandardCopyOption.REPLACE_EXISTING);
+            assertThat(product.run(preinst, "upgrade")).as("reinstallation").isEqualTo(passed);
+        }
+    }
+
+    private static void assertRefused(Ended ended, String cause) {
+        assertThat(ended.status()).isEqualTo(1);
+        assertThat(ended.output()).contains(cause, "install 1.6.0 first");
     }
 
     private static Path built(String name) throws Exception {
