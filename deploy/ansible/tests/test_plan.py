@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import tempfile
 import unittest
 from functools import partial
+from pathlib import Path
 from typing import Any, Callable
 
-from plugins.plugin_utils import plan
+from plugins.plugin_utils import packages, plan
 from plugins.plugin_utils.errors import SiteError
 from plugins.plugin_utils.folder import Folder
 
@@ -140,15 +142,31 @@ class PlanTest(unittest.TestCase):
         def has(version: str, **changes: Any) -> dict[str, Any]:
             return {"name": "coordinator", "version": version, "content_id": "a", "is_complete": True, **changes}
 
-        self.check(lambda present: plan.package_step("h1", present, "coordinator", "1.6.0", "a"), {
+        self.check(lambda present: plan.package_step("h1", present, "coordinator", "2.0.0", "a"), {
             "none": ({}, "install"),
-            "the same": (has("1.6.0"), "none"),
-            "another build": (has("1.6.0", content_id="b"), "upgrade"),
-            "half installed": (has("1.6.0", is_complete=False), "upgrade"),
-            "the release before": (has("1.5.0"), "upgrade"),
-            "two releases before": (has("1.4.0"), SiteError("upgrade to 1.5 first")),
-            "an old coordctl": (has("1.4.0", name="coordctl"), "upgrade"),
-            "a later release": (has("1.10.0"), SiteError("doesn't roll back")),
+            "the same": (has("2.0.0"), "none"),
+            "another build": (has("2.0.0", content_id="b"), "upgrade"),
+            "half installed": (has("2.0.0", is_complete=False), "upgrade"),
+            "the release before": (has("1.6.0"), "upgrade"),
+            "two releases before": (has("1.5.0"), SiteError("Install 1.6.0 first")),
+            "an old coordctl": (has("1.4.0", name="coordctl"), SiteError("Install 1.6.0 first")),
+            "a later release": (has("2.10.0"), SiteError("doesn't roll back")),
+        })
+        self.check(lambda present: plan.package_step("h1", present, "coordinator", "2.2.0", "a"), {
+            "a node skips a release": (has("2.0.0"), SiteError("upgrade to 2.1 first")),
+            "a host skips a release": (has("2.0.0", name="coordctl"), "upgrade"),
+        })
+
+    def test_packages_of_an_old_release_are_refused(self) -> None:
+        def found(version: str) -> str:
+            with tempfile.TemporaryDirectory() as folder:
+                Path(folder, f"coordinator_{version}_all.deb").touch()
+                return packages.find(Path(folder))["coordctl"].version
+
+        self.check(found, {
+            "too old": ("1.5.0", SiteError("needs 1.6.0 or later")),
+            "the oldest": ("1.6.0", "1.6.0"),
+            "a later one": ("1.10.0", "1.10.0"),
         })
 
     def test_the_timers_stay_where_they_are_while_a_node_is_left_out(self) -> None:

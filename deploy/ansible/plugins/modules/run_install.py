@@ -49,26 +49,19 @@ options:
     type: str
 """
 
-# The status of coordctl if no node responds. That of release 1.4.0 waits only 5 s, whatever --timeout says.
-UNAVAILABLE = 4
-ATTEMPTS = 4
-
 
 def install(module: Any, folder: str, is_dry_run: bool) -> dict[str, Any]:
     command = [*module.params["command"], *module.params["secret_options"], "--output=json"]
     command += ["--dry-run"] if is_dry_run else []
     # Another coordctl may come first in the PATH.
     command[0] = f"/usr/bin/{command[0]}"
-    for _ in range(ATTEMPTS):
-        status, output, errors = module.run_command(command, cwd=folder, expand_user_and_vars=False)
-        if status != UNAVAILABLE or not command[0].endswith("coordctl"):
-            break
+    status, output, errors = module.run_command(command, cwd=folder, expand_user_and_vars=False)
     if status != 0:
         # The jobs of a crontab come before the error, and their commands may contain passwords.
         error = re.search(r"(?ms)^coordctl: (?!Waiting until ).*", errors)
         module.fail_json(msg=" ".join((error[0] if error else errors).split()) or output, rc=status)
     report: dict[str, Any] = json.loads(output)
-    # coordinator-server, and coordctl of release 1.4.0, warn only there.
+    # coordinator-server warns only there.
     report.setdefault("warnings", re.findall(r"(?m)^Warning: (.*)", errors))
     return report
 

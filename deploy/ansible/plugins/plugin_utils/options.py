@@ -15,16 +15,12 @@ CRONTAB_OPTIONS = ("--user",)
 
 
 def check(coordctl: Coordctl, site: Site) -> None:
-    install_help = coordctl.run("install", "--help").require("coordctl doesn't run on the control machine").output
-    # Release 1.4.0 has neither this option, nor the timer for messages.
-    is_current = "--check-options" in install_help
-    if site.notify and not is_current:
-        raise SiteError("coordinator_notify needs release 1.5.0 or later in coordinator_packages.")
+    coordctl.run("--version").require("coordctl doesn't run on the control machine")
     for work in site.works.values():
         for options in dict.fromkeys(map(tuple, work.options.values())):
             if work.crontab:
                 _check_crontab(coordctl, work, options)
-            elif is_current:
+            else:
                 _check_group(coordctl, work, options)
     if site.pool_settings:
         outcome = coordctl.without_cluster("apply", "--dry-run", "--file=-", stdin=pools_file(site))

@@ -12,6 +12,7 @@ from pathlib import Path
 from .errors import SiteError
 
 NODE_PACKAGE, HOST_PACKAGE = "coordinator", "coordctl"
+OLDEST_RELEASE = "1.6.0"
 PLACES = (".", "coordinator-dist/target", "target/release")
 AR_MAGIC, AR_HEADER_BYTES = b"!<arch>\n", 60
 
@@ -61,6 +62,14 @@ class Package:
             raise SiteError(f"coordinator_packages: {self.file} doesn't have the checksum in {sums}.")
 
 
+def release(version: str) -> tuple[int, ...]:
+    return tuple(int(number) for number in re.findall(r"\d+", version.split("~")[0]))
+
+
+def is_too_old(version: str) -> bool:
+    return release(version) < release(OLDEST_RELEASE)
+
+
 def find(folder: Path) -> dict[str, Package]:
     """Returns the packages by their names. Only a machine without a node needs the package coordctl."""
     for place in PLACES:
@@ -69,6 +78,11 @@ def find(folder: Path) -> dict[str, Package]:
             raise SiteError(f"coordinator_packages must have one release, but has {' and '.join(map(str, found))}.")
         if found:
             node = Package(found[0])
+            if is_too_old(node.version):
+                raise SiteError(
+                    f"coordinator_packages has release {node.version}, but this collection needs {OLDEST_RELEASE} or later."
+                    " Use the collection of that release, or newer packages."
+                )
             return {NODE_PACKAGE: node, HOST_PACKAGE: Package(node.file.with_name(f"{HOST_PACKAGE}_{node.version}_all.deb"))}
     raise SiteError(
         f"coordinator_packages: {folder} has no file {NODE_PACKAGE}_VERSION_all.deb. Name the folder with the files of a"

@@ -9,7 +9,7 @@ from typing import Any, Callable, Dict
 from .cluster import ClusterState
 from .errors import SiteError
 from .folder import Folder
-from .packages import HOST_PACKAGE, NODE_PACKAGE
+from .packages import HOST_PACKAGE, NODE_PACKAGE, OLDEST_RELEASE, is_too_old, release
 from .site import API_PORT, NODES, Node, Site, Work
 
 # For each machine, the result of the module survey_machine.
@@ -18,10 +18,10 @@ Surveys = Dict[str, Dict[str, Any]]
 MANUAL = "docs/reference/ansible.md"
 
 
-def require_working_ansible(release: str) -> None:
-    if re.match(r"2\.19\.[0-3](?!\d)", release):
+def require_working_ansible(version: str) -> None:
+    if re.match(r"2\.19\.[0-3](?!\d)", version):
         raise SiteError(
-            f"ansible-core {release} can hang for ever in the middle of a playbook. Install a later release than 2.19.3."
+            f"ansible-core {version} can hang for ever in the middle of a playbook. Install a later release than 2.19.3."
         )
 
 
@@ -227,18 +227,16 @@ def package_step(host: str, installed: dict[str, Any], name: str, version: str, 
     """Returns "none", "install" for a machine on which nothing of Coordinator can be interrupted, or "upgrade"."""
     if not installed:
         return "install"
-    old, new = _release(installed["version"]), _release(version)
+    old, new = release(installed["version"]), release(version)
     place = f"coordinator_packages has release {version}, but {host} has {installed['version']}"
     if new < old:
         raise SiteError(f'{place}. The playbook doesn\'t roll back: see "Go back" in docs/operate/compatibility.md.')
+    if is_too_old(installed["version"]):
+        raise SiteError(f"{place}. Install {OLDEST_RELEASE} first, with the collection of that release.")
     if installed["name"] == NODE_PACKAGE and new[0] == old[0] and new[1] > old[1] + 1:
         raise SiteError(f"{place}. Don't skip a release: upgrade to {old[0]}.{old[1] + 1} first.")
     is_same = (installed["name"], installed["version"], installed["content_id"]) == (name, version, content_id)
     return "none" if is_same and installed["is_complete"] else "upgrade"
-
-
-def _release(version: str) -> tuple[int, ...]:
-    return tuple(int(number) for number in re.findall(r"\d+", version.split("~")[0]))
 
 
 def leftovers(site: Site, surveys: Surveys, cluster: ClusterState, timers: list[str], settings: dict[str, Any]) -> list[str]:
