@@ -18,6 +18,3 @@ lint:
 breaking:
   use:
     - FILE
-  except:
-    # Releases up to 1.2.0 have no go_package. Their users name the package with protoc's option M, which overrides it.
-    - FILE_SAME_GO_PACKAGE

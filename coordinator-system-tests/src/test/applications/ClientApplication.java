@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Joins a pool at each endpoint, and prints when it is primary in all. Uses only what release 0.1.0 had.
+ * Joins a pool at each endpoint, and prints when it is primary in all.
  *
  * <p>Arguments: POOL ATTEMPT_TIMEOUT ENDPOINT[=CA_FILE]...
  */

@@ -3,7 +3,7 @@ import dev.coordinator.client.Membership;
 import dev.coordinator.test.TestCluster;
 import java.time.Duration;
 
-/** Prints when a standby has taken over in the test kit. Uses only what release 0.2.0 had. */
+/** Prints when a standby has taken over in the test kit. */
 public final class KitApplication {
 
     public static void main(String[] arguments) {

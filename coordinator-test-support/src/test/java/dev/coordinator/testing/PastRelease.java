@@ -26,6 +26,11 @@ public record PastRelease(String version, int rulesVersion) {
         }
     }
 
+    public static PastRelease latest() {
+        List<PastRelease> all = all();
+        return all.get(all.size() - 1);
+    }
+
     /** The released versions of the lease rules. */
     public static IntStream rulesVersions() {
         return all().stream().mapToInt(PastRelease::rulesVersion).distinct();

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 final class PastReleaseTest {
 
     @Test
-    void theTableHasEveryReleaseWhoseApiIsKept() throws IOException {
-        assertThat(PastRelease.all()).map(PastRelease::version).containsExactlyInAnyOrderElementsOf(foldersIn("api"));
+    void onlyTheApiOfTheLatestReleaseIsKept() throws IOException {
+        assertThat(foldersIn("api")).containsExactly(PastRelease.latest().version());
     }
 
     @Test

@@ -56,10 +56,8 @@ final class CronFigures {
     @MethodSource("releases")
     void idleJobs(Path release) throws Exception {
         try (ClusterFixture cluster = new ClusterFixture(folder, 1)) {
-            // Release 1.2.0 can't raise the usual limit of open files.
-            String limit = release.equals(ServerProcess.THIS_RELEASE) ? "1024" : "4096";
             int hour = (ZonedDateTime.now(ZoneOffset.UTC).getHour() + 12) % 24;
-            Process cron = startCron(cluster, release, limit, IDLE_JOBS, "0 0 " + hour + " * * *", "--time-zone=UTC");
+            Process cron = startCron(cluster, release, "1024", IDLE_JOBS, "0 0 " + hour + " * * *", "--time-zone=UTC");
             requireNoExitWithin(SETTLING, cron);
             long before = cpuMillis(cron)[0];
             requireNoExitWithin(IDLE_TIME, cron);

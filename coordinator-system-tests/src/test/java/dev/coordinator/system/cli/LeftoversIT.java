@@ -33,16 +33,13 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs every row of the {@linkplain Leftover#TABLE table} as a job of one {@code coordctl cron}, lets a fault happen, and
  * checks which processes are left.
  *
- * <p>By default it tries a few situations, and {@code -Dleftovers.all=true} tries all. {@code -Dleftovers.release=CHECKOUT} runs an
- * earlier release instead, and fails for the rows in which that differs.
+ * <p>By default it tries a few situations, and {@code -Dleftovers.all=true} tries all.
  */
 @Timeout(300)
 @Tag("integration")
 final class LeftoversIT {
 
     private static final boolean TRIES_ALL = Boolean.getBoolean("leftovers.all");
-    private static final Optional<Path> EARLIER_RELEASE =
-            Optional.ofNullable(System.getProperty("leftovers.release")).map(Path::of);
     private static final Duration LEASE_TTL = Duration.ofSeconds(20);
     private static final String AS_NOBODY = "setpriv --reuid=65534 --regid=65534 --clear-groups";
     private static final Path PM2 =
@@ -107,7 +104,6 @@ final class LeftoversIT {
                     new Situation(Fault.COORDCTL_KILLED, Identity.ROOT, true, false));
         }
         return Stream.of(false, true)
-                .filter(usesStandIn -> !usesStandIn || EARLIER_RELEASE.isEmpty())
                 .flatMap(usesStandIn -> Stream.of(Identity.values())
                         .flatMap(identity -> Stream.of(Fault.values())
                                 .map(fault -> new Situation(fault, identity, usesStandIn, true))));
@@ -128,7 +124,7 @@ final class LeftoversIT {
         InstalledTools.require(postgres.isPresent(), "PostgreSQL");
         path = postgres.orElseThrow() + ":/usr/sbin:/usr/bin:/sbin:/bin:"
                 + InstalledTools.require("node").getParent();
-        Path release = EARLIER_RELEASE.orElse(ServerProcess.THIS_RELEASE);
+        Path release = ServerProcess.THIS_RELEASE;
         Files.copy(release.resolve("deploy/bin/coordctl"), shared.resolve("coordctl"));
         Files.copy(release.resolve("coordinator-cli/target/coordctl.jar"), shared.resolve("coordctl.jar"));
         shell(
@@ -177,13 +173,11 @@ final class LeftoversIT {
                 .until(() -> rows.stream().noneMatch(row -> row.outcome() == Outcome.STOPPED && isAlive(row))
                         || System.nanoTime() - start > LEASE_TTL.toNanos());
         Map<String, Outcome> inTime = outcomes(rows);
-        if (EARLIER_RELEASE.isEmpty()) {
-            await("the end of the guards")
-                    .untilAsserted(() -> assertThat(cluster.guards())
-                            .map(LeftoversIT::describeWithDescendants)
-                            .as("guards that stay, after%n%s", Files.readString(folder.resolve("log")))
-                            .isEmpty());
-        }
+        await("the end of the guards")
+                .untilAsserted(() -> assertThat(cluster.guards())
+                        .map(LeftoversIT::describeWithDescendants)
+                        .as("guards that stay, after%n%s", Files.readString(folder.resolve("log")))
+                        .isEmpty());
 
         assertThat(rows)
                 .filteredOn(row -> inTime.get(row.name()) != row.outcome())
@@ -284,7 +278,7 @@ final class LeftoversIT {
         if (!row.is(Trait.FOREGROUND)) {
             awaitLog(row, "The run for .* exited with 0");
         }
-        if (row.outcome() == Outcome.STAYS && !situation.usesStandIn() && EARLIER_RELEASE.isEmpty()) {
+        if (row.outcome() == Outcome.STAYS && !situation.usesStandIn()) {
             awaitLog(row, ".*stays outside the lease");
         }
     }

@@ -13,10 +13,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** {@code buf breaking} finds no change of the protobuf files that could break a client or the data of a release. */
+/** {@code buf breaking} finds no change of the protobuf files that could break a client or the data of the latest release. */
 @Timeout(120)
 final class ProtobufCompatibilityIT {
 
@@ -25,15 +23,9 @@ final class ProtobufCompatibilityIT {
 
     private record Verdict(int status, String output) {}
 
-    /** {@code FirstFormatIT} compares the fields of the releases before 1.0.0. */
-    static Stream<String> releases() {
-        return PastRelease.all().stream().map(PastRelease::version).filter(version -> !version.startsWith("0."));
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
-    void nothingBreaks(String release) throws Exception {
-        assertThat(compareWithRelease(MODULE, release)).isEqualTo(new Verdict(0, ""));
+    @Test
+    void nothingBreaks() throws Exception {
+        assertThat(compareWithRelease(MODULE)).isEqualTo(new Verdict(0, ""));
     }
 
     @Test
@@ -50,15 +42,17 @@ final class ProtobufCompatibilityIT {
         Path lease = copy.resolve("src/main/protobuf/coordinator/v1/lease.proto");
         Files.writeString(lease, Files.readString(lease).replace("string unelectable_reason =", "string excuse ="));
 
-        Verdict verdict = compareWithRelease(copy, "1.0.0");
+        Verdict verdict = compareWithRelease(copy);
 
         assertThat(verdict.status()).isNotZero();
         assertThat(verdict.output()).contains("unelectable_reason", "excuse");
     }
 
-    private static Verdict compareWithRelease(Path module, String release) throws IOException, InterruptedException {
+    private static Verdict compareWithRelease(Path module) throws IOException, InterruptedException {
         String buf = InstalledTools.require("buf").toString();
-        String released = RELEASED.resolve(release).resolve("protos.binpb").toString();
+        String released = RELEASED.resolve(PastRelease.latest().version())
+                .resolve("protos.binpb")
+                .toString();
         Process process = new ProcessBuilder(buf, "breaking", "src/main/protobuf", "--against", released)
                 .directory(module.toFile())
                 .redirectErrorStream(true)

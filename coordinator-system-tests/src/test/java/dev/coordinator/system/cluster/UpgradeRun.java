@@ -17,12 +17,10 @@ import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.CheckpointOutcome;
 import dev.coordinator.v1.CheckpointWrite;
-import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
 import dev.coordinator.v1.FinalizeUpgradeRequest;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.LeaveRequest;
-import dev.coordinator.v1.StatusRequest;
 import io.grpc.StatusRuntimeException;
 import java.io.File;
 import java.net.URI;
@@ -97,9 +95,6 @@ final class UpgradeRun {
             List<Membership> primaries = join(client);
             List<OptionalLong> epochs =
                     primaries.stream().map(Membership::fencingToken).toList();
-            CheckpointOutcome beforeFinalizing = rulesVersion() < 3
-                    ? CheckpointOutcome.CHECKPOINT_OUTCOME_UPGRADE_NOT_FINALIZED
-                    : CheckpointOutcome.CHECKPOINT_OUTCOME_CONFIRMED;
             Thread load = new Thread(this::checkInConstantly);
             load.start();
 
@@ -109,7 +104,7 @@ final class UpgradeRun {
                     change(node, release);
                     if (release.equals(ServerProcess.THIS_RELEASE)) {
                         // The leader and the other followers may be of either release.
-                        assertThat(write(node)).isEqualTo(beforeFinalizing);
+                        assertThat(write(node)).isEqualTo(CheckpointOutcome.CHECKPOINT_OUTCOME_CONFIRMED);
                         reportDeath(node);
                     }
                 }
@@ -167,13 +162,6 @@ final class UpgradeRun {
                         Objects::nonNull);
         assertThat(response.getEpoch()).isPositive();
         return response.getCheckpointWrite().getOutcome();
-    }
-
-    private long rulesVersion() {
-        return ClusterServiceGrpc.newBlockingStub(nodes.rawChannel(nodes.awaitLeader()))
-                .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS)
-                .status(StatusRequest.getDefaultInstance())
-                .getRulesVersion();
     }
 
     /** Reports through this node that the primary of a new pool has died, and expects that to end its lease. */

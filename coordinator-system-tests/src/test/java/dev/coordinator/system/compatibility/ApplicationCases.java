@@ -22,6 +22,7 @@ import org.junit.jupiter.api.DynamicTest;
 /** Factory of the tests that run applications against two real nodes: with TCP, TLS and a Unix domain socket. */
 final class ApplicationCases implements AutoCloseable {
 
+    private final Release release = Release.latest();
     private final Path folder;
     private final Map<Project, List<Path>> classPaths;
     private final List<TestNode> nodes = new ArrayList<>();
@@ -53,18 +54,18 @@ final class ApplicationCases implements AutoCloseable {
     }
 
     /** Only the version of our library was raised. */
-    DynamicTest withPresentLibrary(Release compiledFor, Project project) {
-        return dynamicTest("compiled for " + compiledFor + ", runs on the present " + project, () -> {
-            try (Application application = start(compiledFor, project, classPath(project))) {
+    DynamicTest withPresentLibrary(Project project) {
+        return dynamicTest("compiled for " + release + ", runs on the present " + project, () -> {
+            try (Application application = start(project, classPath(project))) {
                 application.awaitPrimary();
             }
         });
     }
 
     /** Only the nodes were upgraded. */
-    DynamicTest withReleasedClient(Release release, Project project) {
+    DynamicTest withReleasedClient(Project project) {
         return dynamicTest(project + " of " + release + " works with the present nodes", () -> {
-            try (Application application = start(release, project, release.replaceIn(classPath(project)))) {
+            try (Application application = start(project, release.replaceIn(classPath(project)))) {
                 application.awaitPrimary();
             }
         });
@@ -93,7 +94,7 @@ final class ApplicationCases implements AutoCloseable {
     }
 
     private void assertFailsWhenBuilt(Project project, List<Path> runWith) throws IOException {
-        try (Application application = start(new Release("1.0.0"), project, runWith)) {
+        try (Application application = start(project, runWith)) {
             assertThat(application.awaitExitStatus()).isEqualTo(1);
             assertThat(application.output())
                     .contains("Exception in thread \"main\" java.lang.IllegalStateException")
@@ -101,8 +102,8 @@ final class ApplicationCases implements AutoCloseable {
         }
     }
 
-    private Application start(Release compiledFor, Project project, List<Path> runWith) throws IOException {
-        List<Path> compiledWith = compiledFor.replaceIn(classPath(project));
+    private Application start(Project project, List<Path> runWith) throws IOException {
+        List<Path> compiledWith = release.replaceIn(classPath(project));
         String pool = "pool" + ++pools;
         List<String> arguments = new ArrayList<>();
         Source source = switch (project.library()) {

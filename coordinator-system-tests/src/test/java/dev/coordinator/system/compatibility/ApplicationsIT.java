@@ -19,18 +19,17 @@ final class ApplicationsIT {
     private static final Project KIT = new Project(Library.TEST_KIT, Versions.SPRING_BOOT_3);
 
     @TestFactory
-    Stream<DynamicTest> applicationsOfEarlierReleasesKeepWorking(@TempDir Path folder) throws Exception {
+    Stream<DynamicTest> applicationsOfTheLatestReleaseKeepWorking(@TempDir Path folder) throws Exception {
         ApplicationCases tests =
                 new ApplicationCases(folder, List.of(UNMANAGED, BOOT_3, BOOT_4, OWN_GRPC, CONFLICTING, STARTER, KIT));
         return Stream.of(
-                        tests.withPresentLibrary(new Release("0.1.0"), UNMANAGED),
-                        tests.withPresentLibrary(new Release("1.0.0"), BOOT_3),
-                        tests.withPresentLibrary(new Release("1.1.0"), BOOT_4),
-                        tests.withPresentLibrary(new Release("1.1.0"), OWN_GRPC),
-                        tests.withPresentLibrary(new Release("0.2.0"), STARTER),
-                        tests.withPresentLibrary(new Release("1.0.0"), KIT),
-                        tests.withReleasedClient(new Release("0.1.0"), UNMANAGED),
-                        tests.withReleasedClient(Release.latest(), UNMANAGED),
+                        tests.withPresentLibrary(UNMANAGED),
+                        tests.withPresentLibrary(BOOT_3),
+                        tests.withPresentLibrary(BOOT_4),
+                        tests.withPresentLibrary(OWN_GRPC),
+                        tests.withPresentLibrary(STARTER),
+                        tests.withPresentLibrary(KIT),
+                        tests.withReleasedClient(UNMANAGED),
                         tests.failsWhenBuilt(CONFLICTING),
                         tests.failsWhenBuiltWithout("io.grpc.NameResolverProvider", UNMANAGED),
                         tests.failsWhenBuiltWithout("io.grpc.LoadBalancerProvider", UNMANAGED))

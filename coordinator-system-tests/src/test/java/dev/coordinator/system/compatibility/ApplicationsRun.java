@@ -11,8 +11,8 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Applications that are compiled against each release run with the present libraries and nodes, with all {@link
- * Versions}. The plain client of each release runs against the present nodes.
+ * Applications that are compiled against the latest release run with the present libraries and nodes, with all {@link
+ * Versions}. The plain client of that release runs against the present nodes.
  */
 @Tag("applications")
 final class ApplicationsRun {
@@ -20,18 +20,16 @@ final class ApplicationsRun {
     private static final Project CONFLICTING = new Project(Library.CLIENT, Versions.CONFLICTING);
 
     @TestFactory
-    Stream<DynamicTest> applicationsOfEarlierReleasesKeepWorking(@TempDir Path folder) throws Exception {
+    Stream<DynamicTest> applicationsOfTheLatestReleaseKeepWorking(@TempDir Path folder) throws Exception {
         List<Project> projects = projects();
         ApplicationCases tests = new ApplicationCases(folder, projects);
         List<DynamicTest> all = new ArrayList<>(List.of(tests.failsWhenBuilt(CONFLICTING)));
-        for (Release release : Release.all()) {
-            for (Versions versions : List.of(Versions.UNMANAGED, Versions.SPRING_BOOT_3, Versions.SPRING_BOOT_4)) {
-                all.add(tests.withReleasedClient(release, new Project(Library.CLIENT, versions)));
-            }
-            projects.stream()
-                    .filter(project -> release.has(project.library()) && !project.equals(CONFLICTING))
-                    .forEach(project -> all.add(tests.withPresentLibrary(release, project)));
+        for (Versions versions : List.of(Versions.UNMANAGED, Versions.SPRING_BOOT_3, Versions.SPRING_BOOT_4)) {
+            all.add(tests.withReleasedClient(new Project(Library.CLIENT, versions)));
         }
+        projects.stream()
+                .filter(project -> !project.equals(CONFLICTING))
+                .forEach(project -> all.add(tests.withPresentLibrary(project)));
         return all.stream().onClose(tests::close);
     }
 

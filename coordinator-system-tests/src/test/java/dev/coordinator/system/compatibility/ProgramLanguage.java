@@ -9,9 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
-/** Language or framework of the programs in {@code src/test/programs}, and how to build them for a client. */
+/** Language or framework of the programs in {@code src/test/programs}, and how to build them. */
 enum ProgramLanguage {
     JAVA("Java"),
     PYTHON("Python"),
@@ -21,6 +20,8 @@ enum ProgramLanguage {
     SPRING_WITH_BROKER("Spring");
 
     static final Path SOURCES = Path.of("src/test/programs").toAbsolutePath();
+
+    private static final Path CLIENTS = BuildFiles.ROOT.resolve("clients");
 
     /** Debian installs APScheduler only for this one. */
     private static final Path SYSTEM_PYTHON = Path.of("/usr/bin/python3");
@@ -33,23 +34,6 @@ enum ProgramLanguage {
 
     /** Command that starts the programs. It needs the name of one, a pool and a node. */
     record Launcher(List<String> command, Map<String, String> variables) {}
-
-    /**
-     * Client libraries of a release, or the present ones.
-     *
-     * @param folder has those for Python, Node.js and Go
-     */
-    record Clients(Optional<Release> release, Path folder) {
-
-        static final Clients PRESENT = new Clients(Optional.empty(), BuildFiles.ROOT.resolve("clients"));
-
-        /** The jars of a release have only classes. The present jars add the libraries and resources. */
-        List<Path> inFrontOf(List<Path> classPath) {
-            Stream<Path> jars = release.stream()
-                    .flatMap(each -> Stream.of(each.jar(Library.STARTER), each.jar(Library.SHADED_CLIENT)));
-            return Stream.concat(jars, classPath.stream()).toList();
-        }
-    }
 
     boolean usesHttp() {
         return project().isEmpty();
@@ -65,16 +49,15 @@ enum ProgramLanguage {
     }
 
     /** @param classPath that of the {@link #project}, if there is one */
-    Launcher build(Clients clients, List<Path> classPath, Path folder) throws IOException, InterruptedException {
+    Launcher build(List<Path> classPath, Path folder) throws IOException, InterruptedException {
         return switch (this) {
-            case JAVA -> compile("Jobs", List.of("Jobs"), clients.inFrontOf(classPath), folder);
-            case SPRING ->
-                compile("shop.Shop", List.of("shop/Shop", "shop/Suite"), clients.inFrontOf(classPath), folder);
+            case JAVA -> compile("Jobs", List.of("Jobs"), classPath, folder);
+            case SPRING -> compile("shop.Shop", List.of("shop/Shop", "shop/Suite"), classPath, folder);
             case SPRING_WITH_BROKER ->
                 compile(
                         "queues.Queues",
                         List.of("queues/Queues", "queues/JmsOrders", "queues/KafkaOrders"),
-                        clients.inFrontOf(classPath),
+                        classPath,
                         folder);
             case PYTHON -> {
                 InstalledTools.require(
@@ -85,7 +68,7 @@ enum ProgramLanguage {
                                 "-B",
                                 "-u",
                                 SOURCES.resolve("wrapped_jobs.py").toString()),
-                        Map.of("PYTHONPATH", clients.folder().resolve("python").toString()));
+                        Map.of("PYTHONPATH", CLIENTS.resolve("python").toString()));
             }
             case NODE -> {
                 Files.writeString(
@@ -98,15 +81,13 @@ enum ProgramLanguage {
                                 "NODE_PATH",
                                 folder.toString(),
                                 "CLIENT",
-                                clients.folder().resolve("node").toString()));
+                                CLIENTS.resolve("node").toString()));
             }
             case GO -> {
                 String module = Files.readString(SOURCES.resolve("go.mod"));
                 Files.writeString(
                         folder.resolve("go.mod"),
-                        module.replace(
-                                "../../../../clients/go",
-                                "\"" + clients.folder().resolve("go") + "\""));
+                        module.replace("../../../../clients/go", "\"" + CLIENTS.resolve("go") + "\""));
                 Path source = Files.copy(SOURCES.resolve("jobs.go"), folder.resolve("jobs.go"));
                 yield new Launcher(List.of(GoProgram.build(source, folder).toString()), Map.of());
             }

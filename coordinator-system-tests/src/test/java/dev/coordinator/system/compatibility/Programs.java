@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import dev.coordinator.system.compatibility.ProgramLanguage.Clients;
 import dev.coordinator.system.compatibility.ProgramLanguage.Launcher;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.TestNode;
@@ -39,7 +38,7 @@ final class Programs implements AutoCloseable {
     private final Semaphore starts;
     private int pools;
 
-    /** Situation in one language: a row of the table. */
+    /** Situation in one language. */
     record Row(Situation situation, ProgramLanguage language) {
 
         /** Fails unless the program has ended, and has done what its author expects. */
@@ -52,10 +51,9 @@ final class Programs implements AutoCloseable {
             }
         }
 
-        /** Returns the first cells of this row. */
         @Override
         public String toString() {
-            return "| `%s` | %s | %s |".formatted(situation.program(), situation.expectation(), language.title);
+            return "%s in %s: %s".formatted(situation.program(), language.title, situation.expectation());
         }
     }
 
@@ -72,14 +70,10 @@ final class Programs implements AutoCloseable {
         node = ClusterSpec.nodes(1).startOne(Files.createDirectory(folder.resolve("node")));
     }
 
-    /** Returns a test for each expectation that the present clients must meet. Closing the stream closes this runner. */
-    Stream<DynamicTest> testsOfPresentClients() throws IOException, InterruptedException {
+    /** Returns a test for each expectation that the clients must meet. Closing the stream closes this runner. */
+    Stream<DynamicTest> tests() throws IOException, InterruptedException {
         try {
-            return start(
-                            Clients.PRESENT,
-                            rows().filter(row -> !row.situation().isConflict()).toList())
-                    .entrySet()
-                    .stream()
+            return start(rows().toList()).entrySet().stream()
                     .map(run -> dynamicTest(
                             run.getKey().toString(),
                             () -> run.getKey().check(run.getValue().get())))
@@ -90,7 +84,7 @@ final class Programs implements AutoCloseable {
         }
     }
 
-    Stream<Row> rows() {
+    private Stream<Row> rows() {
         return Situation.ALL.stream()
                 .flatMap(situation -> situation.languages().stream()
                         .filter(languages::contains)
@@ -98,11 +92,11 @@ final class Programs implements AutoCloseable {
     }
 
     /** Returns when the last program has started. */
-    Map<Row, Future<ProgramOutput>> start(Clients clients, List<Row> rows) throws IOException, InterruptedException {
+    private Map<Row, Future<ProgramOutput>> start(List<Row> rows) throws IOException, InterruptedException {
         Map<ProgramLanguage, Launcher> launchers = new EnumMap<>(ProgramLanguage.class);
         for (ProgramLanguage language : languages) {
             List<Path> classPath = language.project().map(classPaths::get).orElse(List.of());
-            launchers.put(language, language.build(clients, classPath, Files.createTempDirectory(folder, "build")));
+            launchers.put(language, language.build(classPath, Files.createTempDirectory(folder, "build")));
         }
         Map<Row, Future<ProgramOutput>> runs = new LinkedHashMap<>();
         for (Row row : rows) {

@@ -8,19 +8,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The programs with wrapped jobs that were written for any release work with the present clients. */
+/** The programs with wrapped jobs do what their authors expect. */
 @Tag("alone")
 final class ProgramsIT {
 
     @TestFactory
     Stream<DynamicTest> programsWork(@TempDir Path folder) throws Exception {
-        return new Programs(folder, EnumSet.complementOf(EnumSet.of(ProgramLanguage.SPRING_WITH_BROKER)), 2)
-                .testsOfPresentClients();
+        return new Programs(folder, EnumSet.complementOf(EnumSet.of(ProgramLanguage.SPRING_WITH_BROKER)), 2).tests();
     }
 
     @Tag("integration")
     @TestFactory
     Stream<DynamicTest> programsWithABrokerWork(@TempDir Path folder) throws Exception {
-        return new Programs(folder, EnumSet.of(ProgramLanguage.SPRING_WITH_BROKER), 1).testsOfPresentClients();
+        return new Programs(folder, EnumSet.of(ProgramLanguage.SPRING_WITH_BROKER), 1).tests();
     }
 }

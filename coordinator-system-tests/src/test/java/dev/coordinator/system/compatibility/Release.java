@@ -1,35 +1,22 @@
 package dev.coordinator.system.compatibility;
 
-import com.google.common.collect.Iterables;
 import dev.coordinator.testing.PastRelease;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Release whose classes are kept in {@code src/test/api}. */
-public record Release(String version) {
-
-    /** The oldest first. */
-    public static List<Release> all() {
-        return PastRelease.all().stream()
-                .map(release -> new Release(release.version()))
-                .toList();
-    }
+/** The latest release, whose classes are kept in {@code src/test/api}. */
+record Release(String version) {
 
     static Release latest() {
-        return Iterables.getLast(all());
-    }
-
-    boolean has(Library library) {
-        return Files.exists(jar(library));
+        return new Release(PastRelease.latest().version());
     }
 
     /**
      * Returns a class path in which this release's classes replace the present ones. The generated messages stay: the
      * present ones have all fields of a release, and its client sets only those that it knows.
      */
-    public List<Path> replaceIn(List<Path> classPath) {
+    List<Path> replaceIn(List<Path> classPath) {
         List<Library> replaced = Stream.of(Library.values())
                 .filter(library -> classPath.stream().anyMatch(library::isIn))
                 .toList();
@@ -39,7 +26,7 @@ public record Release(String version) {
                 .toList();
     }
 
-    Path jar(Library library) {
+    private Path jar(Library library) {
         return Path.of("src/test/api", version, library.artifact + ".jar").toAbsolutePath();
     }
 

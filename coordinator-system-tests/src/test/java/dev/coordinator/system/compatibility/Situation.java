@@ -11,18 +11,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.function.Consumer;
 
-/**
- * Program in {@code src/test/programs}, and what its author expects of it.
- *
- * @param isConflict whether the expectation contradicts another one, which the present clients meet
- */
+/** Program in {@code src/test/programs}, and what its author expects of it. */
 record Situation(
         String program,
         String expectation,
         List<ProgramLanguage> languages,
         NodeStart node,
-        Consumer<ProgramOutput> check,
-        boolean isConflict) {
+        Consumer<ProgramOutput> check) {
 
     private static final List<ProgramLanguage> LIBRARIES = List.of(JAVA, PYTHON, NODE, GO);
     /** Only there can an inner call outlive its caller. */
@@ -46,23 +41,13 @@ record Situation(
                     "a warning names the job that holds up a stop",
                     List.of(SPRING, JAVA, PYTHON, NODE, GO),
                     Situation::longStopIsVisible),
-            of("endless-loop", "a loop of inner calls ends at a stop", LIBRARIES, has("loop refused"))
-                    .inConflict(),
             of("refresh-awaits-grant", "a listener of the refresh can wait for the grant", SPRING, has("granted true")),
             of("server-after-loop", "no second instance works beside it", PYTHON, lacks("second instance works")),
-            of("server-after-loop", "a later instance gets its turn", PYTHON, has("second instance works"))
-                    .inConflict(),
             of(
                     "interrupted-job",
                     "the lease isn't released while its child process works",
                     JAVA,
                     output -> assertThat(output.keepsLease()).isTrue()),
-            of(
-                            "interrupted-job",
-                            "the standby takes over at once",
-                            JAVA,
-                            output -> assertThat(output.keepsLease()).isFalse())
-                    .inConflict(),
             of("tests-without-cluster", "no start or restart of a test context waits", SPRING, Situation::noStartWaits)
                     .with(NodeStart.NEVER),
             of("ready-after-refresh", "a bean starts after the listeners of the refresh", SPRING, has("consumes")),
@@ -171,15 +156,11 @@ record Situation(
 
     private static Situation of(
             String program, String expectation, List<ProgramLanguage> languages, Consumer<ProgramOutput> check) {
-        return new Situation(program, expectation, languages, NodeStart.AT_ONCE, check, false);
+        return new Situation(program, expectation, languages, NodeStart.AT_ONCE, check);
     }
 
     private Situation with(NodeStart start) {
-        return new Situation(program, expectation, languages, start, check, isConflict);
-    }
-
-    private Situation inConflict() {
-        return new Situation(program, expectation, languages, node, check, true);
+        return new Situation(program, expectation, languages, start, check);
     }
 
     private static Consumer<ProgramOutput> has(String... eventsInOrder) {

@@ -13,7 +13,7 @@ enum Versions {
     GRPC_1_75(bom("io.grpc:grpc-bom:1.75.0"), ""),
     GRPC_1_86(bom("io.grpc:grpc-bom:1.86.0"), ""),
     PROTOBUF_4(bom("com.google.protobuf:protobuf-bom:" + BuildFiles.property("protobuf.version")), ""),
-    /** What the manual of 1.1.0 advised. */
+    /** An application that overrides the gRPC of Spring Boot. */
     SPRING_BOOT_3_AND_GRPC_1_82(bom("io.grpc:grpc-bom:1.82.4") + SPRING_BOOT_3.managed, ""),
 
     // Without a BOM, Maven mixes the application's versions of some modules with the client's versions of the others.

@@ -59,7 +59,7 @@ record LivenessCase(int nodes, StandingState state, LastingFailure failure, Vict
             }
         }
         return cases.stream()
-                .filter(each -> each.hasVictimsOfItsOwn() && each.hasPossibleLog() && each.isGuaranteed())
+                .filter(each -> each.hasVictimsOfItsOwn() && each.hasPossibleLog())
                 .toList();
     }
 
@@ -94,13 +94,6 @@ record LivenessCase(int nodes, StandingState state, LastingFailure failure, Vict
             case SUBJECT -> victims == Victims.LEADER && state.hasUpToDateSubject();
             case FOLLOWER -> victims == Victims.LEADER && (nodes == 5 || !state.hasLaggingVoter());
         };
-    }
-
-    /** A sick leader must notice that itself. One of 1.1.0 or earlier does so only if it reaches all, and they it. */
-    private boolean isGuaranteed() {
-        boolean leaderRemains = failure == LastingFailure.FIREWALLED
-                || (failure == LastingFailure.HUNG_DISK && longestLog != LongestLog.ANY);
-        return state != StandingState.ONE_UPGRADED || !leaderRemains;
     }
 
     static LivenessCase parse(String text) {

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.system.compatibility.Application;
-import dev.coordinator.system.compatibility.Release;
 import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.UpdatePoolSettingsRequest;
 import java.io.File;
@@ -27,14 +26,14 @@ import org.junit.jupiter.api.io.TempDir;
  * How long a node lets the renewals of real Java clients wait. The test reads the node's decision, because on a busy
  * machine a measured response time proves nothing.
  */
-final class ReleasedClientsIT {
+final class RenewalDelayIT {
 
     private static final Duration INTERVAL = Urgency.ROUTINE_INTERVAL;
 
     /** The application appends the position of the endpoint among its arguments. */
     private static final String POOL = "orders-2";
 
-    private static final List<Path> PRESENT = Stream.of(
+    private static final List<Path> CLASS_PATH = Stream.of(
                     System.getProperty("java.class.path").split(File.pathSeparator))
             .map(Path::of)
             .toList();
@@ -54,11 +53,8 @@ final class ReleasedClientsIT {
     @Test
     void renewalWaitsOnlyAsLongAsItsClientIsKnownToAccept() throws Exception {
         Map<String, ObservedClient> clients = new TreeMap<>();
-        for (Release release : Release.all()) {
-            clients.put(release.toString(), new ObservedClient(release.replaceIn(PRESENT), "PT1S"));
-        }
-        clients.put("present, 1 s", new ObservedClient(PRESENT, "PT1S"));
-        clients.put("present, 5 s", new ObservedClient(PRESENT, "PT5S"));
+        clients.put("1 s", new ObservedClient("PT1S"));
+        clients.put("5 s", new ObservedClient("PT5S"));
         for (ObservedClient client : clients.values()) {
             client.application.awaitPrimary();
         }
@@ -73,7 +69,7 @@ final class ReleasedClientsIT {
         assertThat(clients)
                 .allSatisfy((name, client) -> assertThat(client.delayed)
                         .as(name)
-                        .contains(name.equals("present, 5 s") ? Urgency.routine(new PoolName(POOL)) : Urgency.SOON));
+                        .contains(name.equals("5 s") ? Urgency.routine(new PoolName(POOL)) : Urgency.SOON));
     }
 
     /** An application with a node of its own, on whose clock one interval passes after each check-in. */
@@ -85,7 +81,7 @@ final class ReleasedClientsIT {
         private int commandsAtLastAdvance;
         private Optional<Urgency> delayed = Optional.empty();
 
-        ObservedClient(List<Path> classPath, String attemptTimeout) throws IOException {
+        ObservedClient(String attemptTimeout) throws IOException {
             opened.add(node);
             node.pools()
                     .updatePoolSettings(UpdatePoolSettingsRequest.newBuilder()
@@ -96,8 +92,8 @@ final class ReleasedClientsIT {
                             .build());
             application = Application.start(
                     Application.Source.CLIENT,
-                    classPath,
-                    classPath,
+                    CLASS_PATH,
+                    CLASS_PATH,
                     folder,
                     List.of("orders", attemptTimeout, "127.0.0.1:" + node.server.port()));
             opened.add(application);
