@@ -122,7 +122,7 @@ final class Scenario {
                 now(), new WorkEnd(new Epoch(epoch), Duration.ofSeconds(2), false, Optional.of(error))));
     }
 
-    void signFor(String resource) {
+    void requestSignedTokens(String resource) {
         perform(membershipStateMachine.updateReportedState(now(), reportedState.withAudience(resource)));
     }
 
