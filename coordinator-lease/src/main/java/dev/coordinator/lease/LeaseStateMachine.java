@@ -26,6 +26,9 @@ public final class LeaseStateMachine {
     private final IdAllocator idAllocator;
     private ClusterTime time = ClusterTime.ZERO;
     private long newestWallMillis;
+
+    /** Of the last entry, or the highest one if none has followed the snapshot. Not part of the replicated state. */
+    private long lastWallMillis;
     private long checkIns;
 
     /** Creates the empty state of a new cluster. */
@@ -51,6 +54,7 @@ public final class LeaseStateMachine {
         idAllocator = IdAllocator.from(snapshot);
         time = snapshot.time();
         newestWallMillis = snapshot.newestWallMillis();
+ lastWallMillis = newestWallMillis;
         snapshot.pools().forEach(this::restore);
     }
 
@@ -118,7 +122,8 @@ public final class LeaseStateMachine {
             RenewalListener renewalListener) {
         time = ClusterTime.later(time, entryTimestamp.time());
         newestWallMillis = Math.max(newestWallMillis, entryTimestamp.wallMillis());
-        ApplyContext context =
+ lastWallMillis = entryTimestamp.wallMillis();
+ ApplyContext context =
                 new ApplyContext(time, entryTimestamp.wallMillis(), idAllocator, changes, renewalListener);
         pools.applyDue(context);
         pools.budgetRules().enforceCeiling(context);
@@ -136,6 +141,11 @@ public final class LeaseStateMachine {
     /** Time of the last applied entry. */
     public ClusterTime time() {
         return time;
+    }
+
+    /** The leader's wall clock at the last applied entry. Unlike that of a snapshot, it follows a clock that was set back. */
+    public long lastWallMillis() {
+        return lastWallMillis;
     }
 
     public RulesVersion rules() {
@@ -259,7 +269,7 @@ public final class LeaseStateMachine {
      */
     public Optional<Explanation> explain(PoolName name) {
         return pools.find(name)
-                .map(pool -> new FailoverForecast(pool, time, newestWallMillis, idAllocator.rules()).explain());
+                .map(pool -> new FailoverForecast(pool, time, lastWallMillis, idAllocator.rules()).explain());
     }
 
     /** Dry run of a change of settings: returns the rejection or the resulting settings, and changes nothing. */

@@ -18,9 +18,10 @@ import java.util.Optional;
  * grants a lease until every earlier lease must have ended, new epochs are higher than all that can have been granted,
  * and every instance must send a full check-in.
  *
- * @param wallMillis wall clock at the recovery. In microseconds it is higher than every epoch granted before, because
- *     no cluster grants an epoch every microsecond. If an epoch floor has raised the stored epochs above it, new epochs
- *     start 2^40 above the stored ones
+ * <p>No stored wall time refuses a recovery or becomes an epoch, because any leader's clock may have been wrong.
+ *
+ * @param wallMillis wall clock at the recovery. In microseconds it is normally higher than every epoch granted before,
+ *     because no cluster grants an epoch every microsecond
  * @param epochFloor new epochs are also higher than this one, for an operator who knows of a higher epoch
  * @param unsafeNow whether to grant leases immediately, because the operator knows that no old primary is running;
  *     breaks S1 if one is
@@ -29,6 +30,9 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
 
     /** Leaves room for new grants: at the limit, the next grant would stop every node. */
     private static final long MAX_EPOCH = LeaseEpoch.LIMIT - (1L << 32);
+
+    /** More numbers than a cluster issues between a backup and its loss. The clock passes them in 72 minutes. */
+    private static final long SAFE_DISTANCE = 1L << 32;
 
     /** Result of a recovery. */
     public sealed interface RecoveryResult {
@@ -44,31 +48,46 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
         }
     }
 
-    /** Recovers a state. The result is the same for the same arguments, byte for byte (S8). */
+    /** Recovers a state that was saved just now. */
     public RecoveryResult recover(StateSnapshot stored) {
-        long lastEpoch = Math.max(lowerBoundForEpochs(stored), epochFloor);
-        List<Violation> violations = violations(stored, lastEpoch);
+        return recover(stored, wallMillis);
+    }
+
+    /**
+     * Recovers a state. The result is the same for the same arguments, byte for byte (S8).
+     *
+     * @param savedWallMillis when the state was saved, by a clock that may have been wrong
+     */
+    public RecoveryResult recover(StateSnapshot stored, long savedWallMillis) {
+        long lastEpoch = Math.max(skipLost(stored.lastEpoch(), savedWallMillis), epochFloor);
+        List<Violation> violations = violations(lastEpoch);
         return violations.isEmpty()
-                ? new RecoveryResult.Recovered(recovered(stored, lastEpoch))
+                ? new RecoveryResult.Recovered(recovered(stored, lastEpoch, savedWallMillis))
                 : new RecoveryResult.Unrecoverable(violations);
     }
 
     /**
-     * If an epoch floor has raised epochs above the wall clock, only a large step exceeds those that were granted
-     * since.
+     * Returns a number above all epochs, handles or nonces that the lost cluster has issued after {@code last}. It rises
+     * with the clock, so that it is also above those of an earlier recovery of the same state.
+     *
+     * <p>Normally it is the clock in microseconds, which is also above the numbers of clusters that were recovered from
+     * other states. That isn't enough if an epoch floor or a wrong clock has put the stored number ahead of the clock,
+     * or if this clock is far behind. Then it is a large step above the stored number, plus a thousand for each second
+     * of the clock.
      */
-    private long lowerBoundForEpochs(StateSnapshot stored) {
-        return micros() > stored.lastEpoch() ? micros() : stored.lastEpoch() + PossiblyGrantedEpochs.MAX;
+    private long skipLost(long last, long savedWallMillis) {
+        long now = micros(wallMillis);
+        long saved = micros(savedWallMillis);
+        if (saved > last && now >= Math.min(saved, last + SAFE_DISTANCE)) {
+            return now;
+        }
+        long step = last + PossiblyGrantedEpochs.MAX;
+        long rising = Math.min(step + now / 1000, MAX_EPOCH - 1);
+        return Math.max(now, Math.max(step, rising));
     }
 
-    private List<Violation> violations(StateSnapshot stored, long lastEpoch) {
+    private List<Violation> violations(long lastEpoch) {
         List<Violation> violations = new ArrayList<>();
-        if (wallMillis < stored.newestWallMillis()) {
-            violations.add(new Violation(
-                    "wall_clock_ms",
-                    "at least " + stored.newestWallMillis() + ", the newest one stored",
-                    Long.toString(wallMillis)));
-        }
         if (epochFloor < 0) {
             violations.add(new Violation("epoch_floor", "at least 0", Long.toString(epochFloor)));
         }
@@ -79,7 +98,7 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
         return violations;
     }
 
-    private StateSnapshot recovered(StateSnapshot stored, long lastEpoch) {
+    private StateSnapshot recovered(StateSnapshot stored, long lastEpoch, long savedWallMillis) {
         ClusterTime quietUntil = stored.time()
                 .plusMillis(unsafeNow ? 0 : stored.policy().ttlCap().restoreWaitMillis(stored.time()));
         return new StateSnapshot(
@@ -88,8 +107,8 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
                 quietUntil,
                 stored.rules(),
                 lastEpoch,
-                Math.max(stored.lastHandle(), micros()),
-                Math.max(stored.lastNonce(), micros()),
+                skipLost(stored.lastHandle(), savedWallMillis),
+                skipLost(stored.lastNonce(), savedWallMillis),
                 PossiblyGrantedEpochs.with(stored.possiblyGrantedEpochs(), stored.lastEpoch(), lastEpoch),
                 stored.policy(),
                 stored.pools().stream()
@@ -168,7 +187,7 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
     }
 
     /** Limited to avoid an overflow: a wall clock that is far off must be rejected and not cause an error. */
-    private long micros() {
+    private static long micros(long wallMillis) {
         return 1000 * Math.max(0, Math.min(wallMillis, LeaseEpoch.LIMIT));
     }
 

@@ -75,22 +75,26 @@ public final class RecoveryComparison {
                 && pool.settingsOverrides().equals(SettingsOverrides.NONE);
     }
 
-    private void numbersAreRaised() {
+    private long raised(long last) {
         long micros = 1_000 * wallMillis;
+        return micros > last ? micros : last + (1L << 40) + wallMillis;
+    }
+
+    private void numbersAreRaised() {
         TtlCap cap = stored.policy().ttlCap();
         assertThat(recovered.quietUntil())
                 .isEqualTo(ClusterTime.later(stored.time().plusMillis(cap.confirmedMillis()), cap.earlierLeasesEnd()));
         assertThat(recovered.newestWallMillis()).isEqualTo(wallMillis);
         assertThat(recovered.lastEpoch())
-                .isEqualTo(micros > stored.lastEpoch() ? micros : stored.lastEpoch() + (1L << 40));
+                .isEqualTo(raised(stored.lastEpoch()));
         List<PossiblyGrantedEpochs> lost = new ArrayList<>(stored.possiblyGrantedEpochs());
         if (recovered.lastEpoch() > stored.lastEpoch()) {
             long max = stored.lastEpoch() + (1L << 40);
             lost.add(new PossiblyGrantedEpochs(stored.lastEpoch(), Math.min(recovered.lastEpoch(), max)));
         }
         assertThat(recovered.possiblyGrantedEpochs()).isEqualTo(lost);
-        assertThat(recovered.lastHandle()).isEqualTo(Math.max(stored.lastHandle(), micros));
-        assertThat(recovered.lastNonce()).isEqualTo(Math.max(stored.lastNonce(), micros));
+        assertThat(recovered.lastHandle()).isEqualTo(raised(stored.lastHandle()));
+        assertThat(recovered.lastNonce()).isEqualTo(raised(stored.lastNonce()));
     }
 
     private void isQuietWithItsHistory(PoolSnapshot before) {

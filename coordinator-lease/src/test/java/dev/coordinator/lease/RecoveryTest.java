@@ -1,5 +1,7 @@
 package dev.coordinator.lease;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -26,7 +28,8 @@ import org.junit.jupiter.api.Test;
 final class RecoveryTest {
 
     private static final long WALL = 1_800_000_000_000L;
-    private static final long QUIET_UNTIL = 30_000 + ClusterLimits.MAX_LEASE_MILLIS;
+    private static final long DAY = 86_400_000;
+ private static final long QUIET_UNTIL = 30_000 + ClusterLimits.MAX_LEASE_MILLIS;
     private static final Requester OPERATOR = PoolScenario.OPERATOR;
 
     @Test
@@ -115,15 +118,60 @@ final class RecoveryTest {
                 .isGreaterThan(WALL * 1000);
     }
 
-    @Test
-    void wallClockBehindTheNewestStoredOneIsRejected() {
-        StateSnapshot stored = held().machine.snapshot();
-        assertThat(stored.newestWallMillis()).isEqualTo(1_700_000_030_000L);
+    @ParameterizedTest
+    @ValueSource(longs = {WALL + 1, WALL + 30 * DAY, EntryTimestamp.LIMIT_MILLIS - 1})
+    void clockOfALeaderThatWasAheadHasNoEffect(long aheadMillis) {
+        LeaseStateMachine machine = held().machine;
+        machine.apply(new EntryTimestamp(machine.time(), aheadMillis), java.util.List.of(), change -> {});
+        StateSnapshot stored = machine.snapshot();
 
-        assertThat(violations(new Recovery(1_700_000_029_999L, 0, false, OPERATOR).recover(stored)))
-                .isEqualTo("wall_clock_ms");
-        assertThat(new Recovery(1_700_000_030_000L, 0, false, OPERATOR).recover(stored))
-                .isInstanceOf(Recovery.RecoveryResult.Recovered.class);
+        assertThat(stored.newestWallMillis()).isEqualTo(aheadMillis);
+        for (long saved : new long[] {WALL - DAY, aheadMillis}) {
+            StateSnapshot recovered = restored(stored, saved, WALL);
+            assertThat(recovered.lastEpoch()).isEqualTo(WALL * 1000);
+            assertThat(recovered.newestWallMillis()).isEqualTo(WALL);
+        }
+    }
+
+    @Test
+    void timeOfTheLastEntryFollowsAClockThatWasSetBack() {
+        LeaseStateMachine machine = held().machine;
+        machine.apply(new EntryTimestamp(machine.time(), WALL + DAY), java.util.List.of(), change -> {});
+        machine.apply(new EntryTimestamp(machine.time(), WALL), java.util.List.of(), change -> {});
+
+        assertThat(machine.lastWallMillis()).isEqualTo(WALL);
+        assertThat(machine.snapshot().newestWallMillis()).isEqualTo(WALL + DAY);
+    }
+
+    /** The lost cluster was restored at {@code WALL}, and has issued a billion numbers after its backup. */
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1_000, WALL - DAY, WALL, WALL + 1, WALL + 60_000})
+    void clockThatIsBehindRepeatsNoNumber(long behindMillis) {
+        StateSnapshot stored = restored(held().machine.snapshot(), WALL, WALL);
+
+        StateSnapshot recovered = restored(stored, WALL + DAY, behindMillis);
+
+        assertThat(recovered.lastEpoch()).isGreaterThan(stored.lastEpoch() + 1_000_000_000);
+        assertThat(recovered.lastHandle()).isGreaterThan(stored.lastHandle() + 1_000_000_000);
+        assertThat(recovered.lastNonce()).isGreaterThan(stored.lastNonce() + 1_000_000_000);
+    }
+
+    /** The lost cluster was restored by a clock that was 30 days ahead. The real time passes its epochs meanwhile. */
+    @Test
+    void eachRestoreOfOneBackupBeginsAboveThePreviousOne() {
+        StateSnapshot stored = restored(held().machine.snapshot(), WALL, WALL + 30 * DAY);
+        long previous = stored.lastEpoch();
+
+        for (int day = 1; day <= 100; day++) {
+            long next = restored(stored, WALL + DAY, WALL + day * DAY).lastEpoch();
+            assertThat(next).as("on day %d", day).isGreaterThanOrEqualTo(previous + DAY);
+            previous = next;
+        }
+        assertThat(previous).as("the clock has caught up").isEqualTo((WALL + 100 * DAY) * 1000);
+    }
+
+    private static StateSnapshot restored(StateSnapshot stored, long savedMillis, long wallMillis) {
+        return snapshot(new Recovery(wallMillis, 0, false, OPERATOR).recover(stored, savedMillis));
     }
 
     /**
@@ -138,7 +186,7 @@ final class RecoveryTest {
         StateSnapshot third = snapshot(new Recovery(WALL + 1, 0, false, OPERATOR).recover(second));
 
         assertThat(second.lastEpoch()).isEqualTo(floor);
-        assertThat(third.lastEpoch()).isEqualTo(floor + (1L << 40));
+        assertThat(third.lastEpoch()).isEqualTo(floor + (1L << 40) + WALL + 1);
         assertThat(third.possiblyGrantedEpochs()).contains(new PossiblyGrantedEpochs(floor, floor + (1L << 40)));
     }
 
@@ -150,7 +198,7 @@ final class RecoveryTest {
                 .recover(held().machine.snapshot()));
         StateSnapshot third = snapshot(new Recovery(WALL + 1, 0, false, OPERATOR).recover(second));
 
-        assertThat(third.lastEpoch()).isEqualTo(floor + (1L << 40));
+        assertThat(third.lastEpoch()).isEqualTo(floor + (1L << 40) + WALL + 1);
     }
 
     @Test

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
         name = "verify",
         description = {
             "Verify a backup file, and show what it contains.",
-            "Checks the format and all checksums. Needs no cluster.",
+            "Checks the format, all checksums, and what a restore requires. Needs no cluster.",
         },
         footer = {
             "",

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.backup;
 
+import dev.coordinator.v1.internal.RestoreChecks;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
@@ -28,10 +29,12 @@ import java.util.Optional;
 /** Backup file whose records and checksums were verified. */
 public record VerifiedBackup(Path file, BackupHeader header, BackupTokens tokens, long size) {
 
+    private static final int USUAL_SKEW_SECONDS = 60;
+
     /**
      * Reads a file and verifies its checksums.
      *
-     * @throws InvalidBackupException when it is not a backup, incomplete, or of a later format
+     * @throws InvalidBackupException when it is not a backup, incomplete, of a later format, or can't be restored
      * @throws IOException when the file can't be read
      */
     public static VerifiedBackup verify(Path file) throws IOException {
@@ -60,13 +63,21 @@ public record VerifiedBackup(Path file, BackupHeader header, BackupTokens tokens
                         source(header.getSource()),
                         header.getSource() == BackupSource.BACKUP_SOURCE_QUORUM ? Style.GOOD : Style.WARNING)
                 .add("Log", "entry " + Long.toUnsignedString(header.getLogIndex()) + ", term " + header.getTerm())
-                .add("Newest entry", Formats.timestamp(header.getNewestTime(), zone))
+                .add("Newest entry", newestEntry(zone))
                 .add("Cluster time", DurationText.rough(header.getClusterTimeMs()))
                 .add("Pools", Long.toUnsignedString(header.getPools()))
                 .add("Instances", Long.toUnsignedString(header.getInstances()))
                 .add("Highest epoch", Long.toUnsignedString(header.getHighestEpoch()))
                 .add("Release", header.getVersion())
                 .add("Size", Formats.bytes(size));
+    }
+
+    /** The header has the highest time of any entry. A leader whose clock was ahead has put that into the future. */
+    private String newestEntry(ZoneId zone) {
+        String newest = Formats.timestamp(header.getNewestTime(), zone);
+        return header.getNewestTime().getSeconds() - header.getSavedTime().getSeconds() > USUAL_SKEW_SECONDS
+                ? "unknown: a leader's clock once showed " + newest
+                : newest;
     }
 
     private static String source(BackupSource source) {
@@ -167,14 +178,18 @@ public record VerifiedBackup(Path file, BackupHeader header, BackupTokens tokens
                         + ", but this coordctl reads format " + FORMAT
                         + "; use the release that wrote it, or a newer one");
             }
+            Optional<String> defect = RestoreChecks.findDefect(first);
+            if (defect.isPresent()) {
+                throw new InvalidBackupException("it can't be restored: " + defect.get());
+            }
             require(!hasHeader);
             header = first;
             hasHeader = true;
         }
 
         private void add(ByteString data) throws InvalidBackupException {
-            require(hasHeader);
-            data.asReadOnlyByteBufferList().forEach(digest::putBytes);
+            require(hasHeader && !data.isEmpty());
+ data.asReadOnlyByteBufferList().forEach(digest::putBytes);
             bytes += data.size();
         }
 

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.setup;
 
+import dev.coordinator.v1.internal.RestoreChecks;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import dev.coordinator.cli.backup.VerifiedBackup;
@@ -58,7 +59,7 @@ final class RestoreRequest {
      * @param clusterId of the restored cluster
      * @param tokens as the old cluster had them when the backup was saved
      */
-    record PreparedRestore(String clusterId, BackupTokens tokens) {
+    record PreparedRestore(String clusterId, BackupTokens tokens, Optional<String> clockWarning) {
 
         /**
          * What the operator must do if the folder is older than the backup.
@@ -94,16 +95,19 @@ final class RestoreRequest {
         if (epochFloor < 0) {
             throw new UsageException("--epoch-floor must be at least 0, not " + epochFloor + ".");
         }
-        BackupTokens tokens;
+        if (epochFloor >= RestoreChecks.EPOCH_LIMIT) {
+            throw new UsageException("--epoch-floor must be below " + RestoreChecks.EPOCH_LIMIT + ", not " + epochFloor + ".");
+        }
+        VerifiedBackup verified;
         try {
-            tokens = VerifiedBackup.verify(backup).tokens();
+            verified = VerifiedBackup.verify(backup);
         } catch (IOException unusable) {
             throw new IOException(backup + ": " + TextFiles.reason(unusable), unusable);
         }
         String fingerprint =
                 MoreFiles.asByteSource(backup).hash(Hashing.sha256()).toString();
         return Optional.of(new PreparedRestore(
-                "restored-" + nowMillis + "-" + RestoreDigest.of(fingerprint, nowMillis, epochFloor, unsafeNow),
-                tokens));
+                "restored-" + nowMillis + "-" + RestoreDigest.of(fingerprint, nowMillis, epochFloor, unsafeNow), verified.tokens(),
+   RestoreChecks.clockWarning(verified.header().getSavedTime().getSeconds() * 1_000, nowMillis)));
     }
 }

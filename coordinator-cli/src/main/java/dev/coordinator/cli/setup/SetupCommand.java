@@ -244,7 +244,8 @@ public final class SetupCommand extends CliCommand {
                     + ". Each has a new token now, so hand out its new connection file: its present one stops working. If a"
                     + " caller was meant to be gone, use --remove NAME.");
         }
-        restored.ifPresent(backup -> warnings.addAll(backup.warnings(safe, removals.tokens(), replaced)));
+        restored.flatMap(PreparedRestore::clockWarning).ifPresent(warnings::add);
+ restored.ifPresent(backup -> warnings.addAll(backup.warnings(safe, removals.tokens(), replaced)));
         return warnings;
     }
 

@@ -1,5 +1,9 @@
 package dev.coordinator.cli.backup;
 
+import com.google.protobuf.Timestamp;
+import java.time.ZoneOffset;
+import dev.coordinator.cli.text.TextLayout;
+import dev.coordinator.v1.BackupSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -60,6 +64,31 @@ final class VerifiedBackupTest {
         assertThat(whole).isBetween(1, ROUNDS / 2);
     }
 
+    @Test
+    void headerThatARestoreRefusesIsRejected() throws Exception {
+        for (BackupHeader.Builder header : List.of(
+                header().clearSource(), header().setNodeId("n 1"), header().setHighestEpoch((1L << 53) - 1))) {
+            assertThat(isWhole(framed(records(header)))).as("%s", header).isFalse();
+        }
+    }
+
+    @Test
+    void timeOfALeaderThatWasAheadIsNotShownAsTheNewestEntry() throws Exception {
+        assertThat(description(1_800_000_001)).contains("Newest entry   2027-01-15T08:00:01");
+        assertThat(description(1_800_086_400)).contains("unknown: a leader's clock once showed 2027-01-16T08:00:00");
+    }
+
+    private String description(long newestSeconds) throws Exception {
+        byte[] content = framed(records(header().setSavedTime(Timestamp.newBuilder().setSeconds(1_800_000_000))
+                .setNewestTime(Timestamp.newBuilder().setSeconds(newestSeconds))));
+        VerifiedBackup backup = VerifiedBackup.verify(Files.write(directory.resolve("state.backup"), content));
+        return String.join("\n", backup.describe(ZoneOffset.UTC).lines(TextLayout.NONE));
+    }
+
+    private static BackupHeader.Builder header() {
+        return BackupHeader.newBuilder().setFormat(1).setClusterId("c1").setNodeId("n1").setSource(BackupSource.BACKUP_SOURCE_QUORUM);
+    }
+
     private boolean isWhole(byte[] content) throws IOException {
         try {
             VerifiedBackup.verify(Files.write(directory.resolve("state.backup"), content));
@@ -70,11 +99,15 @@ final class VerifiedBackupTest {
     }
 
     private static List<byte[]> records() throws Exception {
+ return records(header());
+}
+
+ private static List<byte[]> records(BackupHeader.Builder header) throws Exception {
         ByteString data = ByteString.copyFrom("the state", StandardCharsets.US_ASCII);
         byte[] digest = MessageDigest.getInstance("SHA-256").digest(data.toByteArray());
         return Arrays.asList(
                 BackupRecord.newBuilder()
-                        .setHeader(BackupHeader.newBuilder().setFormat(1).setClusterId("c1"))
+                        .setHeader(header)
                         .build()
                         .toByteArray(),
                 BackupRecord.newBuilder()

@@ -205,7 +205,8 @@ public final class ServerCommand implements Callable<Integer>, ServerInvocation 
                     options,
                     ServerInvocation.timeOf(spec).millis());
             restore.state();
-            return restore.id().text();
+ restore.clockWarning().ifPresent(spec.commandLine().getErr()::println);
+ return restore.id().text();
         }
     }
 }

@@ -37,6 +37,11 @@ public final class LogReplayer {
         return machine.snapshot();
     }
 
+    /** The leader's wall clock at the last applied entry. */
+    public long lastWallMillis() {
+        return machine.lastWallMillis();
+    }
+
     /** Nodes after the last applied entry; {@link RosterHistory#NONE} if the log does not contain them. */
     public RosterHistory nodes() {
         return nodes;

@@ -1,5 +1,7 @@
 package dev.coordinator.server.api.backup;
 
+import java.util.Optional;
+import dev.coordinator.v1.internal.RestoreChecks;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingInputStream;
@@ -149,6 +151,10 @@ public final class BackupFile {
                         + Integer.toUnsignedString(first.getHeader().getFormat()) + ", this release reads "
                         + BackupRecordWriter.FORMAT + "; use the release that wrote it, or a newer one");
             }
+            Optional<String> defect = RestoreChecks.findDefect(first.getHeader());
+            if (defect.isPresent()) {
+                throw new BackupException(name + " can't be restored: " + defect.get());
+            }
             return first.getHeader();
         }
 
@@ -286,7 +292,13 @@ public final class BackupFile {
      *
      * @param fingerprint SHA-256 of the whole file, in hexadecimal
      */
-    public record LoadedBackup(Backup backup, String fingerprint) {}
+    public record LoadedBackup(Backup backup, String fingerprint) {
+
+        /** Present if the clock of a restore is behind the time at which this backup was saved. */
+        public Optional<String> clockWarning(long nowMillis) {
+            return RestoreChecks.clockWarning(backup.metadata().savedMillis(), nowMillis);
+        }
+    }
 
     /** Thrown when a file is not a backup that this release can read. The message says why; a retry is useless. */
     public static final class BackupException extends IOException {

@@ -214,11 +214,11 @@ public final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceI
         };
     }
 
-    private static PreviewOperationResponse preview(Command.Operate command, StateSnapshot pool) {
+    private PreviewOperationResponse preview(Command.Operate command, StateSnapshot pool) {
         LeaseStateMachine copy = LeaseStateMachine.from(pool);
         PoolView before = copy.view(command.pool()).orElseThrow();
         CommandResult result = copy.apply(
-                        new EntryTimestamp(pool.time(), pool.newestWallMillis()), List.of(command), change -> {})
+                        new EntryTimestamp(pool.time(), time.millis()), List.of(command), change -> {})
                 .get(0);
         PreviewOperationResponse.Builder response = PreviewOperationResponse.newBuilder();
         before.primary().ifPresent(primary -> response.setEpoch(primary.epoch().number()));

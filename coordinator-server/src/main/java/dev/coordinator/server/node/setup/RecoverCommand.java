@@ -138,7 +138,7 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     /** State and nodes as the survivor has them. */
-    private record Survivor(Backup backup, RecoveredRoster nodes) {}
+    private record Survivor(Backup backup, RecoveredRoster nodes, long lastWallMillis) {}
 
     private void requireVote(RecoveredRoster nodes) throws CommandException {
         Optional<String> withoutVote = nodes.withoutVote();
@@ -206,21 +206,20 @@ public final class RecoverCommand implements Callable<Integer> {
                 new Backup(
                         backupMetadata,
                         logReplayer.snapshot(),
-                        RevocationStore.open(loaded).forBackup()),
-                nodes);
+                        RevocationStore.open(loaded).forBackup()), nodes, logReplayer.lastWallMillis());
     }
 
     private void printState(PrintWriter out, NodeConfiguration loaded, Survivor survivor) {
         Backup backup = survivor.backup();
-        long newest = backup.snapshot().newestWallMillis();
+        long newest = survivor.lastWallMillis();
         out.printf(
                 "Node %s of cluster %s:%n", loaded.node().id(), loaded.cluster().id());
         out.printf(
-                "  its log ends with entry %d of term %d%n    of %s, %s ago by this machine's clock%n",
+                "  its log ends with entry %d of term %d%n    of %s, %s this machine's clock%n",
                 backup.metadata().logIndex(),
                 backup.metadata().term(),
                 BackupSummaryText.time(newest),
-                BackupSummaryText.age(newest, ServerInvocation.timeOf(spec).millis()));
+                BackupSummaryText.distance(newest, ServerInvocation.timeOf(spec).millis()));
         out.printf("  it holds %s%n", BackupSummaryText.contents(backup));
         survivor.nodes().lines().forEach(out::println);
         survivor.nodes().withoutVote().ifPresent(why -> {

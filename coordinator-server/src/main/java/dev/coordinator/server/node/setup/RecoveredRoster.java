@@ -126,9 +126,14 @@ record RecoveredRoster(
                     .toString();
         }
 
-        /** Age in the two largest units. */
-        static String age(long wallMillis, long nowMillis) {
-            Duration age = Duration.ofMillis(Math.max(0, nowMillis - wallMillis));
+        /** How a time relates to a clock, which the caller names after this text. */
+        static String distance(long wallMillis, long nowMillis) {
+            return wallMillis > nowMillis
+                    ? twoUnits(Duration.ofMillis(wallMillis - nowMillis)) + " ahead of"
+                    : twoUnits(Duration.ofMillis(nowMillis - wallMillis)) + " ago by";
+        }
+
+        private static String twoUnits(Duration age) {
             if (age.toDays() > 0) {
                 return age.toDays() + " d " + age.toHoursPart() + " h";
             }

@@ -74,16 +74,21 @@ public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClust
     /**
      * State with which the new cluster starts.
      *
-     * @throws CommandException if the clock is behind the backup, or epochs would exceed their limit
+     * @throws CommandException if epochs would exceed their limit
      */
     public StateSnapshot state() throws IOException {
         Recovery recovery =
                 new Recovery(id.createdMillis(), options.epochFloor(), options.unsafeNow(), requester(stored.backup()));
-        Recovery.RecoveryResult outcome = recovery.recover(stored.backup().snapshot());
+        Recovery.RecoveryResult outcome = recovery.recover(stored.backup().snapshot(), stored.backup().metadata().savedMillis());
         if (outcome instanceof Recovery.RecoveryResult.Unrecoverable refused) {
             throw refusal(refused.violations().stream().map(Restore::sentence).collect(Collectors.joining("\n")));
         }
         return RestoredJobs.mark(((Recovery.RecoveryResult.Recovered) outcome).snapshot());
+    }
+
+    /** Present if the clock that created the id may be wrong. */
+    public Optional<String> clockWarning() {
+        return stored.clockWarning(id.createdMillis());
     }
 
     /**
@@ -99,9 +104,6 @@ public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClust
 
     private static String sentence(Violation violation) {
         return switch (violation.field()) {
-            case "wall_clock_ms" ->
-                "the clock of the machine that created the id was behind the backup: " + violation.value() + " ms, not "
-                        + violation.limit() + "; correct it and create a new id";
             case "epoch_floor" -> "--epoch-floor: " + violation.limit() + ", not " + violation.value();
             default -> violation.field() + ": " + violation.limit() + ", not " + violation.value();
         };
