@@ -1,5 +1,6 @@
 package dev.coordinator.server.raft;
 
+import com.alipay.sofa.jraft.util.Utils;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Status;
@@ -58,7 +59,8 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
     private final WorkMarker work = new WorkMarker();
     private volatile long appliedIndex;
     private volatile long replayEnd;
-    private boolean leading;
+    private volatile boolean hasStarted;
+ private boolean leading;
 
     JRaftStateMachineAdapter(
             PeerId self,
@@ -81,6 +83,11 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
 
     long appliedIndex() {
         return appliedIndex;
+    }
+
+    /** To be called when JRaft has loaded this node's own snapshot, if it has one. Later ones are the leader's. */
+    void markStarted() {
+        hasStarted = true;
     }
 
     /** See {@link ReplicatedStateMachine#replayEndsAt}. */
@@ -255,6 +262,10 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
         if (installed) {
             appliedIndex = index;
             snapshotTrigger.snapshotInstalled(index);
+        }
+        if (hasStarted) {
+            // JRaft closes only the reader of the start. It deletes no snapshot that has an open reader.
+            Utils.closeQuietly(reader);
         }
         return installed;
     }

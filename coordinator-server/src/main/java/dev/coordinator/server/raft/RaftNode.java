@@ -536,7 +536,8 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
         options.setAppendEntriesExecutors(executors.senders());
         NodeManager.getInstance().addAddress(self.getEndpoint());
         initialize(diagnosis);
-        workarounds.stopReadIndexScanner();
+ stateMachine.markStarted();
+ workarounds.stopReadIndexScanner();
         node.addReplicatorStateListener(new PeerConnectivityLogger(peer -> {
             pace.alert();
             sendRoster(peer);

@@ -70,6 +70,22 @@ final class DamagedSnapshotTest {
         }
     }
 
+    @Test
+    void receivedSnapshotStaysOnlyUntilTheNextOne() throws IOException {
+        try (TestGroup group = TestGroup.startedOfThree(root, 20)) {
+            NodeId away = group.someFollower();
+            leaveBehind(group, away);
+            group.start(away);
+            group.awaitEverywhere(entries);
+            Path received = snapshot(group, away);
+            assertThat(received.resolve("state")).exists();
+
+            takeSnapshot(group, away);
+
+            await("the deletion of the received snapshot").until(() -> !Files.exists(received));
+        }
+    }
+
     /** Stops the follower until the leader's log no longer has what it lacks. Returns the leader. */
     private NodeId leaveBehind(TestGroup group, NodeId follower) {
         group.stop(follower);
