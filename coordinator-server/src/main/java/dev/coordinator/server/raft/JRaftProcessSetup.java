@@ -1,5 +1,11 @@
 package dev.coordinator.server.raft;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import com.alipay.sofa.jraft.util.Platform;
+import com.alipay.sofa.jraft.util.SignalHelper;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.google.common.reflect.Reflection;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.alipay.sofa.jraft.util.ThreadPoolMetricRegistry;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
@@ -21,7 +27,9 @@ import java.util.concurrent.ThreadPoolExecutor;
  */
 public final class JRaftProcessSetup {
 
-    private static final String LARGE_POOL = "1000";
+    private static final Logger LOG = LoggerFactory.getLogger(JRaftProcessSetup.class);
+
+ private static final String LARGE_POOL = "1000";
     private static final int GROUP_THREADS = 8;
     private static final List<String> TIMED_POOLS = List.of(
             "threadPool.JRAFT_RPC_CLOSURE_EXECUTOR",
@@ -40,7 +48,8 @@ public final class JRaftProcessSetup {
             setSystemProperties();
             requireOwnRpcFactory();
             stopTimingTasks();
-            prepared = true;
+ ignoreDumpSignal();
+ prepared = true;
         }
         if (GROUPS.add(group)) {
             ThreadPoolsFactory.registerThreadPool(group, GroupPool.INSTANCE);
@@ -86,6 +95,14 @@ public final class JRaftProcessSetup {
         Timer none = new NoopMetricRegistry().timer("none");
         for (String name : TIMED_POOLS) {
             ThreadPoolMetricRegistry.metricRegistry().timer(name, () -> none);
+        }
+    }
+
+    /** On USR2, JRaft would write three new files into the working directory. It registers for that when its node's class loads. */
+    private static void ignoreDumpSignal() {
+        if (!Platform.isWindows()) {
+            Reflection.initialize(NodeImpl.class);
+            SignalHelper.addSignal(SignalHelper.SIG_USR2, List.of(name -> LOG.info("event=signal-ignored signal={}", name)));
         }
     }
 
