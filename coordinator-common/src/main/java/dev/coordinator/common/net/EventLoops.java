@@ -1,5 +1,7 @@
 package dev.coordinator.common.net;
 
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandlerContext;
@@ -31,6 +33,9 @@ import java.util.function.Consumer;
  * @param onUnixConnection receives each connection to a Unix domain socket, before anything is read from it
  */
 public record EventLoops(EventLoopGroup group, boolean isNative, Consumer<Channel> onUnixConnection) {
+
+    /** How long a client's host may acknowledge nothing, before the kernel closes its connection. Linux's default is 15 minutes. */
+    public static final int UNACKNOWLEDGED_MILLIS = 70_000;
 
     public EventLoops(EventLoopGroup group, boolean isNative) {
         this(group, isNative, connection -> {});
@@ -67,6 +72,11 @@ public record EventLoops(EventLoopGroup group, boolean isNative, Consumer<Channe
     /** Returns a factory of server channels for TCP that limits connections. */
     public ChannelFactory<ServerChannel> tcpServerChannels(ConnectionAcceptLimiter connectionAcceptLimiter) {
         return limited(connectionAcceptLimiter, tcpServerChannels());
+    }
+
+    /** Applies {@link #UNACKNOWLEDGED_MILLIS} to the connections of a TCP server. Only epoll has that option. */
+    public ServerBootstrap closeVanishedClients(ServerBootstrap server) {
+        return isNative ? server.childOption(EpollChannelOption.TCP_USER_TIMEOUT, UNACKNOWLEDGED_MILLIS) : server;
     }
 
     /** Returns a factory of server channels for Unix domain sockets that limits connections. */

@@ -179,7 +179,7 @@ public final class HttpGateway {
     private void listen(TcpListenAddress listenAddress, TlsFrontend tlsFrontend) throws IOException {
         try {
             bind(
-                    server(loops.tcpServerChannels(acceptLimiter), tlsFrontend)
+                    loops.closeVanishedClients(server(loops.tcpServerChannels(acceptLimiter), tlsFrontend))
                             .option(ChannelOption.SO_REUSEADDR, true)
                             .childOption(ChannelOption.TCP_NODELAY, true),
                     listenAddress.address());

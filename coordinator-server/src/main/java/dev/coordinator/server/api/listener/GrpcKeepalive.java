@@ -20,7 +20,7 @@ final class GrpcKeepalive {
 
     private static final int RESPONSE_SECONDS = 10;
     private static final int RARE_PING_MINUTES = 5;
-    private static final int UNACKNOWLEDGED_MILLIS = 70_000;
+    
 
     private GrpcKeepalive() {}
 
@@ -37,6 +37,6 @@ final class GrpcKeepalive {
         }
         return server.keepAliveTime(RARE_PING_MINUTES, TimeUnit.MINUTES)
                 .keepAliveTimeout(RESPONSE_SECONDS, TimeUnit.SECONDS)
-                .withChildOption(EpollChannelOption.TCP_USER_TIMEOUT, UNACKNOWLEDGED_MILLIS);
+                .withChildOption(EpollChannelOption.TCP_USER_TIMEOUT, EventLoops.UNACKNOWLEDGED_MILLIS);
     }
 }
