@@ -1,5 +1,7 @@
 package dev.coordinator.gateway.http;
 
+import io.netty.channel.EventLoop;
+import java.util.concurrent.ConcurrentHashMap;
 import com.google.protobuf.Message;
 import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
 import dev.coordinator.time.Time;
@@ -38,6 +40,7 @@ final class WatchHandler implements Route.Handler {
     private final RpcRoute rpcRoute;
     private final Channel channel;
     private final Time time;
+ private final Map<EventLoop, WatchEventQueue> queues = new ConcurrentHashMap<>();
 
     WatchHandler(RpcRoute rpcRoute, Channel channel, Time time) {
         this.time = time;
@@ -77,6 +80,7 @@ final class WatchHandler implements Route.Handler {
         private final HttpExchange httpExchange;
         private final ClientCall<Message, Message> call;
         private final boolean reconnects;
+ private final WatchEventQueue events;
         private final List<Future<?>> timers = new ArrayList<>();
         private Optional<EventStream> stream = Optional.empty();
         private boolean isStopped;
@@ -85,6 +89,7 @@ final class WatchHandler implements Route.Handler {
             this.httpExchange = httpExchange;
             this.call = call;
             this.reconnects = comesBack;
+ this.events = queues.computeIfAbsent(httpExchange.loop(), WatchEventQueue::new);
         }
 
         void begin(GatewayRequest gatewayRequest, Message message) {
@@ -99,7 +104,7 @@ final class WatchHandler implements Route.Handler {
                 stop();
                 call.cancel("the client has disconnected", null);
             });
-            timers.add(time.schedule(REJECTION_WAIT, () -> httpExchange.enqueue(this::startStream)));
+            timers.add(time.schedule(REJECTION_WAIT, () -> events.add(this::startStream)));
             timers.add(httpExchange
                     .loop()
                     .scheduleWithFixedDelay(
@@ -137,8 +142,8 @@ final class WatchHandler implements Route.Handler {
          */
         @Override
         public void onMessage(Message message) {
-            httpExchange.enqueue(() -> {
-                startStream();
+            events.add(() -> {
+ startStream();
                 if (!isStopped) {
                     stream.orElseThrow().send(event((WatchResponse) message), () -> call.request(1));
                 }
@@ -147,8 +152,8 @@ final class WatchHandler implements Route.Handler {
 
         @Override
         public void onClose(io.grpc.Status status, Metadata trailers) {
-            httpExchange.enqueue(() -> {
-                if (!isStopped) {
+            events.add(() -> {
+ if (!isStopped) {
                     HttpError httpError = HttpError.of(status, trailers);
                     if (reconnects && httpError.httpStatus().equals(HttpResponseStatus.SERVICE_UNAVAILABLE)) {
                         startStream();
