@@ -17,7 +17,8 @@ import javax.net.ssl.SSLException;
 /**
  * Limiter of accepted connections. It counts a connection before the first byte is read, so it also counts those that
  * never complete the TLS handshake or send nothing. It closes connections above its limit without a response. That
- * limit is somewhat higher than the limit of the server behind it, which rejects connections with a reason.
+ * limit is somewhat higher than the limit of the server behind it, which rejects connections with a reason. It also
+ * closes those for which the process can spare no file descriptor.
  */
 @ChannelHandler.Sharable
 public final class ConnectionAcceptLimiter extends ChannelInboundHandlerAdapter {
@@ -27,6 +28,7 @@ public final class ConnectionAcceptLimiter extends ChannelInboundHandlerAdapter 
 
     private final String listener;
     private final FairQuota quota;
+ private final FairQuota descriptors;
     private final LimitMeter meter;
     private final HandshakeFailureListener handshakeFailures;
     private final RateLimiter logLimiter;
@@ -39,7 +41,8 @@ public final class ConnectionAcceptLimiter extends ChannelInboundHandlerAdapter 
         this.listener = protocol;
         this.logLimiter = RateLimiter.ofLogLines(time);
         this.quota = new FairQuota(max + max / 4 + EXTRA_CONNECTIONS);
-        this.meter = listenerLimits.meter();
+        this.descriptors = listenerLimits.descriptors();
+ this.meter = listenerLimits.meter();
         this.handshakeFailures = listenerLimits.handshakeFailures();
     }
 
@@ -47,9 +50,10 @@ public final class ConnectionAcceptLimiter extends ChannelInboundHandlerAdapter 
     public void channelRead(ChannelHandlerContext ctx, Object accepted) {
         Channel connection = (Channel) accepted;
         String origin = RemoteAddress.quotaKey(RemoteAddress.of(connection.remoteAddress()));
-        if (quota.tryAcquire(origin)) {
+        if (tryAcquire(origin)) {
             connection.closeFuture().addListener(closed -> {
                 quota.release(origin);
+ descriptors.release(origin);
                 reportHandshakeFailure(connection);
             });
             FairReadHandler.install(connection);
@@ -65,6 +69,17 @@ public final class ConnectionAcceptLimiter extends ChannelInboundHandlerAdapter 
                         Integer.toString(quota.inUse()));
             }
         }
+    }
+
+    private boolean tryAcquire(String origin) {
+        if (!quota.tryAcquire(origin)) {
+            return false;
+        }
+        if (!descriptors.tryAcquire(origin)) {
+            quota.release(origin);
+            return false;
+        }
+        return true;
     }
 
     /** Reports a failed handshake. A client that only disconnected has not failed. */

@@ -6,12 +6,13 @@ package dev.coordinator.common.net;
  * @param memory quota for the memory that their connections hold together
  * @param meter counts what is rejected because of a limit
  * @param handshakeFailures notified of failed TLS handshakes
+ * @param descriptors quota for their connections together
  */
-public record ListenerLimits(MemoryQuota memory, LimitMeter meter, HandshakeFailureListener handshakeFailures) {
+public record ListenerLimits(MemoryQuota memory, LimitMeter meter, HandshakeFailureListener handshakeFailures, FairQuota descriptors) {
 
-    /** Creates limits without a listener for failed handshakes. */
+    /** Creates limits without a listener for failed handshakes, and without a limit of descriptors. */
     public ListenerLimits(MemoryQuota memory, LimitMeter meter) {
-        this(memory, meter, HandshakeFailureListener.NONE);
+        this(memory, meter, HandshakeFailureListener.NONE, new FairQuota(Integer.MAX_VALUE));
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.coordinator.server.api;
 
+import dev.coordinator.common.net.FileDescriptors;
 import dev.coordinator.common.net.EventLoops;
 import dev.coordinator.common.net.ListenerLimits;
 import dev.coordinator.common.net.ListenerLimits.HandshakeFailureListener;
@@ -254,7 +255,7 @@ public final class ApiServer {
 
     private static ListenerLimits listenerLimits(ApiServerConfig settings, ApiSecurity security, Time time) {
         long max = Math.max(MIN_HELD_BYTES, HELD_MESSAGES * settings.limits().maxMessageBytes());
-        return new ListenerLimits(new MemoryQuota(max), security.limits(), new HandshakeFailureAudit(security, time));
+        return new ListenerLimits(new MemoryQuota(max), security.limits(), new HandshakeFailureAudit(security, time), FileDescriptors.forClients());
     }
 
     /**

@@ -229,6 +229,7 @@ public final class CoordinatorNode implements AutoCloseable {
                         webhooks::statuses,
                         new BackupContext(revocations::forBackup, lastBackup));
                 revisions.catchUp();
+ StartupChecks.warnOfFewDescriptors(configuration);
                 startDns(apiSecurity, reads, rosterHolder, metricsRegistry);
                 ApiServer api = ApiServer.start(
                         apiServerConfig,

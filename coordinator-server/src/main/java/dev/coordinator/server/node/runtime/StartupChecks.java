@@ -1,5 +1,8 @@
 package dev.coordinator.server.node.runtime;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import dev.coordinator.common.net.FileDescriptors;
 import dev.coordinator.common.net.UnixListenAddress;
 import dev.coordinator.common.net.UnixSocketFile;
 import dev.coordinator.server.cluster.HostPort;
@@ -28,7 +31,9 @@ import java.util.Optional;
  */
 public final class StartupChecks {
 
-    private StartupChecks() {}
+    private static final Logger LOG = LoggerFactory.getLogger(StartupChecks.class);
+
+ private StartupChecks() {}
 
     /**
      * Checks the files that the configuration names. Changes nothing.
@@ -67,6 +72,19 @@ public final class StartupChecks {
                         Files.getFileStore(place).isReadOnly() ? ServerExitStatus.CANNOT_START : ServerExitStatus.USAGE,
                         isFile && Files.isDirectory(place) ? "it is a folder" : "no permission to write " + place);
             }
+        }
+    }
+
+    /** Warns if the limit of file descriptors allows fewer connections than the configuration does. */
+    static void warnOfFewDescriptors(NodeConfiguration configuration) {
+        int configured = configuration.api().limits().maxConnections()
+                + (configuration.http().listen().isPresent() ? configuration.http().maxConnections() : 0);
+        int possible = FileDescriptors.forClients().max();
+        if (possible < configured) {
+            LOG.warn(
+                    "event=few-file-descriptors connections={} configured={} then=\"raise the hard limit of open files\"",
+                    possible,
+                    configured);
         }
     }
 
