@@ -61,10 +61,10 @@ final class PoolChecks {
                 .orElse(0);
     }
 
-    /** Hosts on which no instance checks in any more. One of them can explain the findings of many pools. */
+    /** Hosts that have fallen silent. One of them can explain the findings of many pools. */
     static Stream<Finding> hostsDown(InspectionData data) {
         return data.hosts().stream()
-                .filter(host -> host.getLive() == 0 && host.getLost() > 0)
+                .filter(host -> host.getLive() == 0 && host.getLost() > 0 && !host.getReportsCrashes())
                 .map(host -> Finding.warning(
                         "host " + host.getName(),
                         "is down or can't reach the cluster: " + Formats.count(host.getLost(), "instance")

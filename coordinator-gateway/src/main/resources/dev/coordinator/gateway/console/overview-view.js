@@ -147,7 +147,7 @@ export class OverviewView {
  */
 function hostsDown(hosts) {
   const inUse = hosts.filter((host) => host.live + host.lost > 0);
-  const down = inUse.filter((host) => host.live === 0).map((host) => host.name);
+  const down = inUse.filter((host) => host.live === 0 && !host.reportsCrashes).map((host) => host.name);
   if (down.length === 0) {
     return '';
   }

@@ -47,7 +47,7 @@
  * @typedef {{pools: FoundPool[], nextPageToken: string, counts: {condition: string, pools: number}[],
  *   wallTimeMs: string}} Search
  * @typedef {{name: string, instances: number, live: number, lost: number, primaries: number, overdue: number,
- *   cordoned: number, drained: number}} Host
+ *   cordoned: number, drained: number, reportsCrashes: boolean}} Host
  * @typedef {{hosts: Host[], truncated: boolean, labels: string[], unlabeledInstances: number}} Hosts
  * @typedef {{pool: string, kind: string, instanceIds: string[], text: string, withinMs: string}} DrainStep
  * @typedef {{steps: DrainStep[], truncated: boolean, comment: string, drainedLabels: string}} DrainPreview

@@ -1,5 +1,11 @@
 package dev.coordinator.server.api.query;
 
+import java.util.Set;
+import java.util.Map;
+import java.util.HashMap;
+import java.util.Comparator;
+import java.util.function.BinaryOperator;
+import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.lease.Role;
@@ -25,10 +31,16 @@ final class HostCensus implements PoolScanner.PoolVisitor {
     private final String query;
     private final NavigableMap<String, Host.Builder> hosts = new TreeMap<>();
     private final NavigableSet<String> keys = new TreeSet<>();
+    /** By host, the time since it last lost an instance, and how. */
+    private final Map<String, Loss> lastLosses = new HashMap<>();
+
+    private Set<InstanceId> crashed = Set.of();
     private boolean isTruncated;
     private int unlabeled;
 
-    HostCensus(ListHostsRequest request) {
+    private record Loss(long agoMillis, boolean isCrash) {}
+
+ HostCensus(ListHostsRequest request) {
         this.key = request.getLabel().isEmpty() ? "host" : request.getLabel();
         this.query = request.getQuery().toLowerCase(Locale.ROOT);
     }
@@ -36,6 +48,16 @@ final class HostCensus implements PoolScanner.PoolVisitor {
     @Override
     public boolean needsInstances() {
         return true;
+    }
+
+    @Override
+    public boolean needsCrashes() {
+        return true;
+    }
+
+    @Override
+    public void crashed(Set<InstanceId> instances) {
+        crashed = instances;
     }
 
     @Override
@@ -52,7 +74,7 @@ final class HostCensus implements PoolScanner.PoolVisitor {
                 count(hosts.computeIfAbsent(name, first -> Host.newBuilder().setName(first)), pool, instance);
                 // A name that is removed here is always the last again, so the counts of the others are complete.
                 if (hosts.size() > MAX_HOSTS) {
-                    hosts.pollLastEntry();
+                    lastLosses.remove(hosts.pollLastEntry().getKey());
                     isTruncated = true;
                 }
             }
@@ -69,6 +91,18 @@ final class HostCensus implements PoolScanner.PoolVisitor {
                 .setCordoned(host.getCordoned() + one(instance.cordon().isPresent()))
                 .setDrained(host.getDrained()
                         + one(new LabelFilter(key, Optional.of(host.getName())).hasDrained(instance)));
+        if (!instance.live() && !instance.left()) {
+            Loss last = lastLosses.merge(
+                    host.getName(), loss(pool, instance), BinaryOperator.minBy(Comparator.comparingLong(Loss::agoMillis)));
+            host.setReportsCrashes(last.isCrash());
+        }
+    }
+
+    /** The report of a crash counts as a check-in. A silent instance is lost one TTL after its last one. */
+    private Loss loss(PoolView pool, InstanceView instance) {
+        return crashed.contains(instance.id())
+                ? new Loss(instance.lastCheckInAgoMillis(), true)
+                : new Loss(instance.lastCheckInAgoMillis() - pool.settings().leaseTtlMillis(), false);
     }
 
     private static int one(boolean counts) {

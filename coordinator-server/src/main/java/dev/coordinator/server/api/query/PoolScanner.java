@@ -1,5 +1,10 @@
 package dev.coordinator.server.api.query;
 
+import java.util.Set;
+import java.util.stream.Collectors;
+import dev.coordinator.lease.InstanceId;
+import dev.coordinator.lease.Liveness;
+import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
 import dev.coordinator.lease.PoolName;
@@ -29,9 +34,17 @@ final class PoolScanner extends PagedScanner<PoolScanner.PoolVisitor, PoolScanne
 
         /** Visits a pool. The instances may be missing unless it needs them. */
         void visit(PoolView pool, List<InstanceView> instances);
+
+        /** Whether it must tell crashed instances from silent ones, which costs more for pools that have lost any. */
+        default boolean needsCrashes() {
+            return false;
+        }
+
+        /** Receives the instances of the pool that is visited next whose process has died, if it needs them. */
+        default void crashed(Set<InstanceId> instances) {}
     }
 
-    record ScannedPool(PoolView view, List<InstanceView> instances) {}
+    record ScannedPool(PoolView view, List<InstanceView> instances, Set<InstanceId> crashed) {}
 
     static List<InstanceView> instances(LeaseStateMachine machine, PoolName pool) {
         return machine.instances(pool, Optional.empty(), ClusterLimits.FIXED.instancesPerPool())
@@ -41,7 +54,22 @@ final class PoolScanner extends PagedScanner<PoolScanner.PoolVisitor, PoolScanne
     @Override
     protected ScannedPage<ScannedPool> page(
             LeaseStateMachine machine, Optional<PoolName> after, List<PoolVisitor> visitors) {
-        return pageOf(read(machine, after, visitors.stream().anyMatch(PoolVisitor::needsInstances)));
+        List<ScannedPool> page = read(machine, after, visitors.stream().anyMatch(PoolVisitor::needsInstances));
+        if (visitors.stream().anyMatch(PoolVisitor::needsCrashes)) {
+            page.replaceAll(pool -> withCrashes(machine, pool));
+        }
+        return pageOf(page);
+    }
+
+    private static ScannedPool withCrashes(LeaseStateMachine machine, ScannedPool pool) {
+        if (pool.instances().stream().allMatch(instance -> instance.live() || instance.left())) {
+            return pool;
+        }
+        Set<InstanceId> crashed = machine.snapshotOf(pool.view().name()).orElseThrow().pools().get(0).instances().stream()
+                .filter(instance -> instance.liveness() == Liveness.DIED)
+                .map(InstanceSnapshot::id)
+                .collect(Collectors.toSet());
+        return new ScannedPool(pool.view(), pool.instances(), crashed);
     }
 
     /** Reads the next pools; none after the last one. */
@@ -50,7 +78,7 @@ final class PoolScanner extends PagedScanner<PoolScanner.PoolVisitor, PoolScanne
         int room = INSTANCES_PER_PAGE;
         for (PoolView view : machine.list("", after, POOLS_PER_PAGE)) {
             List<InstanceView> instances = withInstances ? instances(machine, view.name()) : List.of();
-            page.add(new ScannedPool(view, instances));
+            page.add(new ScannedPool(view, instances, Set.of()));
             room -= instances.size();
             if (room <= 0) {
                 break;
@@ -66,6 +94,7 @@ final class PoolScanner extends PagedScanner<PoolScanner.PoolVisitor, PoolScanne
 
     @Override
     protected void visit(PoolVisitor visitor, ScannedPool pool) {
-        visitor.visit(pool.view(), pool.instances());
+        visitor.crashed(pool.crashed());
+ visitor.visit(pool.view(), pool.instances());
     }
 }
