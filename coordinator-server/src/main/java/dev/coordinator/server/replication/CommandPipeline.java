@@ -621,8 +621,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
                 new ForwardedBatch(this, remote, batch, urgent, callbackExecutor),
                 new PeerMessage.Forward(
                         batch.stream().map(PendingCommand::command).toList(),
-                        urgent,
-                        remote.routeState().acceptsParts()));
+                        urgent, true));
     }
 
     private void send(ForwardedBatch batch, PeerMessage request) {
@@ -676,9 +675,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
             if (isOpen) {
                 commandQueue.release(batch.commands());
                 batch.route().routeState().batchEnded(batch.urgent());
-                if (batch.supportsParts()) {
-                    batch.route().routeState().enableParts();
-                }
+                
                 dispatch();
             }
             return isOpen;

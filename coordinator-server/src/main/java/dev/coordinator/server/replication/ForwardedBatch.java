@@ -23,9 +23,8 @@ final class ForwardedBatch implements PeerTransport.PeerCallback {
     private final boolean urgent;
     private final Executor callbackExecutor;
 
-    // Both are used only by the callback executor, which runs its tasks in order.
-    private int completedCount;
-    private boolean supportsParts;
+    /** Used only by the callback executor, which runs its tasks in order. */
+ private int completedCount;
 
     ForwardedBatch(
             CommandPipeline owner,
@@ -54,11 +53,6 @@ final class ForwardedBatch implements PeerTransport.PeerCallback {
 
     boolean urgent() {
         return urgent;
-    }
-
-    /** Whether the leader has shown that it supports responses in parts. */
-    boolean supportsParts() {
-        return supportsParts;
     }
 
     @Override
@@ -91,10 +85,10 @@ final class ForwardedBatch implements PeerTransport.PeerCallback {
 
     private void complete(ForwardResponse forwardResponse) {
         if (forwardResponse instanceof ForwardResponse.Completed all) {
-            supportsParts = all.supportsParts();
+            
             complete(all, 0);
         } else if (forwardResponse instanceof ForwardResponse.Part part) {
-            supportsParts = true;
+            
             complete(part.completed(), part.continuation());
         } else if (forwardResponse instanceof ForwardResponse.NotLeading) {
             fail(CommandFailure.NO_LEADER);

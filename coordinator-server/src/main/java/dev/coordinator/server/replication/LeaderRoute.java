@@ -37,7 +37,7 @@ sealed interface LeaderRoute {
         private int batches;
         private int blockingBatches;
         private boolean commitNotifyPending;
-        private boolean acceptsParts;
+        
 
         /** @param window maximum number of batches that block others */
         boolean hasFewerThan(int window) {
@@ -65,15 +65,6 @@ sealed interface LeaderRoute {
 
         boolean isCommitNotifyPending() {
             return commitNotifyPending;
-        }
-
-        /** The leader has shown that it supports responses in parts. */
-        void enableParts() {
-            acceptsParts = true;
-        }
-
-        boolean acceptsParts() {
-            return acceptsParts;
         }
 
         /** @param blocks same value as when it was sent */

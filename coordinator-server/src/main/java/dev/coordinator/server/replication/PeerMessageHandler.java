@@ -139,7 +139,7 @@ final class PeerMessageHandler {
         response.send(part.bytes());
     }
 
-    /** Drops responses whose next part has not been requested in time. Nodes of older releases never request one. */
+    /** Drops responses whose next part has not been requested in time. */
     void expirePartialResponses(long nowNanos) {
         synchronized (partialResponses) {
             partialResponses

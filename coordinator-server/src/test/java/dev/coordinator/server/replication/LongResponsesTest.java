@@ -63,21 +63,31 @@ final class LongResponsesTest {
         assertThat(responses).isGreaterThan(5);
     }
 
-    /** An older leader rejects a request with this flag. */
     @Test
-    void followerAcceptsPartsOnlyFromALeaderThatSupportsThem() {
+    void followerAcceptsPartsFromItsFirstRequestOn() {
+        allAreAnswered(manyCheckInsOfOnePool());
+
+        assertThat(longestResponse).isLessThan(50_000);
+    }
+
+    /** A follower of release 1.6.0 begins that way. */
+    @Test
+    void followerThatAcceptsNoPartsReceivesOneMessageAndLearnsOfThem() {
+        List<byte[]> received = leader.peers.ask(FakePeers.passedOn(manyCheckInsOfOnePool()));
+        leader.log.commitAll(leader.replica);
+        leader.callbackExecutor.drain();
+
+        assertThat(ForwardResponseCodec.decode(received.get(0)))
+                .isInstanceOfSatisfying(ForwardResponse.Completed.class, all -> assertThat(all.supportsParts()).isTrue());
+    }
+
+    private List<Command> manyCheckInsOfOnePool() {
         givePrimary("p");
         List<Command> commands = new ArrayList<>();
         for (int i = 1; i <= 2 * PeerMessageHandler.MAX_RESULTS_ENCODED_INLINE; i++) {
             commands.add(PipelineFixture.checkIn("p", "i" + i));
         }
-
-        allAreAnswered(commands);
-        assertThat(longestResponse).isGreaterThan(1_000_000);
-        longestResponse = 0;
-        allAreAnswered(commands);
-
-        assertThat(longestResponse).isLessThan(50_000);
+        return commands;
     }
 
     @Test

@@ -58,7 +58,7 @@ public final class ForwardResponseCodec {
         return reply.build().toByteArray();
     }
 
-    /** Encodes a response in the form that every release reads; empty if it exceeds {@code maxBytes}. */
+    /** Encodes a response in one piece, in which each result has its own copy of the primary; empty if it exceeds {@code maxBytes}. */
     public static Optional<byte[]> encode(ForwardResponse.Completed completed, int maxBytes) {
         dev.coordinator.journal.v1.Outcomes.Builder out =
                 dev.coordinator.journal.v1.Outcomes.newBuilder().setLogIndex(completed.logIndex());

@@ -13,8 +13,8 @@ public sealed interface PeerMessage {
      * Commands for the leader, without a timestamp. Has a response.
      *
      * @param urgent whether a caller waits for the results
-     * @param acceptsParts whether the response may be an {@link ForwardResponse.Part} even if it would fit in one message;
-     *     older nodes reject the message then
+     * @param acceptsParts whether the response may be an {@link ForwardResponse.Part} even if it would fit in one message.
+     *     Always true, except from a node of release 1.6.0 that has yet to learn that its leader supports parts
      */
     record Forward(List<Command> commands, boolean urgent, boolean acceptsParts) implements PeerMessage {}
 
@@ -48,7 +48,7 @@ public sealed interface PeerMessage {
          * One result for each command, in order.
          *
          * @param supportsParts whether the leader supports {@link PeerMessage.Forward#acceptsParts}; only set in responses to
-         *     many commands
+         *     many commands, for nodes of release 1.6.0
          */
         record Completed(long logIndex, List<CommandResult> commandResults, boolean supportsParts)
                 implements ForwardResponse {
