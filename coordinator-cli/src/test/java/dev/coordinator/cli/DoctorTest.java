@@ -197,7 +197,7 @@ class DoctorTest {
 
     private StatusResponse status(String leader) {
         return StatusResponse.newBuilder()
-                .setNewestRulesVersion(2)
+                .setNewestRulesVersion(9)
                 .setClusterId("prod")
                 .setNodeId("n1")
                 .setRole(leader.isEmpty() ? NodeRole.NODE_ROLE_CANDIDATE : NodeRole.NODE_ROLE_LEADER)

@@ -13,12 +13,8 @@ final class AccessChecks {
 
     private AccessChecks() {}
 
-    /** Leaves out nodes of older releases, which report no digest of their rules. */
     static Stream<Finding> sameRules(InspectionData data) {
-        List<StatusResponse> nodes = data.respondingMembers()
-                .filter(status ->
-                        !status.hasAccess() || !status.getAccess().getDigest().isEmpty())
-                .toList();
+        List<StatusResponse> nodes = data.respondingMembers().toList();
         Map<String, List<StatusResponse>> byRules = nodes.stream()
                 .collect(Collectors.groupingBy(
                         status -> status.getAccess().getDigest(), TreeMap::new, Collectors.toList()));

@@ -50,7 +50,7 @@ public record DoctorReport(List<CheckFinding> entries) {
             new DoctorCheck("lag", ofAllNodes(NodeChecks::lag)),
             new DoctorCheck("clock-rate", ClockRateProbe::rate),
             new DoctorCheck("versions", ofAllNodes(NodeChecks::versions)),
-            new DoctorCheck("versions", NodeChecks::olderReleases),
+            new DoctorCheck("versions", NodeChecks::tooOldReleases),
             new DoctorCheck("change", HostChecks::membership),
             new DoctorCheck("disk-latency", ofAllNodes(HostChecks::diskLatency)),
             new DoctorCheck("wall-clock", HostChecks::wallClocks),

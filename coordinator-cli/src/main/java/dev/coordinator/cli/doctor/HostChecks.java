@@ -67,7 +67,7 @@ final class HostChecks {
                         + DurationText.ofMicros(latency.micros()) + " on the slowest node, " + node.getNodeId());
     }
 
-    /** The first certificate to expire, if no node has reported one. Nodes of older releases report none. */
+    /** The first certificate to expire, if no node has reported one. */
     static Stream<Finding> expiry(InspectionData data) {
         List<ListenerCertificate> all = data.respondingNodes()
                 .flatMap(status -> status.getCertificatesList().stream())

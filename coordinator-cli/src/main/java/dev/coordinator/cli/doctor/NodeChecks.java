@@ -24,7 +24,10 @@ final class NodeChecks {
 
     private static final String LOGS = "on its machine run: journalctl -u coordinator-server -n 100";
 
-    private NodeChecks() {}
+    /** The newest version of the lease rules that release 1.6.0 supports. */
+ private static final int RULES_OF_OLDEST_RELEASE = 9;
+
+ private NodeChecks() {}
 
     static Stream<Finding> reachability(InspectionData data) {
         List<NodeView> silent =
@@ -301,14 +304,14 @@ final class NodeChecks {
                 .collect(Collectors.joining(" "));
     }
 
-    /** Nodes of older releases don't report their own findings, nor the newest version of the lease rules. */
-    static Stream<Finding> olderReleases(InspectionData data) {
+    /** Neither this command nor the nodes of its release work with such a node. */
+    static Stream<Finding> tooOldReleases(InspectionData data) {
         return data.respondingNodes()
-                .filter(status -> status.getNewestRulesVersion() == 0)
-                .map(status -> Finding.warning(
+                .filter(status -> status.getNewestRulesVersion() < RULES_OF_OLDEST_RELEASE)
+                .map(status -> Finding.problem(
                         status.getNodeId(),
-                        "runs an older release, which doesn't report problems with pools, disks and certificates",
-                        "upgrade it, or use the coordctl of its release"));
+                        "runs a release before 1.6.0, which doesn't work with " + data.version(),
+                        "upgrade to 1.6.0 first, on all nodes and one release at a time"));
     }
 
     static Stream<Finding> versions(InspectionData data) {

@@ -15,14 +15,13 @@ final class WebhookChecks {
                 : compare(data.respondingMembers().toList());
     }
 
-    /** Leaves out nodes of older releases, which report no webhooks. */
+    
     static Stream<Finding> compare(List<StatusResponse> nodes) {
         return nodes.stream()
                 .flatMap(node -> node.getWebhooks().getNamesList().stream())
                 .distinct()
                 .flatMap(name -> nodes.stream()
-                        .filter(node -> node.hasWebhooks()
-                                && !node.getWebhooks().getNamesList().contains(name))
+                        .filter(node -> !node.getWebhooks().getNamesList().contains(name))
                         .map(node -> Finding.warning(
                                 node.getNodeId(),
                                 "lacks the webhook " + name + ", which gets no events while this node is the leader",

@@ -216,7 +216,7 @@ class BundleCollectorTest {
 
     private void status(FakeNode node, String id, NodeRole role) {
         StatusResponse status = StatusResponse.newBuilder()
-                .setNewestRulesVersion(2)
+                .setNewestRulesVersion(9)
                 .setClusterId("prod")
                 .setNodeId(id)
                 .setRole(role)

@@ -385,11 +385,11 @@ class DoctorChecksTest {
     }
 
     @Test
-    void nodesOfOlderReleasesReportOnlyTheStateOfPools() {
-        later = nodes(status("n1"), status("n2").clearNewestRulesVersion(), status("n3"));
-        pools.add(Samples.VACANT.toBuilder().clearFindings().build());
+    void aNodeOfAReleaseThatIsTooOldIsAProblem() {
+        later = nodes(status("n1").setNewestRulesVersion(9), status("n2").setNewestRulesVersion(8), status("n3"));
 
-        assertFindings("problem primary pool billing", "warning versions n2");
+        assertFindings("problem versions n2");
+        assertThat(report().entries().get(0).finding().remedy()).startsWith("upgrade to 1.6.0 first");
     }
 
     @Test

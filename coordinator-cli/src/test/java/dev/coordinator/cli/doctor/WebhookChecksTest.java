@@ -10,10 +10,9 @@ import org.junit.jupiter.api.Test;
 final class WebhookChecksTest {
 
     @Test
-    void aNodeThatLacksAWebhookIsNamedButNoOldOne() {
-        StatusResponse old = StatusResponse.newBuilder().setNodeId("n3").build();
+    void aNodeThatLacksAWebhookIsNamed() {
 
-        assertThat(WebhookChecks.compare(List.of(node("n1", "pager"), node("n2"), old)))
+        assertThat(WebhookChecks.compare(List.of(node("n1", "pager"), node("n2"), node("n3", "pager"))))
                 .map(Finding::subject)
                 .containsExactly("n2");
     }

@@ -10,6 +10,6 @@ import java.util.Optional;
  */
 public record NodePlacement(Optional<SiteName> site, boolean witness) {
 
-    /** Of a node that names no site and is no witness, as all nodes of release 1.1.0 and earlier. */
+    /** Of a node that names no site and is no witness. */
     public static final NodePlacement NONE = new NodePlacement(Optional.empty(), false);
 }

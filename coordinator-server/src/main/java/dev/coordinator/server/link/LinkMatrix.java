@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param self the node that knows this
  * @param placement of that node
  * @param members in order of id
- * @param reports by the node from which the links lead; none for nodes that are unreachable or have an older release
+ * @param reports by the node from which the links lead; none for nodes that are unreachable
  */
 public record LinkMatrix(
         NodeId self, NodePlacement placement, List<ClusterMember> members, Map<NodeId, LinkReport> reports) {

@@ -111,7 +111,7 @@ public final class LeaderCandidates {
      * at any time after {@link #query}.
      *
      * <p>A node that is being drained is included, unlike in a transfer from a leader that continues to run: it
-     * stands for election only after some seconds without a leader, or never if it has release 1.1.0 or earlier.
+     * stands for election only after some seconds without a leader.
      */
     public List<ClusterMember> inPreferredOrder() {
         Stream<ClusterMember> others = candidates.stream()

@@ -15,11 +15,10 @@ import java.util.Optional;
  * @param storageId number of its data directory
  * @param lastLogIndex the last log entry that it has stored; 0 if there is none yet
  * @param draining whether it is being drained, and avoids leadership
- * @param applied checksum of the log entries that it has applied; empty if its release does not report it
- * @param newestRules the newest version of the lease rules that it supports; 1 if its release does not report it
- * @param progress empty if its release does not report it
- * @param report its figures for the API of the other nodes, without spaces; empty if its release does not report them
- * @param links empty if its release does not report them
+ * @param applied checksum of the log entries that it has applied; empty if it has no data directory yet
+ * @param newestRules the newest version of the lease rules that it supports
+ * @param report its figures for the API of the other nodes, without spaces; empty while it starts
+ * @param links empty while it starts
  */
 public record NodeInfo(
         NodeId node,
@@ -28,7 +27,7 @@ public record NodeInfo(
         boolean draining,
         Optional<LogChecksum> applied,
         int newestRules,
-        Optional<NodeProgress> progress,
+        NodeProgress progress,
         String report,
         NodePlacement placement,
         Optional<LinkReport> links,
@@ -40,7 +39,11 @@ public record NodeInfo(
      * @param promptFor time since its last slow work
      * @param stalled whether it makes no progress while others do
      */
-    public record NodeProgress(Duration promptFor, boolean stalled) {}
+    public record NodeProgress(Duration promptFor, boolean stalled) {
+
+        /** Of a node that has had no slow work, as far back as nodes remember. */
+        public static final NodeProgress PROMPT = new NodeProgress(Duration.ofDays(1), false);
+    }
 
     /**
      * What a node contributes to the {@link LeaderPlacement}.
@@ -55,14 +58,14 @@ public record NodeInfo(
     /** An operator wants this node to lead in this term. */
     public record LeaderChoice(NodeId node, long term) {}
 
-    /** For a node of an older release, which reports no more. */
+    /** For a node that has applied no log. */
     public NodeInfo(NodeId node, StorageId storageId, long lastLogIndex, boolean draining) {
-        this(node, storageId, lastLogIndex, draining, Optional.empty(), 1);
+        this(node, storageId, lastLogIndex, draining, Optional.empty());
     }
 
-    /** For a node of this release. */
+    
     public NodeInfo(NodeId node, StorageId storageId, long lastLogIndex, boolean draining, LogChecksum applied) {
-        this(node, storageId, lastLogIndex, draining, Optional.of(applied), RulesVersion.latestNumber());
+        this(node, storageId, lastLogIndex, draining, Optional.of(applied));
     }
 
     private NodeInfo(
@@ -70,24 +73,20 @@ public record NodeInfo(
             StorageId storageId,
             long lastLogIndex,
             boolean draining,
-            Optional<LogChecksum> applied,
-            int newestRules) {
+            Optional<LogChecksum> applied) {
         this(
                 node,
                 storageId,
                 lastLogIndex,
                 draining,
-                applied,
-                newestRules,
-                Optional.empty(),
-                "",
+                applied, RulesVersion.latestNumber(), NodeProgress.PROMPT, "",
                 NodePlacement.NONE,
                 Optional.empty(),
                 Succession.NONE);
     }
 
     public NodeInfo with(NodeProgress reported) {
-        return with(Optional.of(reported), report, placement, links, succession);
+        return with(reported, report, placement, links, succession);
     }
 
     public NodeInfo withReport(String text) {
@@ -107,7 +106,7 @@ public record NodeInfo(
     }
 
     private NodeInfo with(
-            Optional<NodeProgress> progress,
+            NodeProgress progress,
             String report,
             NodePlacement placement,
             Optional<LinkReport> links,
@@ -126,14 +125,19 @@ public record NodeInfo(
                 succession);
     }
 
-    /** Whether it has reported that it is stalled. */
-    public boolean isStalled() {
-        return progress.filter(NodeProgress::stalled).isPresent();
+    /** Whether its release is before 1.6.0, the oldest one with which this release works. */
+    public boolean isTooOld() {
+        return newestRules < RulesVersion.V9.number();
     }
 
-    /** Whether it has had no slow work lately. A node that doesn't report its progress is taken to be prompt. */
+    /** Whether it has reported that it is stalled. */
+    public boolean isStalled() {
+        return progress.stalled();
+    }
+
+    /** Whether it has had no slow work lately. */
     boolean isPrompt() {
-        return progress.map(NodeInfo::isPrompt).orElse(true);
+        return isPrompt(progress);
     }
 
     /** Whether a node with this progress has had no slow work lately. */

@@ -1,5 +1,7 @@
 package dev.coordinator.server.membership;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.NodePlacement;
@@ -38,14 +40,15 @@ import java.util.function.LongSupplier;
  */
 public final class PeerStatusTracker {
 
-    private static final long URGENT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final Logger LOG = LoggerFactory.getLogger(PeerStatusTracker.class);
+
+ private static final long URGENT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long REPORT_VALID_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * The longest time from the end of a request until the next one to the same node. Nodes of release 1.1.0 pause this
-     * long after one that has failed.
+     * The longest time from the end of a request until the next one to the same node, with room for a busy machine.
      */
     public static final Duration LONGEST_PAUSE = Duration.ofSeconds(12);
 
@@ -255,7 +258,13 @@ public final class PeerStatusTracker {
             }
             NodeInfo info = same.get();
             long now = time.nanoTime();
-            reports.put(node, new Report(info, Math.max(0, before - info.lastLogIndex()), now, true));
+            Report previous = reports.put(node, new Report(info, Math.max(0, before - info.lastLogIndex()), now, true));
+            if (info.isTooOld() && (previous == null || !previous.nodeInfo().isTooOld())) {
+                LOG.error(
+                        "event=peer-too-old peer={} why=\"its release is before 1.6.0, and doesn't work with this one\""
+                                + " then=\"roll this node back, and upgrade all nodes to 1.6.0 first\"",
+                        node);
+            }
             divergenceDetector.recordReport(node, checksum(clusterMember, info));
             meter.recordAbility(ability(clusterMember, info));
             boolean mayBeSlower = meter.recordResponse(

@@ -213,10 +213,7 @@ public final class ProgressRule {
 
     /** Whether the other voters are a majority without those that report slow work. */
     private boolean othersMayElect(ProgressSample seen) {
-        long reporting = seen.peers().stream()
-                .filter(peer -> peer.progress().isPresent())
-                .count();
-        int slow = (int) reporting - promptFor(limitNanos, seen).size();
+        int slow = seen.peers().size() - promptFor(limitNanos, seen).size();
         return isMajority(seen.otherVoters() - slow, seen);
     }
 
@@ -233,13 +230,9 @@ public final class ProgressRule {
         };
     }
 
-    /** Nodes of older releases don't report their progress, and don't count. */
     private static List<NodeInfo> promptFor(long nanos, ProgressSample seen) {
         return seen.peers().stream()
-                .filter(peer -> peer.progress()
-                        .filter(progress ->
-                                !progress.stalled() && progress.promptFor().toNanos() >= nanos)
-                        .isPresent())
+                .filter(peer -> !peer.isStalled() && peer.progress().promptFor().toNanos() >= nanos)
                 .toList();
     }
 

@@ -101,6 +101,30 @@ public final class ClusterProbe {
         }
     }
 
+    /**
+     * The other configured nodes whose release doesn't work with this one. Asks each of them once, and only if this node
+     * has run. Leaves out nodes without a log, which may not report their release.
+     */
+    public List<NodeId> findTooOldNodes() throws InterruptedException {
+        if (!DataDirectory.hasRun(settings.directory())) {
+            return List.of();
+        }
+        PeerRpcRequest request = NodeInfoProtocol.request(settings.clusterId(), new byte[0]);
+        List<NodeId> tooOld = new ArrayList<>();
+        PeerClient client = newClient();
+        try {
+            for (HostPort address : listeners(settings).values()) {
+                sendOnce(client, PeerAddressResolver.endpoint(address), request)
+                        .flatMap(response -> NodeInfoProtocol.parse(response.body()))
+                        .filter(info -> info.isTooOld() && info.lastLogIndex() > 0)
+                        .ifPresent(info -> tooOld.add(info.node()));
+            }
+            return tooOld;
+        } finally {
+            client.shutdown();
+        }
+    }
+
     /** Whether something other than a node of another cluster listens at an address. */
     public boolean mayHaveNodeAt(HostPort address) throws InterruptedException {
         if (!acceptsConnections(address)) {
@@ -328,7 +352,7 @@ public final class ClusterProbe {
         return nodeInfo;
     }
 
-    /** Also true if the other node does not deny it: releases without this request send another response. */
+    /** Also true if the other node does not deny it. */
     private boolean mayHaveRunBefore(PeerClient client, HostPort address) throws InterruptedException {
         byte[] request = (HAS_RUN_PREFIX + settings.self()).getBytes(StandardCharsets.UTF_8);
         long end = time.nanoTime() + maxWait.toNanos();

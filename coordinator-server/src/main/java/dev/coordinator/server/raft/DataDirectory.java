@@ -45,7 +45,9 @@ public final class DataDirectory implements Closeable {
      */
     private static final Set<String> NOT_DATA = Set.of("lost+found", ".cache", "lock", "identity.tmp", "snapshot.tmp");
 
-    private final Path root;
+    private static final String STARTED_MARKER = "begun";
+
+ private final Path root;
     private final FileChannel lock;
     private StorageId storageId = StorageId.FIRST;
 
@@ -212,7 +214,11 @@ public final class DataDirectory implements Closeable {
     }
 
     boolean hasRun() {
-        return Files.exists(startedMarker());
+        return hasRun(root);
+    }
+
+    static boolean hasRun(Path root) {
+        return Files.exists(root.resolve(STARTED_MARKER));
     }
 
     /** Id of the cluster that this one has replaced; empty if it has replaced none. */
@@ -252,7 +258,7 @@ public final class DataDirectory implements Closeable {
     }
 
     private Path startedMarker() {
-        return root.resolve("begun");
+        return root.resolve(STARTED_MARKER);
     }
 
     private static FileChannel lock(Path root) throws IOException {

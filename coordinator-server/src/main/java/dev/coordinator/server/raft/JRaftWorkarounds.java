@@ -234,7 +234,7 @@ final class JRaftWorkarounds {
         return new LogId(request.getLastLogIndex(), request.getLastLogTerm()).compareTo(own) >= 0;
     }
 
-    /** Whether this node follows the leader's request to take over. JRaft and older releases choose it by its log alone. */
+    /** Whether this node follows the leader's request to take over. JRaft chooses it by its log alone. */
     boolean acceptsTransfer(TimeoutNowRequest request) {
         if (condition.isStalled()) {
             return false;

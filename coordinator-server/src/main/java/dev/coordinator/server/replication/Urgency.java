@@ -8,8 +8,8 @@ import java.util.Optional;
  * How long a command may wait for others, so that they share a commit. A commit costs the nodes as much as several
  * check-ins do, whatever its size.
  *
- * <p>With shared commits, 10,000 instances need two commits per second instead of hundreds. Java clients and agents up
- * to 1.1.0 state no timeout, and so need ten. A session with more than 128 pending requests has no routine renewals.
+ * <p>With shared commits, 10,000 instances need two commits per second instead of hundreds. HTTP clients that state
+ * no timeout need ten. A session with more than 128 pending requests has no routine renewals.
  *
  * @param period the node sends such commands once in this time; zero: at once
  * @param pool a change of this pool ends the wait, because the instance may then have to act

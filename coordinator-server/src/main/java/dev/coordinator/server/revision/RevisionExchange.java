@@ -54,7 +54,7 @@ public final class RevisionExchange {
 
     private static final Logger LOG = LoggerFactory.getLogger(RevisionExchange.class);
 
-    /** No other request between nodes begins with a zero. Earlier releases reject this one. */
+    /** No other request between nodes begins with a zero. */
     private static final byte[] PREFIX = "\0revision".getBytes(StandardCharsets.US_ASCII);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -298,12 +298,8 @@ public final class RevisionExchange {
     /** Takes the revoked tokens even if it refuses the revision. Both come into force at the same moment. */
     private void take(NodeId from, RevisionReport report) throws RevisionRefusedException, IOException {
         RevokedTokens before = revocations.known().tokens();
-        // A node of release 1.2.0 sends only the revocations of its own access file, and can't complete a join.
-        boolean isOlder = report.getRevokedDigest().isEmpty();
-        if (!isOlder || isOnMostNodes(report.getAccessDigest())) {
-            revocations.add(report.getRevokedTokensList());
-        }
-        if (report.getCompletesJoin() || isOlder) {
+        revocations.add(report.getRevokedTokensList());
+        if (report.getCompletesJoin()) {
             revocations.markComplete();
         }
         try {
@@ -443,7 +439,7 @@ public final class RevisionExchange {
         return Bytes.concat(PREFIX, report.toByteArray());
     }
 
-    /** Empty for the response of an earlier release, and of a node that is still starting. */
+    /** Empty for the response of a node that is still starting. */
     public static Optional<RevisionReport> decode(byte[] message) {
         if (!hasPrefix(message)) {
             return Optional.empty();

@@ -164,13 +164,6 @@ final class ProgressRuleTest {
     }
 
     @Test
-    void nodesOfOlderReleasesAreNotKnownToBeHealthy() {
-        List<NodeInfo> older = List.of(info("n2", false), info("n3", false));
-
-        assertThat(hold(StallCause.DISK, 600, true, 2, older)).containsOnly(new ProgressVerdict.Carry());
-    }
-
-    @Test
     void drainedNodeIsTheLastResortAndNoReasonToStop() {
         NodeInfo.NodeProgress prompt = new NodeInfo.NodeProgress(Duration.ofHours(1), false);
         NodeInfo drained = info("n2", true).with(prompt);
@@ -186,11 +179,11 @@ final class ProgressRuleTest {
                 .hasOnlyElementsOfType(ProgressVerdict.HandOver.class);
     }
 
-    /** The other follower lags, or the leader doesn't reach it. Or both have a release that reports no progress. */
+    /** The other follower lags, or the leader doesn't reach it. */
     @Test
     void leaderThatHangsForTenSecondsStopsItsHeartbeatsUnlessItKnowsThatNoMajorityIsHealthy() {
-        List<NodeInfo> older = List.of(info("n2", false), info("n3", false));
-        for (List<NodeInfo> peers : List.of(HEALTHY.subList(0, 1), List.<NodeInfo>of(), older)) {
+        
+        for (List<NodeInfo> peers : List.of(HEALTHY.subList(0, 1), List.<NodeInfo>of())) {
             idle(1);
             hang(100, true, 2, peers);
             assertThat(rule.mustStopHeartbeats()).isFalse();

@@ -22,7 +22,7 @@ import java.util.function.BiFunction;
 
 /**
  * Reporter of this node's figures: samples them for the charts, and exchanges them with the other nodes. They travel
- * as text in the info that nodes request from each other anyway; older releases ignore it. Thread-safe.
+ * as text in the info that nodes request from each other anyway. Thread-safe.
  */
 public final class NodeReporter {
 

@@ -1,5 +1,7 @@
 package dev.coordinator.server.node.runtime;
 
+import dev.coordinator.server.raft.ClusterProbe;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import dev.coordinator.common.net.FileDescriptors;
@@ -51,6 +53,23 @@ public final class StartupChecks {
         WebhookFactory.requireFiles(configuration, time);
         requireAuditFile(configuration);
         return tls;
+    }
+
+    /**
+     * Asks the other nodes for their release. A starting node only logs the result, because a majority may need it.
+     *
+     * @throws CommandException if one of them doesn't work with this release
+     */
+    public static void requireNoTooOldNode(NodeConfiguration configuration, NodeTlsContexts tls, Time time)
+            throws CommandException, InterruptedException {
+        List<NodeId> tooOld = new ClusterProbe(ConfigurationMapper.raft(configuration, tls.raft()), 0, time).findTooOldNodes();
+        if (!tooOld.isEmpty()) {
+            throw new CommandException(
+                    ServerExitStatus.USAGE,
+                    "this release doesn't work with nodes of a release before 1.6.0: "
+                            + tooOld.stream().map(NodeId::value).collect(Collectors.joining(", "))
+                            + ". Upgrade all nodes to 1.6.0 first");
+        }
     }
 
     /**

@@ -62,8 +62,7 @@ public final class NodeInfoProtocol {
                 nodeInfo.draining() ? DRAINING : READY));
         nodeInfo.applied().ifPresent(checksum -> fields.add(APPLIED + checksum));
         fields.add(RULES + nodeInfo.newestRules());
-        nodeInfo.progress()
-                .ifPresent(progress -> fields.add(PROMPT + progress.promptFor().toMillis()));
+        fields.add(PROMPT + nodeInfo.progress().promptFor().toMillis());
         if (nodeInfo.isStalled()) {
             fields.add(STALLED);
         }
@@ -90,16 +89,10 @@ public final class NodeInfoProtocol {
                     new NodeId(fields.get(0)),
                     new StorageId(Integer.parseInt(fields.get(1))),
                     Long.parseLong(fields.get(2)),
-                    fields.size() > 3 && fields.get(3).equals(DRAINING),
+                    fields.get(3).equals(DRAINING),
                     value(fields, APPLIED).flatMap(LogChecksum::parse),
-                    value(fields, RULES).filter(NUMBER.asMatchPredicate()).stream()
-                            .mapToInt(Integer::parseInt)
-                            .findFirst()
-                            .orElse(1),
-                    value(fields, PROMPT)
-                            .filter(NUMBER.asMatchPredicate())
-                            .map(millis -> new NodeInfo.NodeProgress(
-                                    Duration.ofMillis(Long.parseLong(millis)), fields.contains(STALLED))),
+                    number(fields, RULES),
+                    new NodeInfo.NodeProgress(Duration.ofMillis(number(fields, PROMPT)), fields.contains(STALLED)),
                     value(fields, REPORT).orElse(""),
                     new NodePlacement(value(fields, SITE).flatMap(SiteName::parse), fields.contains(WITNESS)),
                     value(fields, LINKS).flatMap(LinkReportText::parse),
@@ -116,6 +109,11 @@ public final class NodeInfoProtocol {
                 ? Optional.of(
                         new LeaderChoice(new NodeId(String.valueOf(parts.group(1))), Long.parseLong(parts.group(2))))
                 : Optional.empty();
+    }
+
+    /** 0 if it is missing. */
+    private static int number(List<String> fields, String name) {
+        return value(fields, name).filter(NUMBER.asMatchPredicate()).map(Integer::parseInt).orElse(0);
     }
 
     private static Optional<String> value(List<String> fields, String name) {

@@ -27,7 +27,7 @@ final class PeerClientTls {
     /** Limit for the whole handshake; a machine short of CPU needs a second. */
     static final long HANDSHAKE_MILLIS = 5_000;
 
-    /** Offered by ALPN, and never selected. Nodes of release 1.1.0 and earlier ignore it. */
+    /** Offered by ALPN, and never selected. A node without BoringSSL ignores it. */
     static final String USES_BORINGSSL = "coordinator-boringssl";
 
     private final SslContext jdk;

@@ -37,13 +37,13 @@ class NodeInfoProtocolTest {
             })
     void unreadableLinksAreLeftOut(String links) {
         assertThat(NodeInfoProtocol.parse(
-                        ("n1 " + StorageId.FIRST + " 7 ready chosen=n2 links=" + links).getBytes(UTF_8)))
+                        ("n1 " + StorageId.FIRST + " 7 ready rules=" + PLAIN.newestRules() + " prompt_ms=86400000 chosen=n2 links=" + links).getBytes(UTF_8)))
                 .contains(PLAIN);
     }
 
     @Test
-    void aNodeOfAnEarlierReleaseHasNoSite() {
-        assertThat(NodeInfoProtocol.parse(("n1 " + StorageId.FIRST + " 7 ready").getBytes(UTF_8)))
-                .contains(PLAIN);
+    void aNodeThatNamesNoRulesIsTooOld() {
+        assertThat(NodeInfoProtocol.parse(("n1 " + StorageId.FIRST + " 7 ready").getBytes(UTF_8))).hasValueSatisfying(info -> assertThat(info.isTooOld()).isTrue());
+ assertThat(PLAIN.isTooOld()).isFalse();
     }
 }
