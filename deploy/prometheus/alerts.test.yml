@@ -1073,6 +1073,22 @@ tests:
           - {labels: '{alertname="CoordinatorLimitReached"}', value: 1}
           - {labels: '{alertname="CoordinatorInstancesRefused"}', value: 1}
 
+  # An upgrade that waits or is held is no alert.
+  - interval: 1m
+    input_series:
+      - series: 'coordinator_upgrade_blocked{job="coordinator", instance="n1"}'
+        values: '0x70 1x70'
+      - series: 'coordinator_upgrade_held{job="coordinator", instance="n1"}'
+        values: '1x70 0x70'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 125m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 135m
+        exp_samples:
+          - {labels: '{alertname="CoordinatorUpgradeBlocked"}', value: 1}
+
   # Texts with their values.
   - interval: 15s
     input_series:

@@ -483,6 +483,16 @@ groups:
             The timer has never worked, or still has the connection file from before a restore. On its machine, see journalctl
             --unit 'coordctl-backup@*'.
 
+      - alert: CoordinatorUpgradeBlocked
+        expr: max by (job) (coordinator_upgrade_blocked) == 1
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.job }} can't finalize its upgrade"
+          description: >-
+            The week after the upgrade has passed, but the cluster still uses the old lease rules. A node has an older release, is
+            not reached, or has too small a heap. coordctl doctor names it.
+
       - alert: CoordinatorIssuerFailing
         expr: coordinator_issuers_failing > 0
         for: 15m

@@ -73,5 +73,8 @@ class ActionModule(SiteAction):
         if not site.notify:
             lines.append("No message is sent if a node dies. Set coordinator_notify for that.")
         if cluster.look(self.coordctl).can_be_finalized:
-            lines.append(f"If you won't roll back, run: {self._as_admin()} cluster finalize-upgrade")
+            lines.append(
+                "Unless it is held, the upgrade is finalized a week after its last node, and then you can't roll back."
+                f" To do that now, run: {self._as_admin()} cluster finalize-upgrade. To wait longer, use hold-upgrade instead."
+            )
         return lines

@@ -22,6 +22,7 @@ import dev.coordinator.cli.cluster.ClusterCommand;
 import dev.coordinator.cli.cluster.ClusterStatusCommand;
 import dev.coordinator.cli.cluster.DrainNodeCommand;
 import dev.coordinator.cli.cluster.FinalizeUpgradeCommand;
+import dev.coordinator.cli.cluster.HoldUpgradeCommand;
 import dev.coordinator.cli.cluster.KeysCommand;
 import dev.coordinator.cli.cluster.MoveNodeCommand;
 import dev.coordinator.cli.cluster.NodeHistoryCommand;
@@ -128,7 +129,8 @@ final class CommandRegistry {
                         new CapTtlCommand(),
                         new KeysCommand(),
                         new RotateKeysCommand(),
-                        new FinalizeUpgradeCommand()));
+                        new FinalizeUpgradeCommand(),
+                        new HoldUpgradeCommand()));
         factories.put("instances", InstancesCommand::new);
         factories.put("history", HistoryCommand::new);
         factories.put("explain", ExplainCommand::new);

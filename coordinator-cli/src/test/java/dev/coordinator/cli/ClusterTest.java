@@ -13,14 +13,18 @@ import dev.coordinator.v1.DrainNodeRequest;
 import dev.coordinator.v1.DrainNodeResponse;
 import dev.coordinator.v1.FinalizeUpgradeResponse;
 import dev.coordinator.v1.Finding;
+import dev.coordinator.v1.HoldUpgradeResponse;
 import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.NodeRole;
+import dev.coordinator.v1.PendingUpgrade;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.RemoveNodeResponse;
 import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.TransferLeadershipRequest;
 import dev.coordinator.v1.UndrainNodeResponse;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 /** Commands that show and change the nodes of a cluster. */
@@ -256,5 +260,25 @@ class ClusterTest extends ThreeNodeTestCase {
                         .build());
 
         golden.check(1, cli.run("cluster", "finalize-upgrade"));
+    }
+
+    @Test
+    void holdUpgradeGoesToTheUpgradedNodeIfTheLeaderIsOlder() {
+        answer(
+                one,
+                status("n1", NodeRole.NODE_ROLE_FOLLOWER)
+                        .setUpgrade(PendingUpgrade.newBuilder().setText("the upgrade is not finalized")));
+        answer(two, status("n2", NodeRole.NODE_ROLE_LEADER));
+        List<Boolean> undone = new CopyOnWriteArrayList<>();
+        one.answers(ClusterUpgradeServiceGrpc.getHoldUpgradeMethod(), question -> {
+            undone.add(question.getUndo());
+            return HoldUpgradeResponse.newBuilder().setRulesVersion(9).build();
+        });
+
+        golden.check(0, cli.run("cluster", "hold-upgrade"));
+        golden.check(0, cli.run("cluster", "hold-upgrade", "--undo"));
+
+        assertThat(undone).containsExactly(false, true);
+        assertThat(cli.run("status").out()).contains("Note: the upgrade is not finalized.");
     }
 }

@@ -86,8 +86,11 @@ class DoctorTest {
                 question -> ListHostsResponse.newBuilder()
                         .addHosts(Host.newBuilder().setName("dead").setLost(2))
                         .addHosts(Host.newBuilder().setName("alive").setLost(1).setLive(1))
-                        .addHosts(Host.newBuilder().setName("crashing").setLost(143).setReportsCrashes(true))
-.addHosts(Host.newBuilder().setName("retired").setInstances(1))
+                        .addHosts(Host.newBuilder()
+                                .setName("crashing")
+                                .setLost(143)
+                                .setReportsCrashes(true))
+                        .addHosts(Host.newBuilder().setName("retired").setInstances(1))
                         .build());
         assertThat(cli.run("doctor", "--observe", "1ms").out()).doesNotContain("host dead");
 

@@ -29,6 +29,7 @@ public final class LeaseStateMachine {
 
     /** Of the last entry, or the highest one if none has followed the snapshot. Not part of the replicated state. */
     private long lastWallMillis;
+
     private long checkIns;
 
     /** Creates the empty state of a new cluster. */
@@ -54,7 +55,7 @@ public final class LeaseStateMachine {
         idAllocator = IdAllocator.from(snapshot);
         time = snapshot.time();
         newestWallMillis = snapshot.newestWallMillis();
- lastWallMillis = newestWallMillis;
+        lastWallMillis = newestWallMillis;
         snapshot.pools().forEach(this::restore);
     }
 
@@ -122,8 +123,8 @@ public final class LeaseStateMachine {
             RenewalListener renewalListener) {
         time = ClusterTime.later(time, entryTimestamp.time());
         newestWallMillis = Math.max(newestWallMillis, entryTimestamp.wallMillis());
- lastWallMillis = entryTimestamp.wallMillis();
- ApplyContext context =
+        lastWallMillis = entryTimestamp.wallMillis();
+        ApplyContext context =
                 new ApplyContext(time, entryTimestamp.wallMillis(), idAllocator, changes, renewalListener);
         pools.applyDue(context);
         pools.budgetRules().enforceCeiling(context);

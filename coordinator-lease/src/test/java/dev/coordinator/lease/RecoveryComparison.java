@@ -85,8 +85,7 @@ public final class RecoveryComparison {
         assertThat(recovered.quietUntil())
                 .isEqualTo(ClusterTime.later(stored.time().plusMillis(cap.confirmedMillis()), cap.earlierLeasesEnd()));
         assertThat(recovered.newestWallMillis()).isEqualTo(wallMillis);
-        assertThat(recovered.lastEpoch())
-                .isEqualTo(raised(stored.lastEpoch()));
+        assertThat(recovered.lastEpoch()).isEqualTo(raised(stored.lastEpoch()));
         List<PossiblyGrantedEpochs> lost = new ArrayList<>(stored.possiblyGrantedEpochs());
         if (recovered.lastEpoch() > stored.lastEpoch()) {
             long max = stored.lastEpoch() + (1L << 40);

@@ -1,7 +1,5 @@
 package dev.coordinator.lease;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -19,6 +17,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Recovery from a state that may miss the latest grants: nothing is granted for a while, and epochs continue above all
@@ -29,7 +29,7 @@ final class RecoveryTest {
 
     private static final long WALL = 1_800_000_000_000L;
     private static final long DAY = 86_400_000;
- private static final long QUIET_UNTIL = 30_000 + ClusterLimits.MAX_LEASE_MILLIS;
+    private static final long QUIET_UNTIL = 30_000 + ClusterLimits.MAX_LEASE_MILLIS;
     private static final Requester OPERATOR = PoolScenario.OPERATOR;
 
     @Test

@@ -1,6 +1,5 @@
 package dev.coordinator.cli.backup;
 
-import dev.coordinator.v1.internal.RestoreChecks;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
@@ -14,6 +13,7 @@ import dev.coordinator.v1.BackupHeader;
 import dev.coordinator.v1.BackupRecord;
 import dev.coordinator.v1.BackupSource;
 import dev.coordinator.v1.BackupTokens;
+import dev.coordinator.v1.internal.RestoreChecks;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -189,7 +189,7 @@ public record VerifiedBackup(Path file, BackupHeader header, BackupTokens tokens
 
         private void add(ByteString data) throws InvalidBackupException {
             require(hasHeader && !data.isEmpty());
- data.asReadOnlyByteBufferList().forEach(digest::putBytes);
+            data.asReadOnlyByteBufferList().forEach(digest::putBytes);
             bytes += data.size();
         }
 

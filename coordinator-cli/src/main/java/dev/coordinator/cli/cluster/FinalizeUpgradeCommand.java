@@ -14,7 +14,8 @@ import picocli.CommandLine.Command;
         description = {
             "Finish an upgrade: activate the newest rules version. This can't be undone.",
             "",
-            "Run it when every node runs the new release and you won't go back: nodes of older releases can't run in"
+            "The leader does this when every node has run the new release for a week. Run it to finish sooner, or"
+                    + " despite a hold, if you won't go back: nodes of older releases can't run in"
                     + " the cluster afterwards. The cluster rejects it while a node doesn't support the new rules."
                     + " Safe to repeat.",
         },

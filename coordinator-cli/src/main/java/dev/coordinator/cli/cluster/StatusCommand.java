@@ -6,8 +6,13 @@ import dev.coordinator.cli.command.ErrorReporter;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.connection.FailedAttempt;
+import dev.coordinator.cli.text.SanitizedText;
+import dev.coordinator.v1.NodeRole;
+import dev.coordinator.v1.StatusResponse;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import picocli.CommandLine.Command;
 
@@ -39,7 +44,20 @@ public final class StatusCommand extends CliCommand {
             lines.add("");
             lines.addAll(links.table().lines(context.layout()));
         }
+        pendingUpgrade(nodes).ifPresent(text -> {
+            lines.add("");
+            lines.addAll(context.layout().lines(SanitizedText.of("Note: " + text + ".")));
+        });
         return lines;
+    }
+
+    /** As the leader sees it. If that has the older release, as another node does. */
+    private static Optional<String> pendingUpgrade(List<NodeView> nodes) {
+        return nodes.stream()
+                .flatMap(node -> node.status().stream())
+                .filter(StatusResponse::hasUpgrade)
+                .max(Comparator.comparing(status -> status.getRole() == NodeRole.NODE_ROLE_LEADER))
+                .map(status -> status.getUpgrade().getText());
     }
 
     /**

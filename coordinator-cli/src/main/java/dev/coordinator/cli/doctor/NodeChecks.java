@@ -25,9 +25,9 @@ final class NodeChecks {
     private static final String LOGS = "on its machine run: journalctl -u coordinator-server -n 100";
 
     /** The newest version of the lease rules that release 1.6.0 supports. */
- private static final int RULES_OF_OLDEST_RELEASE = 9;
+    private static final int RULES_OF_OLDEST_RELEASE = 9;
 
- private NodeChecks() {}
+    private NodeChecks() {}
 
     static Stream<Finding> reachability(InspectionData data) {
         List<NodeView> silent =

@@ -15,7 +15,6 @@ final class WebhookChecks {
                 : compare(data.respondingMembers().toList());
     }
 
-    
     static Stream<Finding> compare(List<StatusResponse> nodes) {
         return nodes.stream()
                 .flatMap(node -> node.getWebhooks().getNamesList().stream())

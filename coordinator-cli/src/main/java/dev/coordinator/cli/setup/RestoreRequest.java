@@ -1,6 +1,5 @@
 package dev.coordinator.cli.setup;
 
-import dev.coordinator.v1.internal.RestoreChecks;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
 import dev.coordinator.cli.backup.VerifiedBackup;
@@ -10,6 +9,7 @@ import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.common.text.RestoreDigest;
 import dev.coordinator.common.text.RevokedTokens;
 import dev.coordinator.v1.BackupTokens;
+import dev.coordinator.v1.internal.RestoreChecks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -96,7 +96,8 @@ final class RestoreRequest {
             throw new UsageException("--epoch-floor must be at least 0, not " + epochFloor + ".");
         }
         if (epochFloor >= RestoreChecks.EPOCH_LIMIT) {
-            throw new UsageException("--epoch-floor must be below " + RestoreChecks.EPOCH_LIMIT + ", not " + epochFloor + ".");
+            throw new UsageException(
+                    "--epoch-floor must be below " + RestoreChecks.EPOCH_LIMIT + ", not " + epochFloor + ".");
         }
         VerifiedBackup verified;
         try {
@@ -107,7 +108,8 @@ final class RestoreRequest {
         String fingerprint =
                 MoreFiles.asByteSource(backup).hash(Hashing.sha256()).toString();
         return Optional.of(new PreparedRestore(
-                "restored-" + nowMillis + "-" + RestoreDigest.of(fingerprint, nowMillis, epochFloor, unsafeNow), verified.tokens(),
-   RestoreChecks.clockWarning(verified.header().getSavedTime().getSeconds() * 1_000, nowMillis)));
+                "restored-" + nowMillis + "-" + RestoreDigest.of(fingerprint, nowMillis, epochFloor, unsafeNow),
+                verified.tokens(),
+                RestoreChecks.clockWarning(verified.header().getSavedTime().getSeconds() * 1_000, nowMillis)));
     }
 }

@@ -245,7 +245,7 @@ public final class SetupCommand extends CliCommand {
                     + " caller was meant to be gone, use --remove NAME.");
         }
         restored.flatMap(PreparedRestore::clockWarning).ifPresent(warnings::add);
- restored.ifPresent(backup -> warnings.addAll(backup.warnings(safe, removals.tokens(), replaced)));
+        restored.ifPresent(backup -> warnings.addAll(backup.warnings(safe, removals.tokens(), replaced)));
         return warnings;
     }
 

@@ -1,20 +1,19 @@
 package dev.coordinator.cli.backup;
 
-import com.google.protobuf.Timestamp;
-import java.time.ZoneOffset;
-import dev.coordinator.cli.text.TextLayout;
-import dev.coordinator.v1.BackupSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
 import dev.coordinator.cli.RandomDamage;
 import dev.coordinator.cli.backup.VerifiedBackup.InvalidBackupException;
 import dev.coordinator.cli.backup.VerifiedBackup.RecordFraming;
+import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.testing.SearchDepth;
 import dev.coordinator.v1.BackupEnd;
 import dev.coordinator.v1.BackupHeader;
 import dev.coordinator.v1.BackupPart;
 import dev.coordinator.v1.BackupRecord;
+import dev.coordinator.v1.BackupSource;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -22,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -66,8 +66,8 @@ final class VerifiedBackupTest {
 
     @Test
     void headerThatARestoreRefusesIsRejected() throws Exception {
-        for (BackupHeader.Builder header : List.of(
-                header().clearSource(), header().setNodeId("n 1"), header().setHighestEpoch((1L << 53) - 1))) {
+        for (BackupHeader.Builder header :
+                List.of(header().clearSource(), header().setNodeId("n 1"), header().setHighestEpoch((1L << 53) - 1))) {
             assertThat(isWhole(framed(records(header)))).as("%s", header).isFalse();
         }
     }
@@ -79,14 +79,19 @@ final class VerifiedBackupTest {
     }
 
     private String description(long newestSeconds) throws Exception {
-        byte[] content = framed(records(header().setSavedTime(Timestamp.newBuilder().setSeconds(1_800_000_000))
-                .setNewestTime(Timestamp.newBuilder().setSeconds(newestSeconds))));
+        byte[] content =
+                framed(records(header().setSavedTime(Timestamp.newBuilder().setSeconds(1_800_000_000))
+                        .setNewestTime(Timestamp.newBuilder().setSeconds(newestSeconds))));
         VerifiedBackup backup = VerifiedBackup.verify(Files.write(directory.resolve("state.backup"), content));
         return String.join("\n", backup.describe(ZoneOffset.UTC).lines(TextLayout.NONE));
     }
 
     private static BackupHeader.Builder header() {
-        return BackupHeader.newBuilder().setFormat(1).setClusterId("c1").setNodeId("n1").setSource(BackupSource.BACKUP_SOURCE_QUORUM);
+        return BackupHeader.newBuilder()
+                .setFormat(1)
+                .setClusterId("c1")
+                .setNodeId("n1")
+                .setSource(BackupSource.BACKUP_SOURCE_QUORUM);
     }
 
     private boolean isWhole(byte[] content) throws IOException {
@@ -99,17 +104,14 @@ final class VerifiedBackupTest {
     }
 
     private static List<byte[]> records() throws Exception {
- return records(header());
-}
+        return records(header());
+    }
 
- private static List<byte[]> records(BackupHeader.Builder header) throws Exception {
+    private static List<byte[]> records(BackupHeader.Builder header) throws Exception {
         ByteString data = ByteString.copyFrom("the state", StandardCharsets.US_ASCII);
         byte[] digest = MessageDigest.getInstance("SHA-256").digest(data.toByteArray());
         return Arrays.asList(
-                BackupRecord.newBuilder()
-                        .setHeader(header)
-                        .build()
-                        .toByteArray(),
+                BackupRecord.newBuilder().setHeader(header).build().toByteArray(),
                 BackupRecord.newBuilder()
                         .setPart(BackupPart.newBuilder().setData(data))
                         .build()

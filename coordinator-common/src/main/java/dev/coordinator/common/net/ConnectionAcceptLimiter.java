@@ -28,7 +28,7 @@ public final class ConnectionAcceptLimiter extends ChannelInboundHandlerAdapter 
 
     private final String listener;
     private final FairQuota quota;
- private final FairQuota descriptors;
+    private final FairQuota descriptors;
     private final LimitMeter meter;
     private final HandshakeFailureListener handshakeFailures;
     private final RateLimiter logLimiter;
@@ -42,7 +42,7 @@ public final class ConnectionAcceptLimiter extends ChannelInboundHandlerAdapter 
         this.logLimiter = RateLimiter.ofLogLines(time);
         this.quota = new FairQuota(max + max / 4 + EXTRA_CONNECTIONS);
         this.descriptors = listenerLimits.descriptors();
- this.meter = listenerLimits.meter();
+        this.meter = listenerLimits.meter();
         this.handshakeFailures = listenerLimits.handshakeFailures();
     }
 
@@ -53,7 +53,7 @@ public final class ConnectionAcceptLimiter extends ChannelInboundHandlerAdapter 
         if (tryAcquire(origin)) {
             connection.closeFuture().addListener(closed -> {
                 quota.release(origin);
- descriptors.release(origin);
+                descriptors.release(origin);
                 reportHandshakeFailure(connection);
             });
             FairReadHandler.install(connection);

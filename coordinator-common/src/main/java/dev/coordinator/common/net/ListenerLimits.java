@@ -8,7 +8,8 @@ package dev.coordinator.common.net;
  * @param handshakeFailures notified of failed TLS handshakes
  * @param descriptors quota for their connections together
  */
-public record ListenerLimits(MemoryQuota memory, LimitMeter meter, HandshakeFailureListener handshakeFailures, FairQuota descriptors) {
+public record ListenerLimits(
+        MemoryQuota memory, LimitMeter meter, HandshakeFailureListener handshakeFailures, FairQuota descriptors) {
 
     /** Creates limits without a listener for failed handshakes, and without a limit of descriptors. */
     public ListenerLimits(MemoryQuota memory, LimitMeter meter) {

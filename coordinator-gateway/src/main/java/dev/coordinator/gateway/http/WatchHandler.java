@@ -1,7 +1,5 @@
 package dev.coordinator.gateway.http;
 
-import io.netty.channel.EventLoop;
-import java.util.concurrent.ConcurrentHashMap;
 import com.google.protobuf.Message;
 import dev.coordinator.gateway.http.HttpExchange.GatewayResponse;
 import dev.coordinator.time.Time;
@@ -10,6 +8,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
+import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
@@ -40,7 +40,7 @@ final class WatchHandler implements Route.Handler {
     private final RpcRoute rpcRoute;
     private final Channel channel;
     private final Time time;
- private final Map<EventLoop, WatchEventQueue> queues = new ConcurrentHashMap<>();
+    private final Map<EventLoop, WatchEventQueue> queues = new ConcurrentHashMap<>();
 
     WatchHandler(RpcRoute rpcRoute, Channel channel, Time time) {
         this.time = time;
@@ -80,7 +80,7 @@ final class WatchHandler implements Route.Handler {
         private final HttpExchange httpExchange;
         private final ClientCall<Message, Message> call;
         private final boolean reconnects;
- private final WatchEventQueue events;
+        private final WatchEventQueue events;
         private final List<Future<?>> timers = new ArrayList<>();
         private Optional<EventStream> stream = Optional.empty();
         private boolean isStopped;
@@ -89,7 +89,7 @@ final class WatchHandler implements Route.Handler {
             this.httpExchange = httpExchange;
             this.call = call;
             this.reconnects = comesBack;
- this.events = queues.computeIfAbsent(httpExchange.loop(), WatchEventQueue::new);
+            this.events = queues.computeIfAbsent(httpExchange.loop(), WatchEventQueue::new);
         }
 
         void begin(GatewayRequest gatewayRequest, Message message) {
@@ -143,7 +143,7 @@ final class WatchHandler implements Route.Handler {
         @Override
         public void onMessage(Message message) {
             events.add(() -> {
- startStream();
+                startStream();
                 if (!isStopped) {
                     stream.orElseThrow().send(event((WatchResponse) message), () -> call.request(1));
                 }
@@ -153,7 +153,7 @@ final class WatchHandler implements Route.Handler {
         @Override
         public void onClose(io.grpc.Status status, Metadata trailers) {
             events.add(() -> {
- if (!isStopped) {
+                if (!isStopped) {
                     HttpError httpError = HttpError.of(status, trailers);
                     if (reconnects && httpError.httpStatus().equals(HttpResponseStatus.SERVICE_UNAVAILABLE)) {
                         startStream();

@@ -45,8 +45,10 @@ public final class RestoreChecks {
     /** Returns a warning if the clock of a restore is behind the backup. It is unknown which of the two is wrong. */
     public static Optional<String> clockWarning(long savedMillis, long nowMillis) {
         return savedMillis - nowMillis > USUAL_CLOCK_DIFFERENCE.toMillis()
-                ? Optional.of("Warning: the backup was saved at " + wholeSeconds(savedMillis) + ", but the time of this restore"
-                        + " is " + wholeSeconds(nowMillis) + ". If the latter is wrong, correct the clock and begin again:"
+                ? Optional.of("Warning: the backup was saved at " + wholeSeconds(savedMillis)
+                        + ", but the time of this restore"
+                        + " is " + wholeSeconds(nowMillis)
+                        + ". If the latter is wrong, correct the clock and begin again:"
                         + " epochs could be lower than those of an earlier restore.")
                 : Optional.empty();
     }

@@ -1,7 +1,7 @@
 package dev.coordinator.server.api;
 
-import dev.coordinator.common.net.FileDescriptors;
 import dev.coordinator.common.net.EventLoops;
+import dev.coordinator.common.net.FileDescriptors;
 import dev.coordinator.common.net.ListenerLimits;
 import dev.coordinator.common.net.ListenerLimits.HandshakeFailureListener;
 import dev.coordinator.common.net.ListenerLimits.LimitMeter;
@@ -203,6 +203,7 @@ public final class ApiServer {
                         settings.self(),
                         nodes.rosterHolder(),
                         nodes.peerStatusTracker()::newestRules,
+                        nodes.upgrade(),
                         state,
                         commands,
                         errors,
@@ -255,7 +256,11 @@ public final class ApiServer {
 
     private static ListenerLimits listenerLimits(ApiServerConfig settings, ApiSecurity security, Time time) {
         long max = Math.max(MIN_HELD_BYTES, HELD_MESSAGES * settings.limits().maxMessageBytes());
-        return new ListenerLimits(new MemoryQuota(max), security.limits(), new HandshakeFailureAudit(security, time), FileDescriptors.forClients());
+        return new ListenerLimits(
+                new MemoryQuota(max),
+                security.limits(),
+                new HandshakeFailureAudit(security, time),
+                FileDescriptors.forClients());
     }
 
     /**

@@ -1,8 +1,8 @@
 package dev.coordinator.server.dns;
 
-import dev.coordinator.common.net.FileDescriptors;
 import dev.coordinator.common.net.ConnectionAcceptLimiter;
 import dev.coordinator.common.net.EventLoops;
+import dev.coordinator.common.net.FileDescriptors;
 import dev.coordinator.common.net.ListenerLimits;
 import dev.coordinator.common.net.ListenerLimits.LimitMeter;
 import dev.coordinator.common.net.MemoryQuota;
@@ -128,7 +128,14 @@ public final class DnsServer implements AutoCloseable {
 
     private ServerBootstrap connections(LimitMeter limits) {
         ConnectionAcceptLimiter acceptLimiter = new ConnectionAcceptLimiter(
-                "dns", MAX_CONNECTIONS, new ListenerLimits(new MemoryQuota(0), limits, ListenerLimits.HandshakeFailureListener.NONE, FileDescriptors.forClients()), time);
+                "dns",
+                MAX_CONNECTIONS,
+                new ListenerLimits(
+                        new MemoryQuota(0),
+                        limits,
+                        ListenerLimits.HandshakeFailureListener.NONE,
+                        FileDescriptors.forClients()),
+                time);
         return new ServerBootstrap()
                 .group(loops.group())
                 .channelFactory(loops.tcpServerChannels(acceptLimiter))

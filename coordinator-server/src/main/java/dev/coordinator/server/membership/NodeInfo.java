@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param newestRules the newest version of the lease rules that it supports
  * @param report its figures for the API of the other nodes, without spaces; empty while it starts
  * @param links empty while it starts
+ * @param upgrade empty while it starts, and for release 1.6.0
  */
 public record NodeInfo(
         NodeId node,
@@ -31,7 +32,8 @@ public record NodeInfo(
         String report,
         NodePlacement placement,
         Optional<LinkReport> links,
-        Succession succession) {
+        Succession succession,
+        Optional<UpgradeProgress> upgrade) {
 
     /**
      * A node's progress, see {@link ProgressRule}.
@@ -63,26 +65,25 @@ public record NodeInfo(
         this(node, storageId, lastLogIndex, draining, Optional.empty());
     }
 
-    
     public NodeInfo(NodeId node, StorageId storageId, long lastLogIndex, boolean draining, LogChecksum applied) {
         this(node, storageId, lastLogIndex, draining, Optional.of(applied));
     }
 
     private NodeInfo(
-            NodeId node,
-            StorageId storageId,
-            long lastLogIndex,
-            boolean draining,
-            Optional<LogChecksum> applied) {
+            NodeId node, StorageId storageId, long lastLogIndex, boolean draining, Optional<LogChecksum> applied) {
         this(
                 node,
                 storageId,
                 lastLogIndex,
                 draining,
-                applied, RulesVersion.latestNumber(), NodeProgress.PROMPT, "",
+                applied,
+                RulesVersion.latestNumber(),
+                NodeProgress.PROMPT,
+                "",
                 NodePlacement.NONE,
                 Optional.empty(),
-                Succession.NONE);
+                Succession.NONE,
+                Optional.empty());
     }
 
     public NodeInfo with(NodeProgress reported) {
@@ -105,6 +106,22 @@ public record NodeInfo(
         return with(progress, report, placement, links, next);
     }
 
+    public NodeInfo with(UpgradeProgress own) {
+        return new NodeInfo(
+                node,
+                storageId,
+                lastLogIndex,
+                draining,
+                applied,
+                newestRules,
+                progress,
+                report,
+                placement,
+                links,
+                succession,
+                Optional.of(own));
+    }
+
     private NodeInfo with(
             NodeProgress progress,
             String report,
@@ -122,7 +139,8 @@ public record NodeInfo(
                 report,
                 placement,
                 links,
-                succession);
+                succession,
+                upgrade);
     }
 
     /** Whether its release is before 1.6.0, the oldest one with which this release works. */

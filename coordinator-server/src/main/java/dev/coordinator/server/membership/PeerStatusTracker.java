@@ -1,7 +1,5 @@
 package dev.coordinator.server.membership;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.NodePlacement;
@@ -30,6 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tracker of the status that other nodes report: their replication lag, the lease rules that they support, whether they
@@ -42,7 +42,7 @@ public final class PeerStatusTracker {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerStatusTracker.class);
 
- private static final long URGENT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long URGENT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long REPORT_VALID_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -173,6 +173,13 @@ public final class PeerStatusTracker {
         Map<NodeId, Integer> newest = new TreeMap<>();
         recent().forEach((node, report) -> newest.put(node, report.nodeInfo().newestRules()));
         return newest;
+    }
+
+    /** The latest info by node. Nodes that have not responded for 10 s are missing. */
+    public Map<NodeId, NodeInfo> infoByNode() {
+        Map<NodeId, NodeInfo> infos = new TreeMap<>();
+        recent().forEach((node, report) -> infos.put(node, report.nodeInfo()));
+        return infos;
     }
 
     /** {@link NodeInfo#report} by node. Nodes that have not responded for 10 s are missing. */

@@ -153,6 +153,30 @@ public final class MetricsRegistry {
                 maxAgeSeconds::getAsLong);
     }
 
+    /** Registers the metrics of the rules and their upgrade. The supplier must not block. */
+    public void registerUpgrade(Supplier<UpgradeFigures> upgrade) {
+        metrics.gauge(
+                "coordinator_rules_version",
+                "The active version of the lease rules; 0 while this node can't tell.",
+                () -> upgrade.get().activeRules());
+        metrics.gauge(
+                "coordinator_rules_newest_version",
+                "The newest version of the lease rules that this node supports.",
+                () -> upgrade.get().newestRules());
+        metrics.gauge(
+                "coordinator_upgrade_finalization_timestamp_seconds",
+                "When the leader will finalize the upgrade, in seconds since 1970; 0: there is no upgrade, or no date yet.",
+                () -> upgrade.get().finalizationSeconds());
+        metrics.gauge(
+                "coordinator_upgrade_held",
+                "1 while an operator holds the upgrade, else 0.",
+                () -> upgrade.get().isHeld() ? 1 : 0);
+        metrics.gauge(
+                "coordinator_upgrade_blocked",
+                "1 while the upgrade is overdue because of a node that is older, is not reached or has too small a heap, else 0.",
+                () -> upgrade.get().isBlocked() ? 1 : 0);
+    }
+
     /** Registers the metrics of a node that is held up. Both suppliers must not block. */
     public void registerStalls(BooleanSupplier stalled, LongSupplier droppedLogLines) {
         metrics.gauge(
@@ -256,6 +280,14 @@ public final class MetricsRegistry {
      * @param type the HTTP content type
      */
     public record MetricsPage(String type, String text) {}
+
+    /**
+     * Versions of the lease rules, and the upgrade from one to the other.
+     *
+     * @param finalizationSeconds in Unix time; 0 if there is no date
+     */
+    public record UpgradeFigures(
+            int activeRules, int newestRules, long finalizationSeconds, boolean isHeld, boolean isBlocked) {}
 
     /**
      * Position of a node in the log.

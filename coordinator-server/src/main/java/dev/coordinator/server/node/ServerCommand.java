@@ -1,6 +1,5 @@
 package dev.coordinator.server.node;
 
-import dev.coordinator.server.node.runtime.NodeTlsContexts;
 import dev.coordinator.common.io.OperatingSystem;
 import dev.coordinator.server.api.backup.BackupFile;
 import dev.coordinator.server.api.call.DefaultLease;
@@ -13,6 +12,7 @@ import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.node.command.ServerInvocation;
 import dev.coordinator.server.node.command.ServerVersion;
 import dev.coordinator.server.node.runtime.NodeRunner;
+import dev.coordinator.server.node.runtime.NodeTlsContexts;
 import dev.coordinator.server.node.runtime.StartupChecks;
 import dev.coordinator.server.node.runtime.SystemdNotifier;
 import dev.coordinator.server.node.setup.BootstrapCommand;
@@ -130,7 +130,7 @@ public final class ServerCommand implements Callable<Integer>, ServerInvocation 
                 "Checks a configuration and the files that it names.",
                 "These are access rules, certificates, keys and secrets. Starts and changes nothing.",
                 "If root runs it, the owner of the data directory must be able to read them.",
- "If the node has run before, no other node may have a release before 1.6.0.",
+                "If the node has run before, no other node may have a release before 1.6.0.",
                 "",
                 "Ends with 0 if a node can use them, else with 2 and the reasons."
             })
@@ -147,12 +147,14 @@ public final class ServerCommand implements Callable<Integer>, ServerInvocation 
             LoggingSetup.applyToCommand();
             NodeConfiguration loaded = configuration.load(spec);
             NodeTlsContexts tls = StartupChecks.requireFiles(loaded, ServerInvocation.timeOf(spec));
- // Only a warning: clients may use another name, and a running cluster has its own list of addresses.
+            // Only a warning: clients may use another name, and a running cluster has its own list of addresses.
             tls.missingNames(loaded.self())
                     .forEach(each -> spec.commandLine().getErr().println("Warning: " + each));
             NodeUserAccess.require(loaded, spec.commandLine().getErr(), ServerInvocation.timeOf(spec));
- StartupChecks.requireNoTooOldNode(loaded, tls, ServerInvocation.timeOf(spec));
- spec.commandLine().getOut().printf(
+            StartupChecks.requireNoTooOldNode(loaded, tls, ServerInvocation.timeOf(spec));
+            spec.commandLine()
+                    .getOut()
+                    .printf(
                             "The configuration of node %s of cluster %s is valid.%n",
                             loaded.node().id(), loaded.cluster().id());
             return ServerExitStatus.OK;
@@ -206,8 +208,8 @@ public final class ServerCommand implements Callable<Integer>, ServerInvocation 
                     options,
                     ServerInvocation.timeOf(spec).millis());
             restore.state();
- restore.clockWarning().ifPresent(spec.commandLine().getErr()::println);
- return restore.id().text();
+            restore.clockWarning().ifPresent(spec.commandLine().getErr()::println);
+            return restore.id().text();
         }
     }
 }

@@ -47,7 +47,7 @@ public final class DataDirectory implements Closeable {
 
     private static final String STARTED_MARKER = "begun";
 
- private final Path root;
+    private final Path root;
     private final FileChannel lock;
     private StorageId storageId = StorageId.FIRST;
 
@@ -191,6 +191,22 @@ public final class DataDirectory implements Closeable {
     public static Optional<DirectoryIdentity> identityOf(Path root) throws IOException {
         Path identity = root.resolve("identity");
         return Files.exists(identity) ? DirectoryIdentity.parse(Files.readAllBytes(identity)) : Optional.empty();
+    }
+
+    /**
+     * A line that changes whenever a process of any release opens the log: RocksDB then begins a new manifest. Empty if
+     * there is no log, or it can't be read.
+     */
+    public static String logGeneration(Path root) {
+        Path log = root.resolve("log");
+        try {
+            return Files.readString(log.resolve("IDENTITY"), StandardCharsets.ISO_8859_1)
+                            .strip() + " "
+                    + Files.readString(log.resolve("CURRENT"), StandardCharsets.ISO_8859_1)
+                            .strip();
+        } catch (IOException missing) {
+            return "";
+        }
     }
 
     Path log() {

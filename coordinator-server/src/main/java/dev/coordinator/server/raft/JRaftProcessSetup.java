@@ -1,16 +1,14 @@
 package dev.coordinator.server.raft;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import com.alipay.sofa.jraft.util.Platform;
-import com.alipay.sofa.jraft.util.SignalHelper;
 import com.alipay.sofa.jraft.core.NodeImpl;
-import com.google.common.reflect.Reflection;
+import com.alipay.sofa.jraft.util.Platform;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
+import com.alipay.sofa.jraft.util.SignalHelper;
 import com.alipay.sofa.jraft.util.ThreadPoolMetricRegistry;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import com.codahale.metrics.NoopMetricRegistry;
 import com.codahale.metrics.Timer;
+import com.google.common.reflect.Reflection;
 import dev.coordinator.server.raft.RaftNode.RaftStartException;
 import java.nio.file.Path;
 import java.security.Security;
@@ -18,6 +16,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadPoolExecutor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Process-wide setup for JRaft and protobuf, done before the first of their classes loads.
@@ -29,7 +29,7 @@ public final class JRaftProcessSetup {
 
     private static final Logger LOG = LoggerFactory.getLogger(JRaftProcessSetup.class);
 
- private static final String LARGE_POOL = "1000";
+    private static final String LARGE_POOL = "1000";
     private static final int GROUP_THREADS = 8;
     private static final List<String> TIMED_POOLS = List.of(
             "threadPool.JRAFT_RPC_CLOSURE_EXECUTOR",
@@ -48,8 +48,8 @@ public final class JRaftProcessSetup {
             setSystemProperties();
             requireOwnRpcFactory();
             stopTimingTasks();
- ignoreDumpSignal();
- prepared = true;
+            ignoreDumpSignal();
+            prepared = true;
         }
         if (GROUPS.add(group)) {
             ThreadPoolsFactory.registerThreadPool(group, GroupPool.INSTANCE);
@@ -102,7 +102,8 @@ public final class JRaftProcessSetup {
     private static void ignoreDumpSignal() {
         if (!Platform.isWindows()) {
             Reflection.initialize(NodeImpl.class);
-            SignalHelper.addSignal(SignalHelper.SIG_USR2, List.of(name -> LOG.info("event=signal-ignored signal={}", name)));
+            SignalHelper.addSignal(
+                    SignalHelper.SIG_USR2, List.of(name -> LOG.info("event=signal-ignored signal={}", name)));
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.coordinator.server.raft;
 
-import com.alipay.sofa.jraft.util.Utils;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Status;
@@ -12,6 +11,7 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import com.alipay.sofa.jraft.util.Utils;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.server.raft.SnapshotFiles.SnapshotChecksum;
 import dev.coordinator.server.raft.SnapshotFiles.SnapshotMetadata;
@@ -60,7 +60,7 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
     private volatile long appliedIndex;
     private volatile long replayEnd;
     private volatile boolean hasStarted;
- private boolean leading;
+    private boolean leading;
 
     JRaftStateMachineAdapter(
             PeerId self,

@@ -27,6 +27,7 @@ import dev.coordinator.server.membership.NodeInfo.Succession;
 import dev.coordinator.server.membership.PeerStatusTracker.LinkOwner;
 import dev.coordinator.server.membership.ProgressRule;
 import dev.coordinator.server.membership.ProgressRule.StallCause;
+import dev.coordinator.server.membership.UpgradeProgress;
 import dev.coordinator.server.membership.VoterConfiguration;
 import dev.coordinator.server.raft.CurrentLeader.TermLeader;
 import dev.coordinator.server.raft.DataDirectory.DataDirectoryException;
@@ -115,6 +116,7 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
     private volatile Set<NodeId> otherWitnesses = Set.of();
     private volatile Supplier<Optional<LinkReport>> links = Optional::empty;
     private volatile Supplier<Optional<LeaderChoice>> leaderChoice = Optional::empty;
+    private volatile Supplier<Optional<UpgradeProgress>> upgrade = Optional::empty;
     private volatile byte[] lastReceivedRoster = new byte[0];
     private volatile boolean stopping;
     private long connectedAtNanos;
@@ -413,7 +415,13 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
                 .with(placement)
                 .with(new Succession(yields, leaderChoice.get()))
                 .withReport(report);
-        return links.get().map(info::with).orElse(info);
+        NodeInfo withLinks = links.get().map(info::with).orElse(info);
+        return upgrade.get().map(withLinks::with).orElse(withLinks);
+    }
+
+    /** Sets what other nodes learn about the upgrade of this one. The supplier must not block. */
+    public void publishUpgrade(Supplier<UpgradeProgress> progress) {
+        upgrade = () -> Optional.of(progress.get());
     }
 
     /** Sets the text that other nodes receive with the info of this node. */
@@ -536,8 +544,8 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
         options.setAppendEntriesExecutors(executors.senders());
         NodeManager.getInstance().addAddress(self.getEndpoint());
         initialize(diagnosis);
- stateMachine.markStarted();
- workarounds.stopReadIndexScanner();
+        stateMachine.markStarted();
+        workarounds.stopReadIndexScanner();
         node.addReplicatorStateListener(new PeerConnectivityLogger(peer -> {
             pace.alert();
             sendRoster(peer);

@@ -620,8 +620,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
         send(
                 new ForwardedBatch(this, remote, batch, urgent, callbackExecutor),
                 new PeerMessage.Forward(
-                        batch.stream().map(PendingCommand::command).toList(),
-                        urgent, true));
+                        batch.stream().map(PendingCommand::command).toList(), urgent, true));
     }
 
     private void send(ForwardedBatch batch, PeerMessage request) {
@@ -675,7 +674,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
             if (isOpen) {
                 commandQueue.release(batch.commands());
                 batch.route().routeState().batchEnded(batch.urgent());
-                
+
                 dispatch();
             }
             return isOpen;

@@ -24,7 +24,7 @@ final class ForwardedBatch implements PeerTransport.PeerCallback {
     private final Executor callbackExecutor;
 
     /** Used only by the callback executor, which runs its tasks in order. */
- private int completedCount;
+    private int completedCount;
 
     ForwardedBatch(
             CommandPipeline owner,
@@ -85,10 +85,10 @@ final class ForwardedBatch implements PeerTransport.PeerCallback {
 
     private void complete(ForwardResponse forwardResponse) {
         if (forwardResponse instanceof ForwardResponse.Completed all) {
-            
+
             complete(all, 0);
         } else if (forwardResponse instanceof ForwardResponse.Part part) {
-            
+
             complete(part.completed(), part.continuation());
         } else if (forwardResponse instanceof ForwardResponse.NotLeading) {
             fail(CommandFailure.NO_LEADER);

@@ -37,7 +37,6 @@ sealed interface LeaderRoute {
         private int batches;
         private int blockingBatches;
         private boolean commitNotifyPending;
-        
 
         /** @param window maximum number of batches that block others */
         boolean hasFewerThan(int window) {

@@ -18,6 +18,9 @@ import dev.coordinator.server.membership.FakeLinkOwner;
 import dev.coordinator.server.membership.MembershipReconciler.ChangeProgress;
 import dev.coordinator.server.membership.NodeInfo;
 import dev.coordinator.server.membership.PeerStatusTracker;
+import dev.coordinator.server.membership.UpgradeFile;
+import dev.coordinator.server.membership.UpgradeFinalizer;
+import dev.coordinator.server.membership.UpgradePlan.KnownNodes;
 import dev.coordinator.server.membership.VoterConfiguration;
 import dev.coordinator.server.membership.VoterConfiguration.VoterView;
 import dev.coordinator.server.replication.LogChecksumHistory;
@@ -57,7 +60,8 @@ public final class TestNodes implements VoterConfiguration, LocalNode {
     public List<CertificateStatus> certificates = List.of();
     final LogChecksumHistory checksum = new LogChecksumHistory();
     long committed;
-    private final LastBackup lastBackup = new LastBackup(newDataDirectory());
+    public final Path dataDirectory = newDataDirectory();
+    private final LastBackup lastBackup = new LastBackup(dataDirectory);
     public boolean draining;
     public String metrics = "";
     String report = "";
@@ -87,7 +91,21 @@ public final class TestNodes implements VoterConfiguration, LocalNode {
                         why -> {},
                         log.time),
                 List::of,
-                new BackupContext(() -> KnownTokens.NONE, lastBackup));
+                new BackupContext(() -> KnownTokens.NONE, lastBackup),
+                upgrade(log));
+    }
+
+    /** It has no plan until the test calls its {@code tick}. */
+    public UpgradeFinalizer upgrade(ImmediateLog log) {
+        NodeId self = new NodeId("n1");
+        return new UpgradeFinalizer(
+                new UpgradeFile(dataDirectory, () -> "first"),
+                log,
+                log,
+                () -> true,
+                () -> new KnownNodes(self, rosterHolder.current().members().keySet(), Map.of(), Map.of(self, 1L << 30)),
+                Runnable::run,
+                log.time);
     }
 
     @Override

@@ -2,6 +2,9 @@ package dev.coordinator.server.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.coordinator.server.cluster.ClusterMember;
 import dev.coordinator.server.cluster.ClusterMember.MemberState;
 import dev.coordinator.server.cluster.HostPort;
@@ -9,9 +12,11 @@ import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.cluster.StorageId;
+import dev.coordinator.server.raft.transport.NodeInfoProtocol;
 import dev.coordinator.server.replication.LogChecksumHistory;
 import dev.coordinator.testing.ManualTime;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Log positions of other nodes, as one node knows them. */
 final class PeerStatusTrackerTest {
@@ -33,6 +39,7 @@ final class PeerStatusTrackerTest {
     private final RosterHolder rosterHolder =
             new RosterHolder(new Roster(1, List.of(member(SELF), member(NEAR), member(GONE))));
     private long committed = 100;
+    private int newestRules = 9;
     private final ManualTime time = new ManualTime();
 
     /** Time after which a silent node counts as unreachable. */
@@ -93,6 +100,25 @@ final class PeerStatusTrackerTest {
         assertThat(peerStatusTracker.lagByNode()).isEmpty();
     }
 
+    @Test
+    void nodeOfAReleaseThatIsTooOldIsLoggedOnceAndStillCounts() {
+        Logger logger = (Logger) LoggerFactory.getLogger(PeerStatusTracker.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            for (int rules : new int[] {9, 8, 8}) {
+                newestRules = rules;
+                time.advance(Duration.ofSeconds(2));
+                assertThat(peerStatusTracker.lagByNode()).containsKey(NEAR);
+                assertThat(lines.list).hasSize(rules == 9 ? 0 : 1);
+            }
+            assertThat(lines.list.get(0).getFormattedMessage()).contains("peer=n1", "to 1.6.0 first");
+        } finally {
+            logger.detachAppender(lines);
+        }
+    }
+
     /** Only {@code requestNodeInfo} is used. */
     private VoterConfiguration voterConfiguration() {
         return (VoterConfiguration) Proxy.newProxyInstance(
@@ -112,7 +138,9 @@ final class PeerStatusTrackerTest {
         time.advance(Duration.ofMillis(stored.containsKey(node) ? 0 : patienceMillis));
         ((Consumer<Optional<NodeInfo>>) callback)
                 .accept(Optional.ofNullable(stored.get(node))
-                        .map(index -> new NodeInfo(node, StorageId.FIRST, index, false)));
+                        .map(index -> node + " " + StorageId.FIRST + " " + index + " ready prompt_ms=60000 rules="
+                                + newestRules)
+                        .flatMap(line -> NodeInfoProtocol.parse(line.getBytes(StandardCharsets.UTF_8))));
     }
 
     private static ClusterMember member(NodeId node) {

@@ -182,7 +182,7 @@ final class ProgressRuleTest {
     /** The other follower lags, or the leader doesn't reach it. */
     @Test
     void leaderThatHangsForTenSecondsStopsItsHeartbeatsUnlessItKnowsThatNoMajorityIsHealthy() {
-        
+
         for (List<NodeInfo> peers : List.of(HEALTHY.subList(0, 1), List.<NodeInfo>of())) {
             idle(1);
             hang(100, true, 2, peers);

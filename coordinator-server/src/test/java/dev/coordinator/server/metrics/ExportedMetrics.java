@@ -83,6 +83,7 @@ final class ExportedMetrics {
         metricsRegistry.links().updateSites(List.of(new LinkMetrics.SiteFigures("fra", true, 1, 1, 1, 1)), 0);
         metricsRegistry.registerDifferingAccessRules(() -> 0);
         metricsRegistry.registerLastBackup(() -> 0, () -> 0, () -> false);
+        metricsRegistry.registerUpgrade(() -> new MetricsRegistry.UpgradeFigures(1, 2, 0, false, false));
         metricsRegistry.registerStalls(() -> false, () -> 0);
         metricsRegistry.registerGauges(
                 () -> new LogPosition(true, true, 1, 1, 1, 1),

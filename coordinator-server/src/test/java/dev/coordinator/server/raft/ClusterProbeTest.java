@@ -4,7 +4,14 @@ import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.alipay.sofa.jraft.rpc.RpcContext;
+import com.alipay.sofa.jraft.rpc.RpcProcessor;
+import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.cluster.StorageId;
+import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
+import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcResponse;
+import dev.coordinator.server.raft.transport.PeerServer;
 import dev.coordinator.server.replication.PeerTransport;
 import dev.coordinator.testing.FullTier;
 import dev.coordinator.time.Time;
@@ -12,6 +19,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +31,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which nodes may create their first data directory while other nodes of the cluster are running. */
 @FullTier("runs Raft nodes, with JRaft's timers")
@@ -48,6 +58,44 @@ final class ClusterProbeTest {
 
             assertThat(objection(group)).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 5, true", "9, 5, false", "1, 0, false"})
+    void nodeThatHasRunFindsAnotherOfAReleaseThatIsTooOld(int rules, long lastLogIndex, boolean isFound)
+            throws Exception {
+        try (TestGroup group = TestGroup.of(root, 1_000, "a", "b")) {
+            ClusterProbe probe = new ClusterProbe(group.settings(A), 0, Time.system());
+            PeerServer other = respondWith(
+                    group.address(B), "b " + StorageId.FIRST + " " + lastLogIndex + " ready rules=" + rules);
+            try {
+                assertThat(probe.findTooOldNodes()).as("before its first start").isEmpty();
+                group.start(A);
+                group.stop(A);
+
+                assertThat(probe.findTooOldNodes()).isEqualTo(isFound ? List.of(B) : List.of());
+            } finally {
+                other.shutdown();
+            }
+        }
+    }
+
+    private static PeerServer respondWith(HostPort address, String nodeInfo) {
+        PeerServer server =
+                PeerServer.withoutDataDirectory(PeerAddressResolver.endpoint(address), Optional.empty(), Time.system());
+        server.registerProcessor(new RpcProcessor<PeerRpcRequest>() {
+            @Override
+            public void handleRequest(RpcContext context, PeerRpcRequest request) {
+                context.sendResponse(PeerRpcResponse.handled(nodeInfo.getBytes(StandardCharsets.UTF_8)));
+            }
+
+            @Override
+            public String interest() {
+                return PeerRpcRequest.class.getName();
+            }
+        });
+        server.init(null);
+        return server;
     }
 
     @Test

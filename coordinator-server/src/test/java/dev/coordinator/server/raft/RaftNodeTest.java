@@ -35,6 +35,25 @@ final class RaftNodeTest {
     @TempDir
     Path root;
 
+    /** By that, a node learns whether another release has run since its last stop. */
+    @Test
+    void eachStartChangesTheGenerationOfTheLogAndRunningDoesNot(@TempDir Path folder) throws IOException {
+        NodeId alone = new NodeId("a");
+        try (TestGroup single = TestGroup.of(folder, 20, alone.value())) {
+            single.start(alone);
+            String first = DataDirectory.logGeneration(single.folder(alone));
+            single.appendUntilSnapshot(alone, "entry", 30);
+            single.stop(alone);
+            assertThat(DataDirectory.logGeneration(single.folder(alone)))
+                    .isEqualTo(first)
+                    .isNotEmpty();
+
+            single.start(alone);
+
+            assertThat(DataDirectory.logGeneration(single.folder(alone))).isNotEqualTo(first);
+        }
+    }
+
     @Test
     void everyNodeAppliesEveryEntryInTheOrderOfTheAppends() throws IOException {
         try (TestGroup group = TestGroup.startedOfThree(root, NO_SNAPSHOT)) {

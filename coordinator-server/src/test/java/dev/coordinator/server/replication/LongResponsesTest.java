@@ -78,7 +78,9 @@ final class LongResponsesTest {
         leader.callbackExecutor.drain();
 
         assertThat(ForwardResponseCodec.decode(received.get(0)))
-                .isInstanceOfSatisfying(ForwardResponse.Completed.class, all -> assertThat(all.supportsParts()).isTrue());
+                .isInstanceOfSatisfying(
+                        ForwardResponse.Completed.class,
+                        all -> assertThat(all.supportsParts()).isTrue());
     }
 
     private List<Command> manyCheckInsOfOnePool() {

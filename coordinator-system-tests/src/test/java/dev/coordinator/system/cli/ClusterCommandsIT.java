@@ -55,12 +55,13 @@ class ClusterCommandsIT {
 
     @Test
     @Order(1)
-    @RunsCommands({"status", "cluster status", "cluster finalize-upgrade"})
+    @RunsCommands({"status", "cluster status", "cluster finalize-upgrade", "cluster hold-upgrade"})
     void aNewClusterShowsItsNodesAndHasNoHistory() {
         assertThat(cli.runJson("cluster", "history").getAsJsonArray("changes")).isEmpty();
         terminal.expect(0, ALL_NODES, "status");
         terminal.expect(0, ALL_NODES, "cluster", "status");
         terminal.expect(0, "", "cluster", "finalize-upgrade");
+        terminal.expect(0, "not held", "cluster", "hold-upgrade", "--undo");
     }
 
     @Test

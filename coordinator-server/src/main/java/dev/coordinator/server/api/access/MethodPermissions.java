@@ -144,6 +144,7 @@ final class MethodPermissions {
                 ClusterOperationsServiceGrpc.getUndrainNodeMethod(),
                 ClusterOperationsServiceGrpc.getRotateSigningKeysMethod(),
                 ClusterUpgradeServiceGrpc.getFinalizeUpgradeMethod(),
+                ClusterUpgradeServiceGrpc.getHoldUpgradeMethod(),
                 PolicyServiceGrpc.getCapLeaseTtlMethod(),
                 SetupServiceGrpc.getPushRevisionMethod());
         always(

@@ -1,7 +1,5 @@
 package dev.coordinator.server.api.backup;
 
-import java.util.Optional;
-import dev.coordinator.v1.internal.RestoreChecks;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.common.hash.HashingInputStream;
@@ -18,6 +16,7 @@ import dev.coordinator.server.revision.KnownTokens;
 import dev.coordinator.v1.BackupEnd;
 import dev.coordinator.v1.BackupHeader;
 import dev.coordinator.v1.BackupRecord;
+import dev.coordinator.v1.internal.RestoreChecks;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -34,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**

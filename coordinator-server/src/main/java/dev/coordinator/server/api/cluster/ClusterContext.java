@@ -6,6 +6,7 @@ import dev.coordinator.server.cluster.RosterHolder;
 import dev.coordinator.server.membership.ClusterMembershipService;
 import dev.coordinator.server.membership.MembershipReconciler.ChangeProgress;
 import dev.coordinator.server.membership.PeerStatusTracker;
+import dev.coordinator.server.membership.UpgradeFinalizer;
 import dev.coordinator.server.replication.WriteLatency;
 import dev.coordinator.server.tls.ListenerTls.CertificateStatus;
 import dev.coordinator.server.webhook.Webhooks.WebhookStatus;
@@ -34,7 +35,8 @@ public record ClusterContext(
         LocalNode self,
         PeerStatusTracker peerStatusTracker,
         Supplier<List<WebhookStatus>> webhooks,
-        BackupContext backups) {
+        BackupContext backups,
+        UpgradeFinalizer upgrade) {
 
     /** This node, as the API sees it. Safe for use by any thread; never blocks. */
     public interface LocalNode {

@@ -15,6 +15,7 @@ import dev.coordinator.server.api.message.EnumProtoMapper;
 import dev.coordinator.server.api.text.MemoryFindings;
 import dev.coordinator.server.api.text.NodeFindings;
 import dev.coordinator.server.api.text.OutboundFindings;
+import dev.coordinator.server.api.text.UpgradeFindings;
 import dev.coordinator.server.auth.AccessControl;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHistory;
@@ -219,10 +220,21 @@ public final class ClusterEndpoint extends ClusterServiceGrpc.ClusterServiceImpl
                 .flatMap(certificate -> certificate.distrust().stream())
                 .forEach(why -> response.addFindings(NodeFindings.distrusted(response.getNodeId(), why)));
         counts.missing().forEach(pattern -> response.addFindings(NodeFindings.missingPool(pattern)));
-        long largestHeap =
-                Collections.max(NodeReporter.heaps(settings.self(), nodes).values());
+        long largestHeap = Collections.max(NodeReporter.heaps(settings.self(), nodes.self(), nodes.peerStatusTracker())
+                .values());
         List<Finding> own = new ArrayList<>(NodeFindings.of(response, log.stalled()));
         own.addAll(MemoryFindings.of(response, largestHeap));
+        nodes.upgrade()
+                .plan()
+                .filter(plan -> plan.activeRules() == counts.rules())
+                .ifPresent(plan -> {
+                    response.setUpgrade(UpgradeFindings.status(plan, response.getWallTimeMs()));
+                    // A leader of the older release doesn't know of the upgrade.
+                    if (log.role() == LogStatus.RaftRole.LEADER
+                            || log.leader().filter(plan.older()::contains).isPresent()) {
+                        own.add(UpgradeFindings.of(plan, response.getWallTimeMs()));
+                    }
+                });
         own.sort(Comparator.comparing(Finding::getSeverity).reversed());
         return response.addAllFindings(own)
                 .setWebhooks(ConfiguredWebhooks.newBuilder()

@@ -1,5 +1,6 @@
 package dev.coordinator.server.api.cluster;
 
+import com.google.common.base.Throwables;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
 import dev.coordinator.gateway.errors.ErrorStatuses;
@@ -18,6 +19,7 @@ import dev.coordinator.server.api.call.Responder;
 import dev.coordinator.server.api.call.StateAccess;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterHolder;
+import dev.coordinator.server.membership.UpgradeFinalizer;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
@@ -26,24 +28,32 @@ import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
 import dev.coordinator.v1.FinalizeUpgradeRequest;
 import dev.coordinator.v1.FinalizeUpgradeResponse;
+import dev.coordinator.v1.HoldUpgradeRequest;
+import dev.coordinator.v1.HoldUpgradeResponse;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * gRPC service that finalizes an upgrade: the newest version of the rules comes into force, provided that every node
- * supports it.
+ * supports it. It also holds an upgrade, which the {@link UpgradeFinalizer} would otherwise finalize.
  */
 public final class ClusterUpgradeEndpoint extends ClusterUpgradeServiceGrpc.ClusterUpgradeServiceImplBase {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterUpgradeEndpoint.class);
 
     private static final int NEWEST = RulesVersion.latestNumber();
 
     private final NodeId self;
     private final RosterHolder nodes;
     private final KnownRules known;
+    private final UpgradeFinalizer finalizer;
     private final StateAccess state;
     private final CommandDispatcher commands;
     private final ReplicationErrors errors;
@@ -61,6 +71,7 @@ public final class ClusterUpgradeEndpoint extends ClusterUpgradeServiceGrpc.Clus
             NodeId self,
             RosterHolder nodes,
             KnownRules known,
+            UpgradeFinalizer finalizer,
             StateAccess state,
             CommandDispatcher commands,
             ReplicationErrors errors,
@@ -68,6 +79,7 @@ public final class ClusterUpgradeEndpoint extends ClusterUpgradeServiceGrpc.Clus
         this.self = self;
         this.nodes = nodes;
         this.known = known;
+        this.finalizer = finalizer;
         this.state = state;
         this.commands = commands;
         this.errors = errors;
@@ -97,6 +109,57 @@ public final class ClusterUpgradeEndpoint extends ClusterUpgradeServiceGrpc.Clus
                 }
             });
         }
+    }
+
+    @Override
+    public void holdUpgrade(HoldUpgradeRequest request, StreamObserver<HoldUpgradeResponse> observer) {
+        Responder<HoldUpgradeResponse> responder = Responder.to(observer, executors);
+        FieldViolations violations = new FieldViolations();
+        RequestedBy.of(request).validate(violations);
+        if (!violations.isEmpty()) {
+            responder.fail(ApiErrors.invalidFields(violations));
+            return;
+        }
+        state.stateReader().readLinearizable(LeaseStateMachine::rules, new StateReader.ReadCallback<>() {
+            @Override
+            public void succeeded(long logIndex, RulesVersion inForce) {
+                setHold(logIndex, inForce.number(), !request.getUndo(), responder);
+            }
+
+            @Override
+            public void failed(CommandFailure failure) {
+                responder.fail(errors.toError(failure, ReplicationErrors.RetryAdvice.SAME_REQUEST));
+            }
+        });
+    }
+
+    private void setHold(long logIndex, int inForce, boolean isHeld, Responder<HoldUpgradeResponse> responder) {
+        if (isHeld && inForce >= NEWEST) {
+            responder.fail(ErrorStatuses.error(
+                            Code.FAILED_PRECONDITION,
+                            "there is no upgrade to hold: version " + inForce + " of the rules is active, and " + self
+                                    + " supports no later one",
+                            "NO_UPGRADE",
+                            Map.of())
+                    .build());
+            return;
+        }
+        Future<?> unused = finalizer.setHold(logIndex, isHeld).whenComplete((stored, failure) -> {
+            if (failure == null) {
+                LOG.info("event=upgrade-hold-changed held={} index={}", isHeld, logIndex);
+                responder.send(() -> HoldUpgradeResponse.newBuilder()
+                        .setRulesVersion(inForce)
+                        .build());
+            } else {
+                responder.fail(ErrorStatuses.error(
+                                Code.UNAVAILABLE,
+                                self + " can't store the decision: "
+                                        + Throwables.getRootCause(failure).getMessage(),
+                                "NOT_STORED",
+                                Map.of())
+                        .build());
+            }
+        });
     }
 
     private void finalizeUpgradeFrom(int inForce, Caller caller, Responder<FinalizeUpgradeResponse> responder) {

@@ -3,6 +3,7 @@ package dev.coordinator.server.api.cluster;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.lease.StateUsage;
 import dev.coordinator.server.cluster.NodeId;
+import dev.coordinator.server.membership.PeerStatusTracker;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.time.Time;
@@ -142,15 +143,14 @@ public final class NodeReporter {
     }
 
     /** Maximum heap in bytes by node: of this one, and of the others that have reported it lately. */
-    public static Map<NodeId, Long> heaps(NodeId self, ClusterContext nodes) {
+    public static Map<NodeId, Long> heaps(NodeId self, ClusterContext.LocalNode own, PeerStatusTracker peers) {
         Map<NodeId, Long> heaps = new HashMap<>();
-        nodes.peerStatusTracker()
-                .reportsByNode()
+        peers.reportsByNode()
                 .forEach((node, text) -> decode(text)
                         .map(NodeReport::getHeapMaxBytes)
                         .filter(bytes -> bytes > 0)
                         .ifPresent(bytes -> heaps.put(node, bytes)));
-        heaps.put(self, nodes.self().heap().maxBytes());
+        heaps.put(self, own.heap().maxBytes());
         return heaps;
     }
 

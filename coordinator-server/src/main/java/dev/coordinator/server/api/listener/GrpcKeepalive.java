@@ -20,7 +20,6 @@ final class GrpcKeepalive {
 
     private static final int RESPONSE_SECONDS = 10;
     private static final int RARE_PING_MINUTES = 5;
-    
 
     private GrpcKeepalive() {}
 

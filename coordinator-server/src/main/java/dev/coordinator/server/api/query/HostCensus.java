@@ -1,10 +1,5 @@
 package dev.coordinator.server.api.query;
 
-import java.util.Set;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.Comparator;
-import java.util.function.BinaryOperator;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.InstanceView;
@@ -13,13 +8,18 @@ import dev.coordinator.server.api.text.PoolFindings;
 import dev.coordinator.v1.Host;
 import dev.coordinator.v1.ListHostsRequest;
 import dev.coordinator.v1.ListHostsResponse;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 
 /** Count of instances and primaries by the value of a label. */
 final class HostCensus implements PoolScanner.PoolVisitor {
@@ -40,7 +40,7 @@ final class HostCensus implements PoolScanner.PoolVisitor {
 
     private record Loss(long agoMillis, boolean isCrash) {}
 
- HostCensus(ListHostsRequest request) {
+    HostCensus(ListHostsRequest request) {
         this.key = request.getLabel().isEmpty() ? "host" : request.getLabel();
         this.query = request.getQuery().toLowerCase(Locale.ROOT);
     }
@@ -93,7 +93,9 @@ final class HostCensus implements PoolScanner.PoolVisitor {
                         + one(new LabelFilter(key, Optional.of(host.getName())).hasDrained(instance)));
         if (!instance.live() && !instance.left()) {
             Loss last = lastLosses.merge(
-                    host.getName(), loss(pool, instance), BinaryOperator.minBy(Comparator.comparingLong(Loss::agoMillis)));
+                    host.getName(),
+                    loss(pool, instance),
+                    BinaryOperator.minBy(Comparator.comparingLong(Loss::agoMillis)));
             host.setReportsCrashes(last.isCrash());
         }
     }

@@ -1,20 +1,20 @@
 package dev.coordinator.server.api.query;
 
-import java.util.Set;
-import java.util.stream.Collectors;
 import dev.coordinator.lease.InstanceId;
-import dev.coordinator.lease.Liveness;
-import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
+import dev.coordinator.lease.Liveness;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.InstanceView;
+import dev.coordinator.lease.StateSnapshot.InstanceSnapshot;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.time.Time;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Scanner that visits all pools for requests that count or sort them. Thread-safe. */
 final class PoolScanner extends PagedScanner<PoolScanner.PoolVisitor, PoolScanner.ScannedPool> {
@@ -65,10 +65,11 @@ final class PoolScanner extends PagedScanner<PoolScanner.PoolVisitor, PoolScanne
         if (pool.instances().stream().allMatch(instance -> instance.live() || instance.left())) {
             return pool;
         }
-        Set<InstanceId> crashed = machine.snapshotOf(pool.view().name()).orElseThrow().pools().get(0).instances().stream()
-                .filter(instance -> instance.liveness() == Liveness.DIED)
-                .map(InstanceSnapshot::id)
-                .collect(Collectors.toSet());
+        Set<InstanceId> crashed =
+                machine.snapshotOf(pool.view().name()).orElseThrow().pools().get(0).instances().stream()
+                        .filter(instance -> instance.liveness() == Liveness.DIED)
+                        .map(InstanceSnapshot::id)
+                        .collect(Collectors.toSet());
         return new ScannedPool(pool.view(), pool.instances(), crashed);
     }
 
@@ -95,6 +96,6 @@ final class PoolScanner extends PagedScanner<PoolScanner.PoolVisitor, PoolScanne
     @Override
     protected void visit(PoolVisitor visitor, ScannedPool pool) {
         visitor.crashed(pool.crashed());
- visitor.visit(pool.view(), pool.instances());
+        visitor.visit(pool.view(), pool.instances());
     }
 }

@@ -3,6 +3,7 @@ package dev.coordinator.server.api.text;
 import dev.coordinator.lease.BudgetRules;
 import dev.coordinator.lease.StateBudget;
 import dev.coordinator.lease.StateUsage;
+import dev.coordinator.server.membership.UpgradePlan;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.MemoryUse;
 import dev.coordinator.v1.NodeRole;
@@ -14,7 +15,7 @@ import java.util.stream.Stream;
 
 /** Findings about the budget of the state, and about the heap of a node. The supplied alerts use the same thresholds. */
 public final class MemoryFindings {
-    private static final int BUDGET_WARNING_PERCENT = 70;
+    private static final int BUDGET_WARNING_PERCENT = UpgradePlan.FULL_BUDGET_PERCENT;
 
     /** Well below the warning, also because Java reports a smaller heap than {@code -Xmx}. */
     private static final int BUDGET_ADVISED_PERCENT = 60;
@@ -76,7 +77,7 @@ public final class MemoryFindings {
         long needed = memory.getNeededStateBytes();
         long budget = StateBudget.bytesForHeap(memory.getHeapMaxBytes());
         long percent = 100 * needed / budget;
-        if (memory.getBudgetBytes() > 0 || percent < BUDGET_WARNING_PERCENT) {
+        if (memory.getBudgetBytes() > 0 || !UpgradePlan.isHeapTooSmall(memory.getHeapMaxBytes(), needed)) {
             return Optional.empty();
         }
         long advisedHeap = StateBudget.heapBytesFor(100 * needed / BUDGET_ADVISED_PERCENT);

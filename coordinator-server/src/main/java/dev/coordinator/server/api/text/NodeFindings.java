@@ -179,14 +179,6 @@ public final class NodeFindings {
                     voters.size() + " voters tolerate no more lost nodes than " + (voters.size() - 1) + " would",
                     "add or remove a node");
         }
-        if (status.getRulesVersion() > 0 && status.getRulesVersion() < status.getNewestRulesVersion()) {
-            warn(
-                    "versions",
-                    "",
-                    "the upgrade is not finalized: rules version " + status.getRulesVersion() + " is active, and "
-                            + self + " supports version " + status.getNewestRulesVersion(),
-                    "coordctl cluster finalize-upgrade");
-        }
     }
 
     private void checkNode(Node node) {

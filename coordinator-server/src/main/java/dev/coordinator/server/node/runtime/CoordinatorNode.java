@@ -1,5 +1,6 @@
 package dev.coordinator.server.node.runtime;
 
+import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.server.api.ApiServer;
 import dev.coordinator.server.api.access.ApiSecurity;
 import dev.coordinator.server.api.backup.BackupContext;
@@ -22,11 +23,17 @@ import dev.coordinator.server.membership.ClusterMembershipService;
 import dev.coordinator.server.membership.LeaderPlacement;
 import dev.coordinator.server.membership.MembershipReconciler;
 import dev.coordinator.server.membership.PeerStatusTracker;
+import dev.coordinator.server.membership.UpgradeFile;
+import dev.coordinator.server.membership.UpgradeFinalizer;
+import dev.coordinator.server.membership.UpgradePlan;
+import dev.coordinator.server.membership.UpgradePlan.KnownNodes;
 import dev.coordinator.server.membership.VoterConfiguration;
 import dev.coordinator.server.metrics.MetricsRegistry;
+import dev.coordinator.server.metrics.MetricsRegistry.UpgradeFigures;
 import dev.coordinator.server.node.command.ServerVersion;
 import dev.coordinator.server.outbox.Outbox;
 import dev.coordinator.server.raft.ClusterProbe;
+import dev.coordinator.server.raft.DataDirectory;
 import dev.coordinator.server.raft.RaftNode;
 import dev.coordinator.server.replication.CommandPipeline;
 import dev.coordinator.server.replication.FailStop;
@@ -44,10 +51,14 @@ import dev.coordinator.server.signing.TokenSigner;
 import dev.coordinator.server.webhook.Webhooks;
 import dev.coordinator.time.Time;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** A running node with all its parts. */
 public final class CoordinatorNode implements AutoCloseable {
@@ -149,6 +160,8 @@ public final class CoordinatorNode implements AutoCloseable {
             Webhooks webhooks = WebhookFactory.open(
                     configuration, outbox, commandPipeline, metricsRegistry.webhooks(), threads, time);
             StartupChecks.requireFreeAddresses(configuration);
+            Path data = configuration.node().dataDir();
+            UpgradeFile upgradeFile = new UpgradeFile(data, () -> DataDirectory.logGeneration(data));
             RaftNode log = RaftNode.start(
                     ConfigurationMapper.raft(configuration, tls.raft()),
                     rosterHolder,
@@ -219,6 +232,25 @@ public final class CoordinatorNode implements AutoCloseable {
                                 .access()
                                 .filter(AccessControl::expectsBackups)
                                 .isPresent());
+                Supplier<Map<NodeId, Long>> heaps =
+                        () -> NodeReporter.heaps(apiServerConfig.self(), self, peerStatusTracker);
+                BooleanSupplier leads = () -> log.status().role() == LogStatus.RaftRole.LEADER;
+                UpgradeFinalizer upgrade = new UpgradeFinalizer(
+                        upgradeFile,
+                        reads,
+                        commandPipeline,
+                        leads,
+                        () -> new KnownNodes(
+                                apiServerConfig.self(),
+                                rosterHolder.current().members().keySet(),
+                                peerStatusTracker.infoByNode(),
+                                heaps.get()),
+                        threads.files(),
+                        time);
+                threads.files().execute(upgrade::tick);
+                threads.everySecond(upgrade::tick);
+                log.publishUpgrade(upgrade::progress);
+                metricsRegistry.registerUpgrade(() -> upgradeFigures(upgrade));
                 ClusterContext nodes = new ClusterContext(
                         configuration.cluster().name().orElse(""),
                         rosterHolder,
@@ -227,9 +259,10 @@ public final class CoordinatorNode implements AutoCloseable {
                         self,
                         peerStatusTracker,
                         webhooks::statuses,
-                        new BackupContext(revocations::forBackup, lastBackup));
+                        new BackupContext(revocations::forBackup, lastBackup),
+                        upgrade);
                 revisions.catchUp();
- StartupChecks.warnOfFewDescriptors(configuration);
+                StartupChecks.warnOfFewDescriptors(configuration);
                 startDns(apiSecurity, reads, rosterHolder, metricsRegistry);
                 ApiServer api = ApiServer.start(
                         apiServerConfig,
@@ -273,9 +306,9 @@ public final class CoordinatorNode implements AutoCloseable {
                 threads.everySecond(new StateBudgetKeeper(
                         reads,
                         commandPipeline,
-                        () -> log.status().role() == LogStatus.RaftRole.LEADER,
+                        leads,
                         () -> rosterHolder.current().members().keySet(),
-                        () -> NodeReporter.heaps(apiServerConfig.self(), nodes))::tick);
+                        heaps)::tick);
                 threads.everySecond(revisions::tick);
                 apiSecurity.access().ifPresent(access -> threads.everySecond(() -> runPeriodicChecks(access, api)));
                 return new CoordinatorNode(
@@ -321,6 +354,18 @@ public final class CoordinatorNode implements AutoCloseable {
                     || rosterHolder.replicated().version() > rosterHolder.seed().version()
                     || ring.keys().stream()
                             .anyMatch(key -> key.proposed().node().equals(node)));
+        }
+
+        private UpgradeFigures upgradeFigures(UpgradeFinalizer upgrade) {
+            Optional<UpgradePlan> plan = upgrade.plan();
+            return new UpgradeFigures(
+                    upgrade.activeRules(),
+                    RulesVersion.latestNumber(),
+                    plan.filter(UpgradePlan::hasDate)
+                            .map(dated -> time.instant().plus(dated.remaining()).getEpochSecond())
+                            .orElse(0L),
+                    plan.filter(UpgradePlan::isHeld).isPresent(),
+                    plan.filter(UpgradePlan::isBlocked).isPresent());
         }
 
         private static void runPeriodicChecks(AccessControl access, ApiServer api) {

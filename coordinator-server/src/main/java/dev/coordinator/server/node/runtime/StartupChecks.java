@@ -1,9 +1,5 @@
 package dev.coordinator.server.node.runtime;
 
-import dev.coordinator.server.raft.ClusterProbe;
-import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import dev.coordinator.common.net.FileDescriptors;
 import dev.coordinator.common.net.UnixListenAddress;
 import dev.coordinator.common.net.UnixSocketFile;
@@ -15,6 +11,7 @@ import dev.coordinator.server.metrics.MetricsRegistry;
 import dev.coordinator.server.node.command.CommandException;
 import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.node.command.ServerVersion;
+import dev.coordinator.server.raft.ClusterProbe;
 import dev.coordinator.server.raft.DataDirectory;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.time.Time;
@@ -25,6 +22,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks of what a node needs besides its data, before it takes part in elections.
@@ -35,7 +35,7 @@ public final class StartupChecks {
 
     private static final Logger LOG = LoggerFactory.getLogger(StartupChecks.class);
 
- private StartupChecks() {}
+    private StartupChecks() {}
 
     /**
      * Checks the files that the configuration names. Changes nothing.
@@ -62,7 +62,8 @@ public final class StartupChecks {
      */
     public static void requireNoTooOldNode(NodeConfiguration configuration, NodeTlsContexts tls, Time time)
             throws CommandException, InterruptedException {
-        List<NodeId> tooOld = new ClusterProbe(ConfigurationMapper.raft(configuration, tls.raft()), 0, time).findTooOldNodes();
+        List<NodeId> tooOld =
+                new ClusterProbe(ConfigurationMapper.raft(configuration, tls.raft()), 0, time).findTooOldNodes();
         if (!tooOld.isEmpty()) {
             throw new CommandException(
                     ServerExitStatus.USAGE,
@@ -97,7 +98,9 @@ public final class StartupChecks {
     /** Warns if the limit of file descriptors allows fewer connections than the configuration does. */
     static void warnOfFewDescriptors(NodeConfiguration configuration) {
         int configured = configuration.api().limits().maxConnections()
-                + (configuration.http().listen().isPresent() ? configuration.http().maxConnections() : 0);
+                + (configuration.http().listen().isPresent()
+                        ? configuration.http().maxConnections()
+                        : 0);
         int possible = FileDescriptors.forClients().max();
         if (possible < configured) {
             LOG.warn(

@@ -206,7 +206,9 @@ public final class RecoverCommand implements Callable<Integer> {
                 new Backup(
                         backupMetadata,
                         logReplayer.snapshot(),
-                        RevocationStore.open(loaded).forBackup()), nodes, logReplayer.lastWallMillis());
+                        RevocationStore.open(loaded).forBackup()),
+                nodes,
+                logReplayer.lastWallMillis());
     }
 
     private void printState(PrintWriter out, NodeConfiguration loaded, Survivor survivor) {

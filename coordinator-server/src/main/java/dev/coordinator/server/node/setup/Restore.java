@@ -79,7 +79,8 @@ public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClust
     public StateSnapshot state() throws IOException {
         Recovery recovery =
                 new Recovery(id.createdMillis(), options.epochFloor(), options.unsafeNow(), requester(stored.backup()));
-        Recovery.RecoveryResult outcome = recovery.recover(stored.backup().snapshot(), stored.backup().metadata().savedMillis());
+        Recovery.RecoveryResult outcome = recovery.recover(
+                stored.backup().snapshot(), stored.backup().metadata().savedMillis());
         if (outcome instanceof Recovery.RecoveryResult.Unrecoverable refused) {
             throw refusal(refused.violations().stream().map(Restore::sentence).collect(Collectors.joining("\n")));
         }

@@ -95,7 +95,7 @@ public final class RestoreCommand implements Callable<Integer> {
         String clusterId = loaded.cluster().id();
         Restore restore = Restore.resume(clusterId, BackupFile.read(file), options, time.millis());
         StateSnapshot state = restore.state();
- restore.clockWarning().ifPresent(out::println);
+        restore.clockWarning().ifPresent(out::println);
         if (options.unsafeNow()) {
             out.println("With --unsafe-now, leases are granted as soon as the new cluster runs. If an");
             out.println("instance of the old cluster still holds a lease, two instances act as primary.");

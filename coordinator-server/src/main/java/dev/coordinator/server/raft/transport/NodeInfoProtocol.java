@@ -7,6 +7,7 @@ import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.NodeInfo;
 import dev.coordinator.server.membership.NodeInfo.LeaderChoice;
 import dev.coordinator.server.membership.NodeInfo.Succession;
+import dev.coordinator.server.membership.UpgradeProgress;
 import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
 import dev.coordinator.server.replication.LogChecksumHistory.LogChecksum;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +41,7 @@ public final class NodeInfoProtocol {
     private static final String LINKS = "links=";
     private static final String YIELDS = "yields=yes";
     private static final String CHOSEN = "chosen=";
+    private static final String UPGRADE = "upgrade=";
     private static final Pattern CHOICE = Pattern.compile("([A-Za-z0-9._-]{1,64}):(\\d{1,18})");
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
@@ -78,6 +80,7 @@ public final class NodeInfoProtocol {
             fields.add(YIELDS);
         }
         nodeInfo.succession().choice().ifPresent(choice -> fields.add(CHOSEN + choice.node() + ":" + choice.term()));
+        nodeInfo.upgrade().ifPresent(upgrade -> fields.add(UPGRADE + upgrade.text()));
         return String.join(" ", fields).getBytes(StandardCharsets.UTF_8);
     }
 
@@ -97,7 +100,8 @@ public final class NodeInfoProtocol {
                     new NodePlacement(value(fields, SITE).flatMap(SiteName::parse), fields.contains(WITNESS)),
                     value(fields, LINKS).flatMap(LinkReportText::parse),
                     new Succession(
-                            fields.contains(YIELDS), value(fields, CHOSEN).flatMap(NodeInfoProtocol::choice))));
+                            fields.contains(YIELDS), value(fields, CHOSEN).flatMap(NodeInfoProtocol::choice)),
+                    value(fields, UPGRADE).flatMap(UpgradeProgress::parse)));
         } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
             return Optional.empty();
         }
@@ -113,7 +117,10 @@ public final class NodeInfoProtocol {
 
     /** 0 if it is missing. */
     private static int number(List<String> fields, String name) {
-        return value(fields, name).filter(NUMBER.asMatchPredicate()).map(Integer::parseInt).orElse(0);
+        return value(fields, name)
+                .filter(NUMBER.asMatchPredicate())
+                .map(Integer::parseInt)
+                .orElse(0);
     }
 
     private static Optional<String> value(List<String> fields, String name) {

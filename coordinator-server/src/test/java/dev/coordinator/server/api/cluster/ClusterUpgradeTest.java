@@ -26,6 +26,7 @@ import dev.coordinator.server.api.call.StateAccess;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.Roster;
 import dev.coordinator.server.cluster.RosterHistory;
+import dev.coordinator.server.membership.UpgradeFinalizer;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
@@ -33,6 +34,8 @@ import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
 import dev.coordinator.v1.FinalizeUpgradeRequest;
 import dev.coordinator.v1.FinalizeUpgradeResponse;
+import dev.coordinator.v1.HoldUpgradeRequest;
+import dev.coordinator.v1.HoldUpgradeResponse;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -41,6 +44,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.local.LocalIoHandler;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +66,7 @@ final class ClusterUpgradeTest {
 
     private final ImmediateLog log = new ImmediateLog();
     private final TestNodes nodes = new TestNodes();
+    private final UpgradeFinalizer finalizer = nodes.upgrade(log);
     private final Map<NodeId, Integer> known = new TreeMap<>();
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, LocalIoHandler.newFactory());
     private final String name = UUID.randomUUID().toString();
@@ -78,6 +83,7 @@ final class ClusterUpgradeTest {
                 new NodeId("n1"),
                 nodes.rosterHolder,
                 () -> known,
+                finalizer,
                 state,
                 new CommandDispatcher(
                         new CommandScreen(state, DefaultLease.NONE, outcome -> {}),
@@ -158,6 +164,46 @@ final class ClusterUpgradeTest {
         log.fail(CommandFailure.OUTCOME_UNKNOWN);
 
         assertRejected(statusOf(this::finalizeUpgrade), Code.UNAVAILABLE, "OUTCOME_UNKNOWN");
+    }
+
+    @Test
+    void aFollowerHoldsTheUpgradeAndEndsTheHold() {
+        log.become(LogStatus.RaftRole.FOLLOWER, Optional.of(new NodeId("n2")));
+
+        assertThat(hold(false).getRulesVersion()).isEqualTo(OLD);
+        assertThat(nodes.upgrade(log).progress().hold().rules())
+                .as("after a restart")
+                .isEqualTo(NEW);
+
+        hold(true);
+        assertThat(nodes.upgrade(log).progress().hold().rules()).isZero();
+    }
+
+    @Test
+    void anOperatorFinalizesDespiteAHoldAndThenThereIsNothingToHold() {
+        known.put(new NodeId("n2"), NEW);
+        known.put(new NodeId("n3"), NEW);
+        hold(false);
+
+        assertThat(finalizeUpgrade()).isEqualTo(responseFrom(OLD));
+
+        assertRejected(statusOf(() -> hold(false)), Code.FAILED_PRECONDITION, "NO_UPGRADE");
+        assertThat(hold(true).getRulesVersion()).isEqualTo(NEW);
+    }
+
+    @Test
+    void aHoldNeedsAQuorumAndADisk() throws IOException {
+        log.fail(CommandFailure.NO_LEADER);
+        assertRejected(statusOf(() -> hold(false)), Code.UNAVAILABLE, "NO_LEADER");
+
+        log.work();
+        Files.delete(nodes.dataDirectory);
+        assertRejected(statusOf(() -> hold(false)), Code.UNAVAILABLE, "NOT_STORED");
+        assertThat(finalizer.progress().hold().rules()).isZero();
+    }
+
+    private HoldUpgradeResponse hold(boolean undo) {
+        return stub().holdUpgrade(HoldUpgradeRequest.newBuilder().setUndo(undo).build());
     }
 
     @Test

@@ -35,7 +35,9 @@ final class HostCensusTest {
         crash("crashing");
         node.log.pass(2 * TTL_MILLIS);
 
-        assertThat(host()).extracting(Host::getLive, Host::getLost, Host::getReportsCrashes).containsExactly(0, 2, true);
+        assertThat(host())
+                .extracting(Host::getLive, Host::getLost, Host::getReportsCrashes)
+                .containsExactly(0, 2, true);
     }
 
     @Test
@@ -46,19 +48,32 @@ final class HostCensusTest {
         crash("crashing");
         node.log.pass(TTL_MILLIS);
 
-        assertThat(host()).extracting(Host::getLive, Host::getLost, Host::getReportsCrashes).containsExactly(0, 2, false);
+        assertThat(host())
+                .extracting(Host::getLive, Host::getLost, Host::getReportsCrashes)
+                .containsExactly(0, 2, false);
     }
 
     private void checkIn(String pool) {
-        node.leases().checkIn(TestNode.checkIn(pool, "a", 1, 1).putLabels("host", "h1").build());
+        node.leases()
+                .checkIn(TestNode.checkIn(pool, "a", 1, 1)
+                        .putLabels("host", "h1")
+                        .build());
     }
 
     private void crash(String pool) {
         node.leases()
-                .leave(LeaveRequest.newBuilder().setPool(pool).setInstanceId("a").setIncarnation(1).setSeq(2).setProcessDied(true).build());
+                .leave(LeaveRequest.newBuilder()
+                        .setPool(pool)
+                        .setInstanceId("a")
+                        .setIncarnation(1)
+                        .setSeq(2)
+                        .setProcessDied(true)
+                        .build());
     }
 
     private Host host() {
-        return OverviewServiceGrpc.newBlockingStub(node.channel()).listHosts(ListHostsRequest.getDefaultInstance()).getHosts(0);
+        return OverviewServiceGrpc.newBlockingStub(node.channel())
+                .listHosts(ListHostsRequest.getDefaultInstance())
+                .getHosts(0);
     }
 }

@@ -1,11 +1,8 @@
 package dev.coordinator.server.node.setup;
 
-import static org.assertj.core.api.Assertions.catchThrowable;
-import dev.coordinator.v1.internal.RestoreChecks;
-import dev.coordinator.v1.BackupHeader;
-import dev.coordinator.v1.BackupSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Command;
@@ -26,6 +23,9 @@ import dev.coordinator.server.api.backup.BackupFile.LoadedBackup;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.node.command.CommandException;
 import dev.coordinator.server.node.setup.Restore.RestoreOptions;
+import dev.coordinator.v1.BackupHeader;
+import dev.coordinator.v1.BackupSource;
+import dev.coordinator.v1.internal.RestoreChecks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -145,7 +145,8 @@ final class RestoreTest {
         PoolSnapshot pool = machine.snapshot().pools().get(0);
         StateSnapshot state = machine.snapshot()
                 .with(List.of(pool.withCheckpoints(pool.checkpoints().withValues(new TreeMap<>(values)))));
-        return new LoadedBackup(new Backup(stored("bb", ID_CREATED + 1).backup().metadata(), state), "bb"); }
+        return new LoadedBackup(new Backup(stored("bb", ID_CREATED + 1).backup().metadata(), state), "bb");
+    }
 
     @Test
     void otherBackupFileIsRejected() {
@@ -178,7 +179,8 @@ final class RestoreTest {
 
     @Test
     void backupFromTheFutureIsRestoredWithAWarning() throws IOException {
-        Restore behind = Restore.begin(stored("aa", ID_CREATED + Duration.ofDays(30).toMillis()), plain, ID_CREATED);
+        Restore behind =
+                Restore.begin(stored("aa", ID_CREATED + Duration.ofDays(30).toMillis()), plain, ID_CREATED);
 
         assertThat(behind.state().lastEpoch()).isEqualTo(ID_CREATED * 1_000);
         assertThat(behind.clockWarning().orElseThrow()).contains("2027-02-14T08:00:00Z", "2027-01-15T08:00:00Z");
@@ -189,17 +191,20 @@ final class RestoreTest {
     @ValueSource(longs = {-1, 0})
     void verificationAndRestoreAgreeOnTheHighestEpoch(long distance) throws IOException {
         long epoch = RestoreChecks.EPOCH_LIMIT - (1L << 40) + distance;
-        StateSnapshot state = Restore.begin(stored, options("--epoch-floor", Long.toString(epoch)), ID_CREATED).state();
+        StateSnapshot state = Restore.begin(stored, options("--epoch-floor", Long.toString(epoch)), ID_CREATED)
+                .state();
         BackupHeader header = BackupHeader.newBuilder()
                 .setNodeId("n1")
                 .setSource(BackupSource.BACKUP_SOURCE_QUORUM)
                 .setHighestEpoch(epoch)
                 .build();
 
-        Throwable refusal = catchThrowable(
-                () -> restore(new LoadedBackup(new Backup(stored.backup().metadata(), state), "bb"), ID_CREATED));
+        Throwable refusal = catchThrowable(() ->
+                restore(new LoadedBackup(new Backup(stored.backup().metadata(), state), "bb"), ID_CREATED));
 
-        assertThat(refusal != null).isEqualTo(RestoreChecks.findDefect(header).isPresent()).isEqualTo(distance == 0);
+        assertThat(refusal != null)
+                .isEqualTo(RestoreChecks.findDefect(header).isPresent())
+                .isEqualTo(distance == 0);
     }
 
     @Test

@@ -36,14 +36,16 @@ class NodeInfoProtocolTest {
                 "600:auto,n/2:up:1:0:0::"
             })
     void unreadableLinksAreLeftOut(String links) {
-        assertThat(NodeInfoProtocol.parse(
-                        ("n1 " + StorageId.FIRST + " 7 ready rules=" + PLAIN.newestRules() + " prompt_ms=86400000 chosen=n2 links=" + links).getBytes(UTF_8)))
+        assertThat(NodeInfoProtocol.parse(("n1 " + StorageId.FIRST + " 7 ready rules=" + PLAIN.newestRules()
+                                + " prompt_ms=86400000 chosen=n2 links=" + links)
+                        .getBytes(UTF_8)))
                 .contains(PLAIN);
     }
 
     @Test
     void aNodeThatNamesNoRulesIsTooOld() {
-        assertThat(NodeInfoProtocol.parse(("n1 " + StorageId.FIRST + " 7 ready").getBytes(UTF_8))).hasValueSatisfying(info -> assertThat(info.isTooOld()).isTrue());
- assertThat(PLAIN.isTooOld()).isFalse();
+        assertThat(NodeInfoProtocol.parse(("n1 " + StorageId.FIRST + " 7 ready").getBytes(UTF_8)))
+                .hasValueSatisfying(info -> assertThat(info.isTooOld()).isTrue());
+        assertThat(PLAIN.isTooOld()).isFalse();
     }
 }

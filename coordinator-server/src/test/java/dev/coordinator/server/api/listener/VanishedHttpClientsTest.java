@@ -1,17 +1,22 @@
-package dev.coordinator.gateway.http;
+package dev.coordinator.server.api.listener;
 
-import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
-import dev.coordinator.gateway.http.GatewaySettings.ConsoleMode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.common.net.EventLoops;
 import dev.coordinator.common.net.ListenerLimits;
 import dev.coordinator.common.net.MemoryQuota;
 import dev.coordinator.common.net.TcpListenAddress;
-
+import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
+import dev.coordinator.gateway.http.GatewaySettings;
+import dev.coordinator.gateway.http.GatewaySettings.ConsoleMode;
+import dev.coordinator.gateway.http.HttpGateway;
+import dev.coordinator.gateway.http.LongPolls;
+import dev.coordinator.gateway.http.TlsFrontend;
 import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.testing.Timeouts;
+import io.grpc.ManagedChannel;
+import io.grpc.inprocess.InProcessChannelBuilder;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -27,12 +32,13 @@ import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.Test;
 
 /** A watch sends a comment every 15 s. The kernel closes its connection if the client's host doesn't acknowledge that. */
-final class VanishedClientsTest {
+final class VanishedHttpClientsTest {
 
     @Test
     @FullTier("needs epoll, which not every machine can load")
     void theKernelGivesUpOnAHostThatAcknowledgesNothingForSeventySeconds() throws IOException {
-        assertThat(socketOptions(EventLoops.start("test", 1))).containsEntry(EpollChannelOption.TCP_USER_TIMEOUT, 70_000);
+        assertThat(socketOptions(EventLoops.start("test", 1)))
+                .containsEntry(EpollChannelOption.TCP_USER_TIMEOUT, 70_000);
     }
 
     @Test
@@ -57,18 +63,26 @@ final class VanishedClientsTest {
                 return TlsFrontend.NONE.certificate(session);
             }
         };
+        ManagedChannel calls = InProcessChannelBuilder.forName("unused").build();
         try {
             HttpGateway.start(
                     new GatewaySettings(
-                            Optional.of(new TcpListenAddress("127.0.0.1", 0)), Optional.empty(), 10, 1_000, ConsoleMode.OFF, Set.of()),
+                            Optional.of(new TcpListenAddress("127.0.0.1", 0)),
+                            Optional.empty(),
+                            10,
+                            1_000,
+                            ConsoleMode.OFF,
+                            Set.of()),
                     loops,
+                    calls,
                     List.of(),
+                    new LongPolls(),
                     recorder,
-                    HttpGateway.Timeouts.DEFAULT,
                     new ListenerLimits(new MemoryQuota(Long.MAX_VALUE), limitKind -> {}),
                     new ManualTime());
             return Map.copyOf(servers.get(0).config().childOptions());
         } finally {
+            calls.shutdownNow();
             loops.stop(Timeouts.PATIENCE.toMillis());
         }
     }
