@@ -86,6 +86,10 @@ class DoctorTest {
                 question -> ListHostsResponse.newBuilder()
                         .addHosts(Host.newBuilder().setName("dead").setLost(2))
                         .addHosts(Host.newBuilder().setName("alive").setLost(1).setLive(1))
+                        .addHosts(Host.newBuilder()
+                                .setName("crashing")
+                                .setLost(143)
+                                .setReportsCrashes(true))
                         .addHosts(Host.newBuilder().setName("retired").setInstances(1))
                         .build());
         assertThat(cli.run("doctor", "--observe", "1ms").out()).doesNotContain("host dead");
@@ -97,7 +101,7 @@ class DoctorTest {
 
         assertThat(cli.run("doctor", "--observe", "1ms").out())
                 .contains("warning  host dead: is down")
-                .doesNotContain("host alive", "host retired");
+                .doesNotContain("host alive", "host crashing", "host retired");
     }
 
     @Test
@@ -196,7 +200,7 @@ class DoctorTest {
 
     private StatusResponse status(String leader) {
         return StatusResponse.newBuilder()
-                .setNewestRulesVersion(2)
+                .setNewestRulesVersion(9)
                 .setClusterId("prod")
                 .setNodeId("n1")
                 .setRole(leader.isEmpty() ? NodeRole.NODE_ROLE_CANDIDATE : NodeRole.NODE_ROLE_LEADER)

@@ -9,6 +9,7 @@ import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.common.text.RestoreDigest;
 import dev.coordinator.common.text.RevokedTokens;
 import dev.coordinator.v1.BackupTokens;
+import dev.coordinator.v1.internal.RestoreChecks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,7 +59,7 @@ final class RestoreRequest {
      * @param clusterId of the restored cluster
      * @param tokens as the old cluster had them when the backup was saved
      */
-    record PreparedRestore(String clusterId, BackupTokens tokens) {
+    record PreparedRestore(String clusterId, BackupTokens tokens, Optional<String> clockWarning) {
 
         /**
          * What the operator must do if the folder is older than the backup.
@@ -94,9 +95,13 @@ final class RestoreRequest {
         if (epochFloor < 0) {
             throw new UsageException("--epoch-floor must be at least 0, not " + epochFloor + ".");
         }
-        BackupTokens tokens;
+        if (epochFloor >= RestoreChecks.EPOCH_LIMIT) {
+            throw new UsageException(
+                    "--epoch-floor must be below " + RestoreChecks.EPOCH_LIMIT + ", not " + epochFloor + ".");
+        }
+        VerifiedBackup verified;
         try {
-            tokens = VerifiedBackup.verify(backup).tokens();
+            verified = VerifiedBackup.verify(backup);
         } catch (IOException unusable) {
             throw new IOException(backup + ": " + TextFiles.reason(unusable), unusable);
         }
@@ -104,6 +109,7 @@ final class RestoreRequest {
                 MoreFiles.asByteSource(backup).hash(Hashing.sha256()).toString();
         return Optional.of(new PreparedRestore(
                 "restored-" + nowMillis + "-" + RestoreDigest.of(fingerprint, nowMillis, epochFloor, unsafeNow),
-                tokens));
+                verified.tokens(),
+                RestoreChecks.clockWarning(verified.header().getSavedTime().getSeconds() * 1_000, nowMillis)));
     }
 }

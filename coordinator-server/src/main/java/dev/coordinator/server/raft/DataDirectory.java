@@ -45,6 +45,8 @@ public final class DataDirectory implements Closeable {
      */
     private static final Set<String> NOT_DATA = Set.of("lost+found", ".cache", "lock", "identity.tmp", "snapshot.tmp");
 
+    private static final String STARTED_MARKER = "begun";
+
     private final Path root;
     private final FileChannel lock;
     private StorageId storageId = StorageId.FIRST;
@@ -191,6 +193,22 @@ public final class DataDirectory implements Closeable {
         return Files.exists(identity) ? DirectoryIdentity.parse(Files.readAllBytes(identity)) : Optional.empty();
     }
 
+    /**
+     * A line that changes whenever a process of any release opens the log: RocksDB then begins a new manifest. Empty if
+     * there is no log, or it can't be read.
+     */
+    public static String logGeneration(Path root) {
+        Path log = root.resolve("log");
+        try {
+            return Files.readString(log.resolve("IDENTITY"), StandardCharsets.ISO_8859_1)
+                            .strip() + " "
+                    + Files.readString(log.resolve("CURRENT"), StandardCharsets.ISO_8859_1)
+                            .strip();
+        } catch (IOException missing) {
+            return "";
+        }
+    }
+
     Path log() {
         return root.resolve("log");
     }
@@ -212,7 +230,11 @@ public final class DataDirectory implements Closeable {
     }
 
     boolean hasRun() {
-        return Files.exists(startedMarker());
+        return hasRun(root);
+    }
+
+    static boolean hasRun(Path root) {
+        return Files.exists(root.resolve(STARTED_MARKER));
     }
 
     /** Id of the cluster that this one has replaced; empty if it has replaced none. */
@@ -252,7 +274,7 @@ public final class DataDirectory implements Closeable {
     }
 
     private Path startedMarker() {
-        return root.resolve("begun");
+        return root.resolve(STARTED_MARKER);
     }
 
     private static FileChannel lock(Path root) throws IOException {

@@ -1,10 +1,14 @@
 package dev.coordinator.server.raft;
 
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.util.Platform;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
+import com.alipay.sofa.jraft.util.SignalHelper;
 import com.alipay.sofa.jraft.util.ThreadPoolMetricRegistry;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import com.codahale.metrics.NoopMetricRegistry;
 import com.codahale.metrics.Timer;
+import com.google.common.reflect.Reflection;
 import dev.coordinator.server.raft.RaftNode.RaftStartException;
 import java.nio.file.Path;
 import java.security.Security;
@@ -12,6 +16,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadPoolExecutor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Process-wide setup for JRaft and protobuf, done before the first of their classes loads.
@@ -20,6 +26,8 @@ import java.util.concurrent.ThreadPoolExecutor;
  * repeated here so that they apply however a node is started.
  */
 public final class JRaftProcessSetup {
+
+    private static final Logger LOG = LoggerFactory.getLogger(JRaftProcessSetup.class);
 
     private static final String LARGE_POOL = "1000";
     private static final int GROUP_THREADS = 8;
@@ -40,6 +48,7 @@ public final class JRaftProcessSetup {
             setSystemProperties();
             requireOwnRpcFactory();
             stopTimingTasks();
+            ignoreDumpSignal();
             prepared = true;
         }
         if (GROUPS.add(group)) {
@@ -86,6 +95,15 @@ public final class JRaftProcessSetup {
         Timer none = new NoopMetricRegistry().timer("none");
         for (String name : TIMED_POOLS) {
             ThreadPoolMetricRegistry.metricRegistry().timer(name, () -> none);
+        }
+    }
+
+    /** On USR2, JRaft would write three new files into the working directory. It registers for that when its node's class loads. */
+    private static void ignoreDumpSignal() {
+        if (!Platform.isWindows()) {
+            Reflection.initialize(NodeImpl.class);
+            SignalHelper.addSignal(
+                    SignalHelper.SIG_USR2, List.of(name -> LOG.info("event=signal-ignored signal={}", name)));
         }
     }
 

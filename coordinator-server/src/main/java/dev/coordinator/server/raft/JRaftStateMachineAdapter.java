@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import com.alipay.sofa.jraft.util.Utils;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.server.raft.SnapshotFiles.SnapshotChecksum;
 import dev.coordinator.server.raft.SnapshotFiles.SnapshotMetadata;
@@ -58,6 +59,7 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
     private final WorkMarker work = new WorkMarker();
     private volatile long appliedIndex;
     private volatile long replayEnd;
+    private volatile boolean hasStarted;
     private boolean leading;
 
     JRaftStateMachineAdapter(
@@ -81,6 +83,11 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
 
     long appliedIndex() {
         return appliedIndex;
+    }
+
+    /** To be called when JRaft has loaded this node's own snapshot, if it has one. Later ones are the leader's. */
+    void markStarted() {
+        hasStarted = true;
     }
 
     /** See {@link ReplicatedStateMachine#replayEndsAt}. */
@@ -255,6 +262,10 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
         if (installed) {
             appliedIndex = index;
             snapshotTrigger.snapshotInstalled(index);
+        }
+        if (hasStarted) {
+            // JRaft closes only the reader of the start. It deletes no snapshot that has an open reader.
+            Utils.closeQuietly(reader);
         }
         return installed;
     }

@@ -16,6 +16,7 @@ import dev.coordinator.server.revision.KnownTokens;
 import dev.coordinator.v1.BackupEnd;
 import dev.coordinator.v1.BackupHeader;
 import dev.coordinator.v1.BackupRecord;
+import dev.coordinator.v1.internal.RestoreChecks;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -32,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
@@ -148,6 +150,10 @@ public final class BackupFile {
                 throw new BackupException(name + " has format "
                         + Integer.toUnsignedString(first.getHeader().getFormat()) + ", this release reads "
                         + BackupRecordWriter.FORMAT + "; use the release that wrote it, or a newer one");
+            }
+            Optional<String> defect = RestoreChecks.findDefect(first.getHeader());
+            if (defect.isPresent()) {
+                throw new BackupException(name + " can't be restored: " + defect.get());
             }
             return first.getHeader();
         }
@@ -286,7 +292,13 @@ public final class BackupFile {
      *
      * @param fingerprint SHA-256 of the whole file, in hexadecimal
      */
-    public record LoadedBackup(Backup backup, String fingerprint) {}
+    public record LoadedBackup(Backup backup, String fingerprint) {
+
+        /** Present if the clock of a restore is behind the time at which this backup was saved. */
+        public Optional<String> clockWarning(long nowMillis) {
+            return RestoreChecks.clockWarning(backup.metadata().savedMillis(), nowMillis);
+        }
+    }
 
     /** Thrown when a file is not a backup that this release can read. The message says why; a retry is useless. */
     public static final class BackupException extends IOException {

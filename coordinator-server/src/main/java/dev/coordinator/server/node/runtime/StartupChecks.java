@@ -1,5 +1,6 @@
 package dev.coordinator.server.node.runtime;
 
+import dev.coordinator.common.net.FileDescriptors;
 import dev.coordinator.common.net.UnixListenAddress;
 import dev.coordinator.common.net.UnixSocketFile;
 import dev.coordinator.server.cluster.HostPort;
@@ -10,6 +11,7 @@ import dev.coordinator.server.metrics.MetricsRegistry;
 import dev.coordinator.server.node.command.CommandException;
 import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.server.node.command.ServerVersion;
+import dev.coordinator.server.raft.ClusterProbe;
 import dev.coordinator.server.raft.DataDirectory;
 import dev.coordinator.server.tls.ListenerTls;
 import dev.coordinator.time.Time;
@@ -20,6 +22,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks of what a node needs besides its data, before it takes part in elections.
@@ -27,6 +32,8 @@ import java.util.Optional;
  * <p>A node that fails later would become leader, crash, restart and become leader again.
  */
 public final class StartupChecks {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StartupChecks.class);
 
     private StartupChecks() {}
 
@@ -49,6 +56,24 @@ public final class StartupChecks {
     }
 
     /**
+     * Asks the other nodes for their release. A starting node only logs the result, because a majority may need it.
+     *
+     * @throws CommandException if one of them doesn't work with this release
+     */
+    public static void requireNoTooOldNode(NodeConfiguration configuration, NodeTlsContexts tls, Time time)
+            throws CommandException, InterruptedException {
+        List<NodeId> tooOld =
+                new ClusterProbe(ConfigurationMapper.raft(configuration, tls.raft()), 0, time).findTooOldNodes();
+        if (!tooOld.isEmpty()) {
+            throw new CommandException(
+                    ServerExitStatus.USAGE,
+                    "this release doesn't work with nodes of a release before 1.6.0: "
+                            + tooOld.stream().map(NodeId::value).collect(Collectors.joining(", "))
+                            + ". Upgrade all nodes to 1.6.0 first");
+        }
+    }
+
+    /**
      * Checks the audit file. Call it before logging is configured, which would print a stack trace.
      *
      * @throws IOException if it can't be written, with the reason
@@ -67,6 +92,21 @@ public final class StartupChecks {
                         Files.getFileStore(place).isReadOnly() ? ServerExitStatus.CANNOT_START : ServerExitStatus.USAGE,
                         isFile && Files.isDirectory(place) ? "it is a folder" : "no permission to write " + place);
             }
+        }
+    }
+
+    /** Warns if the limit of file descriptors allows fewer connections than the configuration does. */
+    static void warnOfFewDescriptors(NodeConfiguration configuration) {
+        int configured = configuration.api().limits().maxConnections()
+                + (configuration.http().listen().isPresent()
+                        ? configuration.http().maxConnections()
+                        : 0);
+        int possible = FileDescriptors.forClients().max();
+        if (possible < configured) {
+            LOG.warn(
+                    "event=few-file-descriptors connections={} configured={} then=\"raise the hard limit of open files\"",
+                    possible,
+                    configured);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.coordinator.server.cluster.StorageId;
 import dev.coordinator.server.membership.NodeInfo;
 import dev.coordinator.server.membership.NodeInfo.LeaderChoice;
 import dev.coordinator.server.membership.NodeInfo.Succession;
+import dev.coordinator.server.membership.UpgradeProgress;
 import dev.coordinator.server.raft.transport.PeerRpcMessage.PeerRpcRequest;
 import dev.coordinator.server.replication.LogChecksumHistory.LogChecksum;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +41,7 @@ public final class NodeInfoProtocol {
     private static final String LINKS = "links=";
     private static final String YIELDS = "yields=yes";
     private static final String CHOSEN = "chosen=";
+    private static final String UPGRADE = "upgrade=";
     private static final Pattern CHOICE = Pattern.compile("([A-Za-z0-9._-]{1,64}):(\\d{1,18})");
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
@@ -62,8 +64,7 @@ public final class NodeInfoProtocol {
                 nodeInfo.draining() ? DRAINING : READY));
         nodeInfo.applied().ifPresent(checksum -> fields.add(APPLIED + checksum));
         fields.add(RULES + nodeInfo.newestRules());
-        nodeInfo.progress()
-                .ifPresent(progress -> fields.add(PROMPT + progress.promptFor().toMillis()));
+        fields.add(PROMPT + nodeInfo.progress().promptFor().toMillis());
         if (nodeInfo.isStalled()) {
             fields.add(STALLED);
         }
@@ -79,6 +80,7 @@ public final class NodeInfoProtocol {
             fields.add(YIELDS);
         }
         nodeInfo.succession().choice().ifPresent(choice -> fields.add(CHOSEN + choice.node() + ":" + choice.term()));
+        nodeInfo.upgrade().ifPresent(upgrade -> fields.add(UPGRADE + upgrade.text()));
         return String.join(" ", fields).getBytes(StandardCharsets.UTF_8);
     }
 
@@ -90,21 +92,16 @@ public final class NodeInfoProtocol {
                     new NodeId(fields.get(0)),
                     new StorageId(Integer.parseInt(fields.get(1))),
                     Long.parseLong(fields.get(2)),
-                    fields.size() > 3 && fields.get(3).equals(DRAINING),
+                    fields.get(3).equals(DRAINING),
                     value(fields, APPLIED).flatMap(LogChecksum::parse),
-                    value(fields, RULES).filter(NUMBER.asMatchPredicate()).stream()
-                            .mapToInt(Integer::parseInt)
-                            .findFirst()
-                            .orElse(1),
-                    value(fields, PROMPT)
-                            .filter(NUMBER.asMatchPredicate())
-                            .map(millis -> new NodeInfo.NodeProgress(
-                                    Duration.ofMillis(Long.parseLong(millis)), fields.contains(STALLED))),
+                    number(fields, RULES),
+                    new NodeInfo.NodeProgress(Duration.ofMillis(number(fields, PROMPT)), fields.contains(STALLED)),
                     value(fields, REPORT).orElse(""),
                     new NodePlacement(value(fields, SITE).flatMap(SiteName::parse), fields.contains(WITNESS)),
                     value(fields, LINKS).flatMap(LinkReportText::parse),
                     new Succession(
-                            fields.contains(YIELDS), value(fields, CHOSEN).flatMap(NodeInfoProtocol::choice))));
+                            fields.contains(YIELDS), value(fields, CHOSEN).flatMap(NodeInfoProtocol::choice)),
+                    value(fields, UPGRADE).flatMap(UpgradeProgress::parse)));
         } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
             return Optional.empty();
         }
@@ -116,6 +113,14 @@ public final class NodeInfoProtocol {
                 ? Optional.of(
                         new LeaderChoice(new NodeId(String.valueOf(parts.group(1))), Long.parseLong(parts.group(2))))
                 : Optional.empty();
+    }
+
+    /** 0 if it is missing. */
+    private static int number(List<String> fields, String name) {
+        return value(fields, name)
+                .filter(NUMBER.asMatchPredicate())
+                .map(Integer::parseInt)
+                .orElse(0);
     }
 
     private static Optional<String> value(List<String> fields, String name) {
