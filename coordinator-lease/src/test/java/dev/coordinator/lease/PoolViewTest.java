@@ -30,12 +30,14 @@ final class PoolViewTest {
 
     @Test
     void aPoolWhoseLastPrimaryHasLeftAfterACrashIsNotIdle() {
-        scenario.a.checksIn();
-        scenario.a.leavesAfterCrash();
+        b.leaves();
+        c.leaves();
+        a.leavesAfterCrash();
         assertThat(scenario.view().idle()).isFalse();
 
-        scenario.b.checksIn();
-        scenario.b.leaves();
+        TestInstance restarted = a.incarnation(2);
+        restarted.checksIn().isPrimary(2);
+        restarted.leaves();
         assertThat(scenario.view().idle()).isTrue();
     }
 

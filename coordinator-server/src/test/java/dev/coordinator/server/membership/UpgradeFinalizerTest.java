@@ -252,7 +252,7 @@ final class UpgradeFinalizerTest {
                 List.of(),
                 0,
                 0,
-                new InstanceAttributes(true, "", 0, "", new TreeMap<>(), InstanceAttributes.Info.of(new byte[0]), 0),
+                new InstanceAttributes(true, "", 0, "", new TreeMap<>(), InstanceAttributes.Info.of(new byte[0])),
                 Command.ReportedEpoch.UNSPECIFIED,
                 false,
                 true);

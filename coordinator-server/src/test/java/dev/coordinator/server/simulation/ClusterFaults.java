@@ -7,6 +7,7 @@ final class ClusterFaults {
 
     static final long MAX_PAUSE_MILLIS = 1_500;
     private static final long FAR_OFF_MILLIS = 1_000_000;
+    private static final long DECADE_MILLIS = 3_650 * 86_400_000L;
 
     private final SimulationContext simulationContext;
     private final Cluster cluster;
@@ -117,9 +118,9 @@ final class ClusterFaults {
         }
     }
 
-    /** Off by seconds, as with synchronized clocks, or by far, so that scheduled switchovers come too late. */
+    /** Off by seconds, as with synchronized clocks; by minutes, so that scheduled switchovers come too late; or by years. */
     private void setClock(SimulatedNode simulatedNode) {
-        long max = seededRandom.percent(60) ? 5_000 : FAR_OFF_MILLIS;
+        long max = seededRandom.oneOf(5_000L, 5_000L, FAR_OFF_MILLIS, DECADE_MILLIS);
         long millis = seededRandom.between(-max, max);
         simulationContext.coverageReport().count(CoverageItem.WALL_CLOCKS_SET);
         simulationContext.runNarrative().add(() -> simulatedNode + " has its wall clock set " + millis + " ms off");

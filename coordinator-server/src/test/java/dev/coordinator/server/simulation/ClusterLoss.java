@@ -1,6 +1,5 @@
 package dev.coordinator.server.simulation;
 
-import dev.coordinator.lease.CommandResult.Violation;
 import dev.coordinator.lease.LeaseState;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.Recovery;
@@ -14,7 +13,6 @@ import java.util.List;
  */
 final class ClusterLoss {
 
-    private static final int MAX_ATTEMPTS = 30;
     private static final int MAX_SUSPENSIONS = 40;
     private static final long QUIET_MARGIN_MILLIS = 15_000;
     private static final long HOUR_MILLIS = 3_600_000;
@@ -122,21 +120,18 @@ final class ClusterLoss {
                 });
     }
 
-    /** An operator whose wall clock is behind is rejected, corrects the clock, and tries again. */
+    /** The clocks of the node that has saved the state, and of the one that recovers it, may both be wrong. */
     private byte[] recovered(KeptState kept, boolean unsafe) {
-        List<Violation> why = List.of();
-        for (int i = 0; i < MAX_ATTEMPTS; i++) {
-            Recovery recovery = new Recovery(kept.simulatedNode.wallMillis(), 0, unsafe, OperatorAction.REQUESTER);
-            Recovery.RecoveryResult outcome = recovery.recover(kept.state);
-            if (outcome instanceof Recovery.RecoveryResult.Recovered recovered) {
-                return ReferenceLog.bytes(recovered.snapshot());
-            }
-            why = ((Recovery.RecoveryResult.Unrecoverable) outcome).violations();
-            simulationContext.coverageReport().count(CoverageItem.RECOVERIES_REJECTED);
-            kept.simulatedNode.setWallClockAtLeast(kept.state.newestWallMillis());
-            pass(2_000);
+        List<SimulatedNode> nodes = cluster.nodes();
+        long wallMillis = nodes.get(seededRandom.below(nodes.size())).wallMillis();
+        boolean isBehind = wallMillis < kept.state.newestWallMillis();
+        simulationContext.coverageReport().count(CoverageItem.RECOVERIES_BEHIND, isBehind ? 1 : 0);
+        Recovery.RecoveryResult outcome = new Recovery(wallMillis, 0, unsafe, OperatorAction.REQUESTER)
+                .recover(kept.state, kept.simulatedNode.wallMillis());
+        if (outcome instanceof Recovery.RecoveryResult.Unrecoverable rejected) {
+            throw new RecoveriesSucceed().rejected(rejected.violations());
         }
-        throw new RecoveriesSucceed().stillRejected(why);
+        return ReferenceLog.bytes(((Recovery.RecoveryResult.Recovered) outcome).snapshot());
     }
 
     private void begin(KeptState kept, byte[] snapshot, boolean unsafe) {

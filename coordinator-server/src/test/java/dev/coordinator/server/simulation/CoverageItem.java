@@ -13,7 +13,7 @@ enum CoverageItem {
     NODE_CRASHES("nodes crashed"),
     NODE_PAUSES("nodes suspended"),
     NODE_PARTITIONS("nodes cut off from one another"),
-    WALL_CLOCKS_SET("nodes' wall clocks set off, by up to a quarter of an hour"),
+    WALL_CLOCKS_SET("nodes' wall clocks set off, by up to ten years"),
     QUORUM_STALLS("quorums stalled for over 2 s"),
     RESTARTS_FROM_SNAPSHOT("nodes restarted from a snapshot"),
     SNAPSHOTS_INSTALLED("snapshots sent to a node that lagged"),
@@ -22,7 +22,7 @@ enum CoverageItem {
     REPLAYED("commands replayed after a snapshot"),
 
     RECOVERIES("clusters lost and recovered"),
-    RECOVERIES_REJECTED("recoveries rejected because the wall clock was behind"),
+    RECOVERIES_BEHIND("recoveries by a wall clock that is behind the stored time"),
     RECOVERIES_UNSAFE("recoveries that did not wait, all instances being stopped"),
     DECISIONS_FORGOTTEN("entries lost with a cluster"),
     LONG_LEASES_OF_LOST_CLUSTERS("primaries of a lost cluster that hold a lease for over an hour"),

@@ -33,7 +33,7 @@ interface LogInvariant extends Rule {
                 new OneLeaseAtATime(),
                 new ForeignEpochsAreNotAdopted(),
                 new NoLeaseEndsEarly(),
- new FailedTermsAreNotPlanned(),
+                new FailedTermsAreNotPlanned(),
                 new DeadlinesNeverMoveEarlier(),
                 new OverdueLeasesExpire(),
                 new OnlyResponsesMakePrimaries(),

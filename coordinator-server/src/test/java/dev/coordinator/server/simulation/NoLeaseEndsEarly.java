@@ -94,7 +94,9 @@ final class NoLeaseEndsEarly implements LogInvariant {
             case UNELECTABLE ->
                 isHolder
                         && isUnelectable(appliedCommand, change.pool(), sender)
-                        && (hasStopped || leaves || (!another && sender.incarnationId().isBare()));
+                        && (hasStopped
+                                || leaves
+                                || (!another && sender.incarnationId().isBare()));
             case ANSWER_LOST -> isHolder && sender.reportedEpoch() instanceof ReportedEpoch.None;
             case SUPERSEDED ->
                 sender.instance().equals(held.grant().primary())

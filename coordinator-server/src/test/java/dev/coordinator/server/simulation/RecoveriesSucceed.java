@@ -3,11 +3,10 @@ package dev.coordinator.server.simulation;
 import dev.coordinator.lease.CommandResult.Violation;
 import java.util.List;
 
-/** A recovery that is rejected names the reason, and succeeds once the reason is corrected. */
+/** No wall clock, stored or present, prevents a recovery. */
 final class RecoveriesSucceed implements Rule {
 
-    /** The operator has corrected it as often as this test allows. */
-    BrokenInvariant stillRejected(List<Violation> why) {
-        return broken("no recovery was accepted: " + why);
+    BrokenInvariant rejected(List<Violation> why) {
+        return broken("the recovery was rejected: " + why);
     }
 }

@@ -152,7 +152,7 @@ final class SimulatedNode {
         wallOffMillis = offMillis;
     }
 
-    /** An operator corrects a wall clock that is behind. */
+    /** Sets the wall clock forward, unless it shows a later time. */
     void setWallClockAtLeast(long millis) {
         wallOffMillis += Math.max(0, millis - wallMillis());
     }

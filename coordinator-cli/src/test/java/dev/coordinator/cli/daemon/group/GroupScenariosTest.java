@@ -162,11 +162,12 @@ final class GroupScenariosTest {
     }
 
     @Test
-    void aLostLinkIsNoFailedTerm() {
+    void afterALostLinkTheFailbackNeedsAGoodTermButNoRestart() {
         inject(GroupFault.ETH0_DOWN, 10, h1);
         h1.faults.clear();
 
-        requireService(h1, 30);
+        requireService(h2, 30);
+        requireService(h1, 600);
     }
 
     @Test

@@ -227,7 +227,11 @@ final class WorkReportsTest {
 
     private PoolEvent latestEvent() {
         return EventServiceGrpc.newBlockingStub(guarded.showing("admin"))
-                .listEvents(ListEventsRequest.newBuilder().setSinceMs(1).setUntilMs(Long.MAX_VALUE / 2).setUngrouped(true).build())
+                .listEvents(ListEventsRequest.newBuilder()
+                        .setSinceMs(1)
+                        .setUntilMs(Long.MAX_VALUE / 2)
+                        .setUngrouped(true)
+                        .build())
                 .getGroupsList()
                 .stream()
                 .map(group -> group.getEvents(0))
