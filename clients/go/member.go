@@ -201,15 +201,15 @@ type run struct {
 
 	jobLease *leaseContext // of the work that runs, while jobs may begin
 
-	jobs          map[uint64]runningJob // by goroutine
-	joined        time.Duration
-	lateCallsWake chan struct{} // nil unless a call waits for its turn
+	jobs      map[uint64]runningJob // by goroutine
+	joined    time.Duration
+	queueWake chan struct{} // nil unless a call waits for its turn
 }
 
 func (r *run) loop(ctx context.Context, work Work) error {
 	r.mutex.Lock() // released only while this waits
 	defer r.mutex.Unlock()
-	defer r.wakeLateCalls()
+	defer r.wakeQueuedCalls()
 	var (
 		working  *leaseContext // of the work that runs
 		stopped  = make(chan error, 1)
@@ -260,7 +260,7 @@ func (r *run) loop(ctx context.Context, work Work) error {
 		}
 
 		signal(r.changed)
-		r.wakeLateCalls()
+		r.wakeQueuedCalls()
 		pause := time.NewTimer(r.pause(now))
 		r.mutex.Unlock()
 		select {

@@ -1,6 +1,7 @@
 package coordinator
 
 import (
+	"container/list"
 	"context"
 	"errors"
 	"fmt"
@@ -30,20 +31,17 @@ func (j Job) Run() { _ = j() }
 // PrimaryOnly wraps work for a scheduler. Each call runs the work if this instance is primary, and holds the lease until
 // it has returned: a handover or a shutdown ends its context, and waits. Start the member without work if it has only jobs.
 //
-// Call WaitForRole before the scheduler starts. Otherwise the first calls wait for the role. They keep their distance, so
-// the next calls of this Job can be late too.
+// Call WaitForRole before the scheduler starts. Otherwise the first calls wait for the role, and then run one at a time, in
+// their order. New calls of this Job queue behind them, until 20 seconds after Start.
 //
 // A call from another job, in the same goroutine, is part of that run. It is still admitted after a request to stop, so a
 // loop of such calls must watch its context.
 func (m *Membership) PrimaryOnly(work Work) Job {
-	late := &lateCalls{offset: never}
+	queue := list.New() // guarded by the mutex of the run
 	return func() error {
 		goroutine := goroutineID()
-		mayBegin, leave := m.run.awaitTurn(late, goroutine)
+		leave := m.run.awaitTurn(queue, goroutine)
 		defer leave()
-		if !mayBegin {
-			return ErrNotPrimary
-		}
 		lease, end := m.run.beginJob(goroutine, work)
 		if lease == nil {
 			return ErrNotPrimary

@@ -142,8 +142,8 @@ export class Member implements AsyncIterable<Lease> {
    * Wraps the job of a scheduler. On the primary, a call runs the job and holds the lease until it has returned: a
    * handover or a shutdown waits. Elsewhere, it resolves to SKIPPED. Call run() too.
    *
-   * Call waitForRole() before the scheduler starts. Otherwise the first calls wait for the role. They keep their
-   * distance, so the next calls of this wrapper can be late too.
+   * Call waitForRole() before the scheduler starts. Otherwise the first calls wait for the role, and then run one at a
+   * time, in their order. New calls of this wrapper queue behind them, until 20 s after run().
    *
    * A call from another such job is part of that run. It is still admitted after a request to stop, unless the job
    * starts its next round without awaiting it. So a loop of such calls must watch its lease.

@@ -12,7 +12,6 @@ const { connectionFileOf, refuseSecrets } = require('./connection-file.js');
 const { endpoints } = require('./endpoints.js');
 const { EventLoopWatch } = require('./event-loop.js');
 const { Connection, send } = require('./http.js');
-const { LateCalls } = require('./late-calls.js');
 const { check, checkedAttributes, checkName, checkResource, shortened, spreadPriority, textOf } = require('./limits.js');
 const { flush, standardError } = require('./log.js');
 const { processIdentity, ProcessWatch } = require('./process.js');
@@ -32,10 +31,17 @@ const { MembershipStateMachine } = require('./state-machine.js');
  * @property {CallState} outermost that of the call which has begun the run
  * @property {CallPath} path
  */
+/**
+ * @typedef {object} QueuedCall of a function with primaryOnly, which waits at the start
+ * @property {Promise<unknown>} turn resolves when it may begin
+ * @property {Promise<unknown>} end
+ * @property {boolean} ended
+ */
 
 const CHECK = 1_000; // ms; no wait is longer, because timers stop while the machine is suspended
 const LOOP_PATIENCE = 10_000; // ms for which leave() waits for the body of a loop; behind an adapter, that may be its caller
 const FIRST_RESPONSE = 10_000; // ms after the start until which anything waits for the role
+const START = 20_000; // ms after the start until which a call waits behind those that have waited for the role
 const LONG_STOP = 10_000; // ms after which a stop causes a warning
 const ROLE_CHECK = 20; // ms between two checks of the role
 const OPTIONS = [
@@ -73,6 +79,7 @@ class Member {
   /** @type {import('node:async_hooks').AsyncLocalStorage<JobCall>} */
   #callersJob = new AsyncLocalStorage(); // a timer that a job has set inherits it, even after the end of the job
   #awaitsRoleUntil = -Infinity;
+  #queuesUntil = -Infinity;
   #eventLoop = new EventLoopWatch(this.#clock);
   #warnedOfSkips = false;
   #usesRun = false;
@@ -172,6 +179,7 @@ class Member {
     if (this.#started) throw new Error('a member can be used only once');
     this.#started = true;
     this.#awaitsRoleUntil = this.#clock() + FIRST_RESPONSE;
+    this.#queuesUntil = this.#clock() + START;
     if (this.#standalone) this.#logger.warn(`${this.#name}: standalone: there is no cluster, and every instance is primary`);
     else this.#logger.info(`${this.#name}: checking in at ${this.#nodes.join(', ')}`);
     if (this.#state) this.#machine.supersedes = await this.#state.open();
@@ -248,8 +256,9 @@ class Member {
    */
   primaryOnly(job) {
     check(isPlainFunction(job), 'the job', 'a function, and no generator', job);
-    const wrapper = { name: nameOf(job, Member.prototype.primaryOnly) }, lateCalls = new LateCalls();
-    let latestTurn = Promise.resolve(true); // so that late calls begin in their order
+    const wrapper = { name: nameOf(job, Member.prototype.primaryOnly) };
+    /** @type {QueuedCall} */
+    let last = { turn: Promise.resolve(), end: Promise.resolve(), ended: true };
     /** @type {(receiver: unknown, args: unknown[]) => Promise<unknown>} */
     const call = async (receiver, args) => {
       if (!this.#started && !this.#warnedOfSkips) {
@@ -257,33 +266,31 @@ class Member {
         this.#logger.warn(`${this.#name}: skips all functions with primaryOnly until run() is called`);
       }
       const run = () => this.#runJob(wrapper, (lease) => job.call(receiver, lease, ...args));
-      const late = { arrival: this.#clock() };
-      if (this.#caller() || !(this.#awaitsRole() || lateCalls.delays(late.arrival))) return run();
-      lateCalls.add(late);
-      try {
-        latestTurn = latestTurn.then(() => this.#awaitTurn(() => lateCalls.remainingWait(late, this.#clock())));
-        return await latestTurn ? await run() : SKIPPED;
-      } finally {
-        lateCalls.remove(late);
-      }
+      if (this.#caller() || !(this.#awaitsRole() || this.#holdsUp(last))) return run();
+      const previous = last, turn = previous.turn.then(() => this.#awaitTurn(previous)), result = turn.then(run);
+      const onEnd = () => (queued.ended = true);
+      /** @type {QueuedCall} */
+      const queued = { turn, end: result.then(onEnd, onEnd), ended: false };
+      last = queued;
+      return result;
     };
     return /** @this {unknown} */ function (...args) {
       return call(this, args); // The job may be a method.
     };
   }
 
-  /**
-   * @param {() => number} remainingWait of a late call
-   * @returns {Promise<boolean>} false as soon as no job may begin
-   */
-  async #awaitTurn(remainingWait) {
+  /** @param {QueuedCall} previous */
+  async #awaitTurn(previous) {
     await this.waitForRole();
-    while (this.#running && !this.#running.lease.mustStop()) {
-      const wait = remainingWait();
-      if (!wait) return true;
-      await sleep(Math.min(wait, ROLE_CHECK));
-    }
-    return false;
+    while (this.#holdsUp(previous)) await Promise.race([previous.end, sleep(ROLE_CHECK)]);
+  }
+
+  /**
+   * @param {QueuedCall} call
+   * @returns {boolean} whether the next call of its wrapper must wait for it
+   */
+  #holdsUp(call) {
+    return !call.ended && this.#clock() < this.#queuesUntil && this.#running?.lease.mustStop() === false;
   }
 
   /**

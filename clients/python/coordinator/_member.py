@@ -36,6 +36,7 @@ _POLL = 0.1  # seconds between two looks at the lease in asyncio
 _WRITE_POLL = 0.005  # seconds between two looks at a write of checkpoints in asyncio
 _CLEAN_UP = 10.0  # seconds for a cancelled coroutine while it has the lease, and for work when the process ends
 _FIRST_RESPONSE = 10.0  # seconds after the start until which anything waits for the role
+_START = 20.0  # seconds after the start until which a call waits behind those that have waited for the role
 _UNATTENDED = 10.0  # seconds between a loop that is left and the warning that the `with` block continues
 _LONG_STOP = 10.0  # seconds after which a stop causes a warning
 _LINGER = 0.25  # seconds between a loop that is left and the release of its lease; usually the instance leaves first
@@ -313,8 +314,8 @@ class Member:
         """Decorator for the jobs of a scheduler. On the primary, a call runs `function(lease, ...)` and holds the lease
         until it has returned: a handover or a shutdown waits. Elsewhere, it returns SKIPPED. Call start() or run() too.
 
-        Call wait_for_role() before the scheduler starts. Otherwise the first calls wait for the role. They keep their
-        distance, so the next calls of this function can be late too.
+        Call wait_for_role() before the scheduler starts. Otherwise the first calls wait for the role, and then run one
+        at a time, in their order. New calls of this function queue behind them, until 20 seconds after the start.
 
         A call from another such function is part of that run. It is still admitted after a request to stop, unless
         the job starts its next round without waiting for it. So a loop of such calls must watch its lease.
@@ -361,44 +362,37 @@ class Member:
         """run() can't take the lease while the caller blocks its event loop."""
         return self._takes_leases and not (blocking and threading.current_thread() is self._loop_thread)
 
-    def _delays(self, call: Call, blocking: bool) -> bool:
-        """Whether this call must wait for its turn: for the role, or behind a call that has waited for it."""
-        if self._process != this_process():
+    def _enqueue(self, call: Call, blocking: bool) -> bool:
+        """Whether this call joins the queue of its wrapper: to wait for the role, or behind a call that has done so."""
+        if (self._working and not call.wrapper.queue) or self._process != this_process():
             return False
         with self._lock:
-            call.arrival, late_calls = self._clock(), call.wrapper.late_calls
-            awaits_role = self._can_take_lease(blocking) and self._awaits_role(blocking)
-            is_late = awaits_role or (late_calls.delays(call.arrival) and not self._outer_call(call))
-            if is_late:
-                late_calls.add(call)
-            return is_late
+            call.wrapper.queue.append(call)
+            if self._outer_call(call) or not self._must_wait(call, blocking):
+                call.wrapper.queue.pop()
+                return False
+            return True
 
-    def _await_turn(self, call: Call) -> bool:
-        """Returns False as soon as no job may begin."""
-        if self._can_take_lease(blocking=True):
-            self.wait_for_role()
-        while True:
-            seen, wait = self._changes.count, self._remaining_wait(call)
-            if not wait:
-                return wait is not None
-            self._changes.wait(seen, min(wait, _POLL))
-
-    async def _await_turn_async(self, call: Call) -> bool:
-        await self.wait_for_role_async()
-        while True:
-            seen, wait = self._changes.count, self._remaining_wait(call)
-            if not wait:
-                return wait is not None
-            await self._changes.wait_async(seen, min(wait, _POLL))
-
-    def _remaining_wait(self, call: Call) -> Optional[float]:
-        """How long a late call must still wait; None if no job may begin."""
+    def _must_wait(self, call: Call, blocking: bool) -> bool:
         with self._lock:
-            if not self._admitting_grant():
-                return None
-            if call is call.wrapper.late_calls.oldest():
-                self._changes.notify()  # the next calls may be due with it
-            return call.wrapper.late_calls.remaining_wait(call, self._clock())
+            queue = call.wrapper.queue
+            while queue and queue[0] is not call and (queue[0].ended or self._clock() >= self._joined + _START):
+                queue.popleft()
+            if self._can_take_lease(blocking) and self._awaits_role(blocking):
+                return True
+            return bool(queue) and queue[0] is not call and self._admitting_grant() is not None
+
+    def _await_turn(self, call: Call) -> None:
+        seen = self._changes.count
+        while self._must_wait(call, blocking=True):
+            self._changes.wait(seen, _POLL)
+            seen = self._changes.count
+
+    async def _await_turn_async(self, call: Call) -> None:
+        seen = self._changes.count
+        while self._must_wait(call, blocking=False):
+            await self._changes.wait_async(seen, _POLL)
+            seen = self._changes.count
 
     def _begin_call(self, call: Call) -> Optional[Lease]:
         """Holds the lease for one call of a function with primary_only. Returns None if the call must be skipped."""

@@ -4,14 +4,14 @@ import enum
 import functools
 import inspect
 import threading
+from collections import deque
 from contextlib import suppress
 from contextvars import ContextVar
 from itertools import takewhile
-from typing import TYPE_CHECKING, Any, Callable, Optional, Tuple
+from typing import TYPE_CHECKING, Any, Callable, Deque, Optional, Tuple
 
 from ._grant import Grant
 from ._job_name import name_wrapper
-from ._late_calls import LateCalls
 
 if TYPE_CHECKING:
     from ._member import Member
@@ -40,7 +40,6 @@ class Call:
 
     def __init__(self, wrapper: "Wrapper") -> None:
         self.wrapper = wrapper
-        self.arrival = 0.0  # of a late call
         # The calls that have led to this one, and then itself. Those of one wrapper are together.
         self.path: Tuple[Tuple[Call, ...], ...] = ((self,),)
         self.thread = threading.current_thread()
@@ -69,7 +68,7 @@ class Wrapper:
     def __init__(self, function: Callable[..., Any]) -> None:
         function = function.func if isinstance(function, functools.partial) else function
         self.name: str = getattr(function, "__qualname__", type(function).__qualname__)
-        self.late_calls = LateCalls()
+        self.queue: Deque[Call] = deque()  # of the calls that wait at the start, and of the one that they wait for
 
 
 def primary_only(member: "Member", function: Callable[..., Any]) -> Callable[..., Any]:
@@ -81,8 +80,9 @@ def primary_only(member: "Member", function: Callable[..., Any]) -> Callable[...
     def call(*args: Any, **options: Any) -> Any:
         this = Call(shared)
         try:
-            may_begin = not member._delays(this, blocking=True) or member._await_turn(this)
-            lease = member._begin_call(this) if may_begin else None
+            if member._enqueue(this, blocking=True):
+                member._await_turn(this)
+            lease = member._begin_call(this)
             result = SKIPPED if lease is None else function(lease, *args, **options)
             if inspect.iscoroutine(result):
                 result.close()
@@ -97,8 +97,9 @@ def primary_only(member: "Member", function: Callable[..., Any]) -> Callable[...
             await asyncio.sleep(0)  # a task for run() may just have been created
         this = Call(shared)
         try:
-            may_begin = not member._delays(this, blocking=False) or await member._await_turn_async(this)
-            lease = member._begin_call(this) if may_begin else None
+            if member._enqueue(this, blocking=False):
+                await member._await_turn_async(this)
+            lease = member._begin_call(this)
             if lease is None:
                 return SKIPPED
             task = await member._supervise(function(lease, *args, **options), lease, this.outer)

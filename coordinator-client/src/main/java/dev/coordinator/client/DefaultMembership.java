@@ -154,7 +154,7 @@ final class DefaultMembership
         this.onEnded = context.onEnded();
         this.roleWait = new RoleWait(clock, eventLoop);
         this.jobGate = new JobGate(
-                instanceIncarnation, jobCalls, roleWait, () -> heldEpoch().filter(this::canStart), clock, eventLoop);
+                instanceIncarnation, jobCalls, roleWait, () -> heldEpoch().filter(this::canStart));
         this.listenerNotifier = new ListenerNotifier(listener, context.callbacks(), this::canStart, call -> {
             Future<?> unused = eventLoop.schedule(CALLBACK_RETRY_DELAY, call);
         });
@@ -890,7 +890,7 @@ final class DefaultMembership
 
     private void stopApplication(Effect.StopApplication stopApplication) {
         latestStop = Optional.of(stopApplication);
-        jobGate.wakeLateCalls();
+        jobGate.workMustStop();
         CompletableFuture<?>[] stops = Stream.concat(
                         Stream.of(listenerNotifier.notifyStandby(stopApplication.reason()), jobCalls.allEnded()),
                         taskRunners.stream().map(PrimaryTaskRunner::stop))

@@ -1,21 +1,12 @@
 package dev.coordinator.client;
 
 import com.google.common.collect.Lists;
-import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.internal.JobCalls;
 import dev.coordinator.client.internal.JobCalls.JobCall;
-import dev.coordinator.client.internal.LateCalls;
-import dev.coordinator.client.internal.LateCalls.LateCall;
-import java.io.UncheckedIOException;
+import dev.coordinator.client.internal.StartQueue;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -28,27 +19,14 @@ final class JobGate {
     private final JobCalls calls;
     private final RoleWait roleWait;
     private final Supplier<Optional<Epoch>> admitted;
-    private final LeaseClock clock;
-    private final EventLoop eventLoop;
-    /** Only for the wrappers that were called before the role was known. */
-    private final Map<Object, LateCalls> lateCalls = new ConcurrentHashMap<>();
-
-    private volatile CompletableFuture<Void> nextChange = new CompletableFuture<>();
+    private final StartQueue startQueue = new StartQueue();
 
     /** @param admitted the epoch that is held, unless its work must stop */
-    JobGate(
-            InstanceIncarnation instance,
-            JobCalls calls,
-            RoleWait roleWait,
-            Supplier<Optional<Epoch>> admitted,
-            LeaseClock clock,
-            EventLoop eventLoop) {
+    JobGate(InstanceIncarnation instance, JobCalls calls, RoleWait roleWait, Supplier<Optional<Epoch>> admitted) {
         this.instance = instance;
         this.calls = calls;
         this.roleWait = roleWait;
         this.admitted = admitted;
-        this.clock = clock;
-        this.eventLoop = eventLoop;
     }
 
     /**
@@ -60,68 +38,22 @@ final class JobGate {
         if (calls.currentEpoch().isPresent()) {
             return callInner(job);
         }
-        Optional<LateCall> queued = queueIfLate(wrapper);
+        Optional<StartQueue.Place> queued = startQueue.enter(wrapper, !roleWait.hasEnded());
         if (queued.isEmpty()) {
             return run(job);
         }
-        try (LateCall late = queued.get()) {
+        try (StartQueue.Place place = queued.get()) {
             roleWait.await();
-            return awaitTurn(late) && run(job);
-        } finally {
-            wakeLateCalls();
-        }
-    }
-
-    private Optional<LateCall> queueIfLate(Object wrapper) {
-        try {
-            if (!roleWait.hasEnded()) {
-                return Optional.of(lateCalls
-                        .computeIfAbsent(wrapper, key -> new LateCalls())
-                        .add(nowNanos()));
+            if (admitted.get().isPresent()) {
+                roleWait.awaitUntil(StartQueue.LIMIT, place.turn(), startQueue::dissolve);
             }
-            return Optional.ofNullable(lateCalls.get(wrapper))
-                    .filter(queue -> queue.delays(nowNanos()))
-                    .map(queue -> queue.add(nowNanos()));
-        } catch (UncheckedIOException e) {
-            return Optional.empty(); // Without a clock there is no lease, so the call is skipped.
+            return place.turn().isDone() && run(job);
         }
     }
 
-    /** Returns false as soon as no job may begin, or the thread is interrupted while it waits. */
-    private boolean awaitTurn(LateCall late) {
-        try {
-            for (CompletableFuture<Void> change = nextChange; admitted.get().isPresent(); change = nextChange) {
-                Duration wait = late.remainingWait(nowNanos());
-                if (wait.isZero()) {
-                    if (late.isOldest()) {
-                        wakeLateCalls(); // The next ones may be due with it.
-                    }
-                    return true;
-                }
-                eventLoop.awaitInJob(change, wait);
-                if (!change.isDone()) {
-                    return false; // A frozen process of the test kit can't wait.
-                }
-            }
-        } catch (TimeoutException e) {
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | UncheckedIOException e) {
-            LOG.log(Level.WARNING, instance + " skips a job that has waited for its turn", e);
-        }
-        return false;
-    }
-
-    /** Lets the calls that wait for their turn check again whether they may begin. */
-    synchronized void wakeLateCalls() {
-        CompletableFuture<Void> change = nextChange;
-        nextChange = new CompletableFuture<>();
-        change.complete(null);
-    }
-
-    private long nowNanos() {
-        return clock.read().earliestNanos();
+    /** Ends the waits of all calls, which are then skipped. */
+    void workMustStop() {
+        startQueue.dissolve();
     }
 
     /** Names a run by the outermost method that a gate has called, and by its thread. */

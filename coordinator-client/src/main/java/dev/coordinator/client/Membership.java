@@ -229,8 +229,9 @@ public interface Membership extends AutoCloseable {
      *
      * <p><b>The job must outlast the threads and processes that it starts</b>, also when it is interrupted.
      *
-     * <p>Call {@link #waitForRole} before the scheduler starts. Otherwise the first calls wait for the role. They keep
-     * their distance, so the next calls with the same lambda expression or class can be late too.
+     * <p>Call {@link #waitForRole} before the scheduler starts. Otherwise the first calls wait for the role, and then
+     * run one at a time, in their order. Calls with the same lambda expression or class queue behind them, until 20 s
+     * after the join.
      *
      * <p>A call from another job, on the same thread, is part of that run. It is still admitted after a request
      * to stop, unless the lease has ended. So a loop of such calls must ask {@link #stopReason} when to end.

@@ -1,7 +1,6 @@
 package dev.coordinator.client;
 
 import com.google.common.collect.Comparators;
-import dev.coordinator.client.LeaseClock.ClockDeadline;
 import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.internal.EventLoop;
 import java.io.UncheckedIOException;
@@ -19,7 +18,7 @@ final class RoleWait {
     private final LeaseClock clock;
     private final EventLoop eventLoop;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private volatile Optional<ClockDeadline> deadline = Optional.empty();
+    private volatile Optional<LeaseTime> start = Optional.empty();
 
     RoleWait(LeaseClock clock, EventLoop eventLoop) {
         this.clock = clock;
@@ -27,11 +26,11 @@ final class RoleWait {
     }
 
     void begin(LeaseTime now) {
-        deadline = Optional.of(now.after(LIMIT));
+        start = Optional.of(now);
     }
 
     boolean isDue(LeaseTime now) {
-        return deadline.filter(now::isPast).isPresent();
+        return start.filter(begin -> now.isPast(begin.after(LIMIT))).isPresent();
     }
 
     void end() {
@@ -49,17 +48,24 @@ final class RoleWait {
 
     /** Also returns when the future has completed. That doesn't end the wait of other threads. */
     void awaitUnless(CompletableFuture<?> pointless) {
-        if (hasEnded()) {
+        if (!hasEnded()) {
+            awaitUntil(LIMIT, CompletableFuture.anyOf(ended, pointless), this::end);
+        }
+    }
+
+    /** Waits for a future until that long after the start. Returns early like {@link #await}. */
+    void awaitUntil(Duration limit, CompletableFuture<?> awaited, Runnable onTimeout) {
+        if (awaited.isDone()) {
             return;
         }
         try {
-            Duration left =
-                    deadline.map(end -> clock.read().remainingUntil(end)).orElse(LIMIT);
-            eventLoop.awaitInJob(CompletableFuture.anyOf(ended, pointless), Comparators.max(left, Duration.ZERO));
+            Duration left = start.map(begin -> clock.read().remainingUntil(begin.after(limit)))
+                    .orElse(limit);
+            eventLoop.awaitInJob(awaited, Comparators.max(left, Duration.ZERO));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException | UncheckedIOException e) {
-            end();
+            onTimeout.run();
         }
     }
 }

@@ -15,6 +15,8 @@ final class WrapperRun {
     private static final int LEASE_SECONDS = 20;
     /** Limit of the wait for the role. */
     private static final int LIMIT_SECONDS = 10;
+    /** After that time, no call waits. */
+    private static final int START_SECONDS = 20;
 
     /** After that time, a stop must have caused a warning. A client may notice both a second late. */
     private static final int LONG_STOP_SECONDS = 12;
@@ -33,7 +35,6 @@ final class WrapperRun {
     private boolean isTaken;
     private boolean isDraining;
     private boolean knowsRole;
-    private int secondsUntilRole;
     private long epoch;
     /** The last second of the lease, as the client must see it. */
     private int leaseEnd = -1;
@@ -63,17 +64,14 @@ final class WrapperRun {
         final String id;
         final String wrapper;
         final Optional<Call> caller;
-        final int arrival;
         /** The calls that have led to this one, and then itself. A wrapper that comes again drops the others after it. */
         final List<Call> path;
 
         Call outermost = this;
-        int begin;
         boolean isLate;
         boolean wasInterrupted;
 
-        Call(int id, String wrapper, Optional<Call> caller, int arrival) {
-            this.arrival = arrival;
+        Call(int id, String wrapper, Optional<Call> caller) {
             this.id = Integer.toString(id);
             this.wrapper = wrapper;
             this.caller = caller;
@@ -175,7 +173,7 @@ final class WrapperRun {
     }
 
     private void call(String wrapper, Optional<Call> caller) {
-        Call call = new Call(++calls, wrapper, caller, now);
+        Call call = new Call(++calls, wrapper, caller);
         call.outermost = caller.map(each -> each.outermost)
                 .filter(each -> mustStop || running.contains(each))
                 .orElse(call);
@@ -210,7 +208,6 @@ final class WrapperRun {
     }
 
     private JsonObject response(Request request) {
-        secondsUntilRole = knowsRole ? secondsUntilRole : now;
         knowsRole = true;
         boolean isElectable = request.field("electable", "true").equals("true");
         if (holdsLease()) {
@@ -274,8 +271,7 @@ final class WrapperRun {
         waiting.remove(call);
         require(holdsLease() && inEpoch == epoch, "a run begins without a lease");
         require(!mustStop || isPartOfRun(call), "a call holds off the stop");
-        require(running.stream().noneMatch(other -> isTooClose(call, other)), "the wrapper makes runs overlap");
-        call.begin = now;
+        require(!isBehindLateCall(call), "a call overtakes or overlaps one that has waited");
         running.add(call);
     }
 
@@ -286,15 +282,15 @@ final class WrapperRun {
         require(isLogged || call.caller.isEmpty(), "an inner call is refused in silence");
     }
 
-    /** A call waits for the role, or behind a late call. The delay is at most the first wait, and shrinks by 1 s in 100 s. */
+    /** A call waits for the role, or behind a call that has waited. */
     private boolean mayWait(Call call) {
-        if (!knowsRole) {
-            return now <= LIMIT_SECONDS;
-        }
-        return holdsLease()
-                && !mustStop
-                && now - call.arrival < secondsUntilRole - call.arrival / 100.0
-                && running.stream().anyMatch(other -> other.isLate && call.follows(other));
+        return knowsRole ? holdsLease() && !mustStop && isBehindLateCall(call) : now <= LIMIT_SECONDS;
+    }
+
+    private boolean isBehindLateCall(Call call) {
+        return now < START_SECONDS
+                && Stream.concat(waiting.stream(), running.stream())
+                        .anyMatch(other -> other.isLate && call.follows(other));
     }
 
     private void requested(Request request) {
@@ -313,11 +309,6 @@ final class WrapperRun {
         isClosed = true;
         leaseEnd = -1;
         unanswered = Optional.empty();
-    }
-
-    /** Runs that overlap must have kept their distance, except for the 1 % by which late calls catch up. */
-    private boolean isTooClose(Call call, Call other) {
-        return call.follows(other) && now - other.begin < 0.99 * (call.arrival - other.arrival);
     }
 
     private boolean isPartOfRun(Call call) {

@@ -6,7 +6,7 @@ import java.util.Set;
 
 /**
  * Queue of the calls of one guarded job that a wait at the start has delayed. They keep their distance, so that the delay
- * doesn't make them overlap. The client and the Spring starter share this rule. Thread-safe.
+ * doesn't make them overlap. Only the Spring starter uses it. Thread-safe.
  */
 public final class LateCalls {
 

@@ -25,6 +25,12 @@ record Situation(
 
     /** The longest first, so that the others run while they wait. */
     static final List<Situation> ALL = List.of(
+            of(
+                            "beside-long-job",
+                            "a long first job delays others only at the start",
+                            LIBRARIES,
+                            has("ran long", "ran short"))
+                    .with(NodeStart.AFTER_ONE_CALL),
             of("endless-listener", "a daily job runs beside a listener that never returns", SPRING, has("ran daily")),
             of(
                     "slow-listener",
@@ -85,7 +91,7 @@ record Situation(
                             "ticks",
                             "a tick waits for a slow node, and doesn't overlap with the next",
                             LIBRARIES,
-                            Situation::ticksKeepTheirDistance)
+                            has("began 0", "ended 0", "began 1", "ended 1"))
                     .with(NodeStart.AFTER_TWO_CALLS),
             of(
                             "several-jobs",
@@ -94,8 +100,6 @@ record Situation(
                             output -> assertThat(output.events())
                                     .contains("ran invoices", "ran reminders", "ran cleanup"))
                     .with(NodeStart.AFTER_THREE_CALLS),
-            of("beside-long-job", "a long first job keeps no other one out", LIBRARIES, has("ran long", "ran short"))
-                    .with(NodeStart.AFTER_ONE_CALL),
             of("recursion", "an export reads its six pages during a shutdown", ASYNCHRONOUS, has("page 6")),
             of("unawaited-job", "a job that has outlived its tick records its work", ASYNCHRONOUS, has("recorded")),
             of(
@@ -192,16 +196,6 @@ record Situation(
     private static void firstCallsFollowPreparation(ProgramOutput output) {
         for (String run : List.of("ran runner", "ran once", "ran daily")) {
             has("bean started", "listener returned", run).accept(output);
-        }
-    }
-
-    /** A busy machine can make a run last until the next tick. The client is at fault if both began close together. */
-    private static void ticksKeepTheirDistance(ProgramOutput output) {
-        assertThat(output.events()).contains("began 0");
-        List<Long> calls = output.times("called");
-        List<Long> begins = output.times("began");
-        if (begins.size() > 1 && begins.get(1) < output.times("ended").get(0)) {
-            assertThat(begins.get(1) - begins.get(0)).isGreaterThan((calls.get(1) - calls.get(0)) / 8);
         }
     }
 
