@@ -100,7 +100,7 @@ func TestStandaloneRetriesFailedWorkAndReplacesWorkThatHangs(t *testing.T) {
 	})
 	func() {
 		defer close(hang)
-		until(t, func() bool { return strings.HasSuffix(membership.Status().UnelectableReason, ": no database") })
+		until(t, func() bool { return strings.HasSuffix(membership.Status().UnelectableReason, ": *errors.errorString") })
 		repaired.Store(true)
 		until(t, func() bool { return hangs.Load() == 1 })
 		until(t, func() bool { return membership.Status().UnelectableReason == "the work has made no progress for 0.2 s" })

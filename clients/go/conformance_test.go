@@ -327,6 +327,12 @@ func (r *scriptedRun) compare(expected map[string]any, sent *request) error {
 		case "reasonBegins":
 			reason, _ := body["unelectableReason"].(string)
 			fine = strings.HasPrefix(reason, value.(string)) && textLength(reason) <= maxText
+		case "lacks":
+			fine = !strings.Contains(fmt.Sprint(body), value.(string))
+		case "failedEpoch":
+			work, _ := body["work"].(map[string]any)
+			failure, _ := work["failure"].(map[string]any)
+			fine = failure["epoch"] == value
 		case "leave":
 			fine = sent.leaves == (value == true)
 		case "wait":

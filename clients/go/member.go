@@ -301,7 +301,7 @@ func (r *run) loop(ctx context.Context, work Work) error {
 			r.machine.workEnded(now, working.grant, err)
 			r.machine.stopped(now, working.grant)
 			if hasFailed {
-				r.machine.leaveAfterReport(now)
+				r.machine.leave(now)
 			}
 			working = nil
 		}

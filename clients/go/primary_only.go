@@ -37,12 +37,13 @@ func (j Job) Run() { _ = j() }
 // A call from another job, in the same goroutine, is part of that run. It is still admitted after a request to stop, so a
 // loop of such calls must watch its context.
 func (m *Membership) PrimaryOnly(work Work) Job {
+	name := runtime.FuncForPC(reflect.ValueOf(work).Pointer()).Name()
 	queue := list.New() // guarded by the mutex of the run
 	return func() error {
 		goroutine := goroutineID()
 		leave := m.run.awaitTurn(queue, goroutine)
 		defer leave()
-		lease, end := m.run.beginJob(goroutine, work)
+		lease, end := m.run.beginJob(goroutine, name)
 		if lease == nil {
 			return ErrNotPrimary
 		}
@@ -82,7 +83,7 @@ func (r *run) awaitsRoleLocked() bool {
 }
 
 // beginJob returns a nil lease if no job may begin.
-func (r *run) beginJob(goroutine uint64, work Work) (lease *leaseContext, end func()) {
+func (r *run) beginJob(goroutine uint64, name string) (lease *leaseContext, end func()) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	if outer := r.outerJob(goroutine); outer != nil {
@@ -93,10 +94,11 @@ func (r *run) beginJob(goroutine uint64, work Work) (lease *leaseContext, end fu
 		return outer, func() {}
 	}
 	if lease = r.admittingLease(); lease == nil {
+		r.machine.skippedJobs.add(r.clock.now(), name)
 		return nil, nil
 	}
 	lease.grant.jobs.Add(1)
-	r.jobs[goroutine] = runningJob{lease, work}
+	r.jobs[goroutine] = runningJob{lease, name}
 	return lease, func() {
 		r.mutex.Lock()
 		defer r.mutex.Unlock()
@@ -108,7 +110,7 @@ func (r *run) beginJob(goroutine uint64, work Work) (lease *leaseContext, end fu
 // runningJob is the outermost call of a Job in a goroutine.
 type runningJob struct {
 	lease *leaseContext
-	work  Work
+	name  string
 }
 
 // outerJob returns the lease of the job that runs in this goroutine, or nil.
@@ -141,7 +143,7 @@ func (r *run) warnOfLongStop(now time.Duration, g *grant) {
 		names["the work"] = true
 	}
 	for _, job := range r.jobs {
-		names["the job "+runtime.FuncForPC(reflect.ValueOf(job.work).Pointer()).Name()] = true
+		names["the job "+job.name] = true
 	}
 	var unfinished []string
 	for name := range names {

@@ -20,6 +20,7 @@ const (
 	maxLease      = 24 * time.Hour
 	minPause      = 50 * time.Millisecond
 	maxPause      = 5 * time.Second // between attempts while no node responds
+	startAttempts = 21              // with pauses below a second, so that the wait for the role misses no node that starts in time
 	maxRetryAfter = 30 * time.Second
 	standbyPause  = time.Second     // between two check-ins that wait at a node for news
 	leavePatience = 5 * time.Second // enough for the nodes to elect a leader
@@ -91,18 +92,19 @@ type stateMachine struct {
 	logger      printer
 	random      *rand.Rand // not the global one, which is the same in all processes before Go 1.20
 
-	seq            uint64
-	nonce          string
-	challenges     int
-	known          bool   // whether it is known that no lease is held
-	released       uint64 // epoch that was given up, until a node has confirmed it
-	highest        uint64 // highest epoch that has been held
-	failures       int
-	leaving        bool
-	reportsFailure bool            // one more check-in comes before the leave
-	givesUp        time.Duration   // when leaving; 0 before
-	role           string          // last logged role
-	logged         map[string]bool // failures logged since the last response
+	seq         uint64
+	nonce       string
+	challenges  int
+	known       bool   // whether it is known that no lease is held
+	released    uint64 // epoch that was given up, until a node has confirmed it
+	highest     uint64 // highest epoch that has been held
+	failures    int
+	leaving     bool
+	workFailure map[string]string // for a leave, until a node has confirmed the release
+	skippedJobs skippedJobs
+	givesUp     time.Duration   // when leaving; 0 before
+	role        string          // last logged role
+	logged      map[string]bool // failures logged since the last response
 
 	prompt                bool          // whether the next response must not be delayed
 	renewBy               time.Duration // when the next renewal must be confirmed
@@ -192,20 +194,20 @@ func (m *stateMachine) nextRequest(now time.Duration) *request {
 	r := &request{
 		node:   m.nodes[0],
 		body:   map[string]any{"incarnation": text(m.incarnation), "seq": text(m.seq)},
-		leaves: m.leaving && m.grant == nil && !m.reportsFailure,
+		leaves: m.leaving && m.grant == nil,
 		sent:   now,
 	}
 	if r.leaves {
 		r.path, r.timeout = m.path+":leave", 2*time.Second
+		if m.workFailure != nil {
+			r.body["work"] = map[string]any{"failure": m.workFailure}
+		}
 		if m.givesUp == 0 {
 			m.givesUp = now + leavePatience
 		}
 	} else {
 		r.path, r.timeout = m.path+":checkIn", maxTimeout
 		m.prompt = m.prompt || m.isWriting()
-		if m.reportsFailure && m.grant == nil {
-			m.reportsFailure, m.prompt, r.timeout = false, true, 2*time.Second
-		}
 		if m.returning && !m.prompt && !m.leaving {
 			r.node, r.returns, r.timeout = m.first, true, shorter(returnTimeout, m.interval/4)
 		}
@@ -352,6 +354,9 @@ func (m *stateMachine) failed(now time.Duration, r *request, err error) {
 		m.repeat(now, true)
 	case err != errClosed:
 		m.retry(now, err.Error(), withoutDigits(err.Error()), 0)
+		if r.leaves && m.last.seq == 0 && m.failures >= len(m.nodes) {
+			m.left() // there is nothing to leave
+		}
 	case now-r.sent < time.Second: // while it was idle
 		m.repeat(now, m.prompt || r.wait == 0)
 	default: // the node may have failed, for all of its clients
@@ -411,14 +416,19 @@ func (m *stateMachine) workEnded(now time.Duration, g *grant, failure error) {
 	} else if asked {
 		how = "stopped"
 	}
-	line := fmt.Sprintf("the work of epoch %d has %s after %.1f s%s", g.epoch, how, lasted.Seconds(), why)
+	end := fmt.Sprintf("the work of epoch %d has %s after %.1f s", g.epoch, how, lasted.Seconds())
+	line := end + why
 	rests := !asked && (failure != nil || lasted < quickWork)
 	if lasted >= steadyWork || !asked && !rests {
 		m.rest = 0
 	}
 	if rests {
 		m.rest = shorter(maxRest, longer(time.Second, 2*m.rest))
-		m.unfit, m.fitAt = shortened(line), now+m.rest
+		m.unfit, m.fitAt = end, now+m.rest
+		if failure != nil {
+			m.unfit = shortened(end + ": " + typeOf(failure))
+			m.workFailure = map[string]string{"epoch": text(g.epoch), "reason": m.unfit}
+		}
 		if m.rest > time.Second {
 			line += fmt.Sprintf("; unelectable for %.0f s. The lease is held only while the work runs", m.rest.Seconds())
 		}
@@ -524,18 +534,9 @@ func (m *stateMachine) leave(now time.Duration) {
 	m.leaving = true
 	if m.grant != nil {
 		m.grant.askToStop(now, "CLOSED")
-	} else if m.released != 0 && m.unfit != "" { // the error of failed work comes first
-		m.reportsFailure = m.inFlight == nil
-		m.due = now
 	} else {
 		m.sendNow(now)
 	}
-}
-
-// leaveAfterReport leaves after failed work. Only a check-in can carry the error into the history, so one is tried first.
-func (m *stateMachine) leaveAfterReport(now time.Duration) {
-	m.leave(now)
-	m.reportsFailure = true
 }
 
 func (m *stateMachine) sendNow(now time.Duration) {
@@ -612,6 +613,12 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 		warnf(m.logger, "%s: new labels, info or jobs are not stored: %s", m.name, a.budgetNotice)
 	}
 	m.clusterIsFull = a.budgetNotice != ""
+	if m.grant == nil || !m.grant.releases {
+		m.workFailure = nil
+	}
+	if a.primary.Instance != "" && a.epoch == 0 {
+		m.skippedJobs.primarySeen = now
+	}
 	m.applyProcessWatch(r, a.processWatch)
 	if len(m.supersedes) > 0 && !challenged && a.role != "ROLE_SUPERSEDED" {
 		m.supersedes = nil
@@ -703,6 +710,9 @@ func (m *stateMachine) applyPrimary(now time.Duration, r *request, a response) {
 			m.grant.checkpoints.MayBeOld = true
 			warnf(m.logger, "%s: the agent or node at %s has delivered no checkpoints. Upgrade it to release 1.6.0 first", m.name, r.node)
 		}
+		if jobs := strings.Join(m.skippedJobs.takeUnattended(a.valid), ", "); jobs != "" {
+			warnf(m.logger, "%s: runs may be lost: this instance has skipped these jobs while no primary may have worked: %s", m.name, jobs)
+		}
 	case a.valid > 0:
 		m.due = now + minPause // the response came too late
 	}
@@ -751,7 +761,9 @@ func (m *stateMachine) retry(now time.Duration, why, kind string, delay time.Dur
 		warnf(m.logger, "%s: %s", m.name, m.failure)
 	}
 	pause := maxPause
-	if m.failures < 7 {
+	if m.last.seq == 0 && 4 < m.failures && m.failures <= startAttempts {
+		pause = minPause << 4
+	} else if m.failures < 7 {
 		pause = minPause << m.failures
 	}
 	pause = pause/2 + time.Duration(m.random.Int63n(int64(pause/2)))

@@ -18,6 +18,18 @@ type workPanic struct {
 
 func (p *workPanic) Error() string { return fmt.Sprintf("panic: %v", p.value) }
 
+// typeOf names an error for the cluster. A message can contain a password, and all readers of the pool would see it.
+func typeOf(failure error) string {
+	if _, hasPanicked := failure.(*workPanic); hasPanicked {
+		return "panic"
+	}
+	name := fmt.Sprintf("%T", failure)
+	if name == "*fmt.wrapError" { // It only adds text.
+		return typeOf(errors.Unwrap(failure))
+	}
+	return name
+}
+
 // perform runs the work of one grant, and returns when it and all jobs have ended.
 func (r *run) perform(work Work, lease *leaseContext) error {
 	result := make(chan error, 1)

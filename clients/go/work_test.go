@@ -39,7 +39,7 @@ func TestPanicIsReportedAndThenEndsTheProcess(t *testing.T) {
 	for len(requests) > 0 {
 		received += <-requests
 	}
-	if !strings.Contains(received, "panic: no database") || !strings.Contains(received, ":leave") {
+	if !strings.Contains(received, "s: panic") || strings.Contains(received, "no database") || !strings.Contains(received, ":leave") {
 		t.Error(received)
 	}
 }

@@ -85,7 +85,8 @@ class Member {
   #usesRun = false;
   /** @type {StateDirectory | null} */
   #state = null;
-  #failure = ''; // of the work that has just ended
+  /** @type {{ error: unknown } | null} */
+  #failure = null; // of the work that has just ended
   /** @type {Map<(primary: Primary | null) => unknown, Primary | null>} */
   #listeners = new Map(); // with what each has received last
   #name; #nodes; #machine; #files; #logger; #standalone; #sentPriority; #hasDeadline; #site;
@@ -243,7 +244,7 @@ class Member {
           if (!isAbort(error)) this.#logger.warn(`${this.#name}: the work stopped with an error:`, error);
           continue;
         }
-        this.#failure = textOf(error) || 'an error';
+        this.#failure = { error };
         if (!retry) throw error;
         this.#logger.warn(`${this.#name}: the error of the work:`, error);
       }
@@ -299,9 +300,12 @@ class Member {
    * @returns {Promise<unknown>}
    */
   async #runJob(wrapper, job) {
-    if (!this.#running) return SKIPPED;
-    const { lease, grant } = this.#running, caller = this.#caller();
-    if (!caller && lease.mustStop()) return SKIPPED;
+    const caller = this.#caller();
+    if (!this.#running || (!caller && this.#running.lease.mustStop())) {
+      if (this.#started) this.#machine.skippedJobs.add(this.#clock(), wrapper.name);
+      return SKIPPED;
+    }
+    const { lease, grant } = this.#running;
     const refusal = caller
       && grant.refusalOfInnerCall(this.#clock(), caller.outermost.ended && startsNextRound(caller.path, wrapper));
     if (refusal) {
@@ -340,8 +344,8 @@ class Member {
 
   /** @returns {boolean} whether the first lease may be about to begin */
   #awaitsRole() {
-    if (this.#clock() >= this.#awaitsRoleUntil || this.#leaving || this.#machine.over) return false;
-    return !this.#machine.registered || this.#grant !== null;
+    if (this.#running || this.#leaving || this.#machine.over) return false;
+    return (!this.#machine.registered || this.#grant !== null) && this.#clock() < this.#awaitsRoleUntil;
   }
 
   /** @returns {Promise<void>} */
@@ -477,7 +481,7 @@ class Member {
    */
   #stopped(grant, began) {
     this.#machine.stopped(this.#clock(), grant, this.#failure, began);
-    this.#failure = '';
+    this.#failure = null;
     this.#wake();
   }
 

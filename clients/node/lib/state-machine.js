@@ -7,12 +7,14 @@
 const { tooLate } = require('./checkpoints.js');
 const { isSocket } = require('./endpoints.js');
 const { checkpointsOf, Grant } = require('./grant.js');
-const { shortened } = require('./limits.js');
+const { shortened, textOf } = require('./limits.js');
 const { Patience } = require('./patience.js');
+const { SkippedJobs } = require('./skipped-jobs.js');
 
 const MAX_TIMEOUT = 20_000; // for a request; a node may delay its response for most of it, until something changes
 const MAX_LEASE = 86_400_000;
 const MIN_PAUSE = 50, MAX_PAUSE = 5_000; // between attempts while no node responds
+const START_ATTEMPTS = 21; // with pauses below a second, so that the wait for the role misses no node that starts in time
 const MAX_RETRY_AFTER = 30_000;
 const STANDBY_PAUSE = 1_000; // between two check-ins that wait at a node for news
 const LEAVE_PATIENCE = 5_000; // enough for the nodes to elect a leader
@@ -48,7 +50,9 @@ class MembershipStateMachine {
   supersedes = []; // earlier runs that are certainly dead; set before the first request
   /** @type {import('./process.js').ProcessWatch | null} */
   processWatch = null;
-  #reportsFailure = false; // whether the error of the work has yet to be sent; a leave can't carry it
+  skippedJobs = new SkippedJobs();
+  /** @type {{ epoch: string, reason: string } | null} */
+  #workFailure = null; // for a leave, until a node has confirmed the release
   #seq = 0;
   #nonce = null;
   #challenges = 0;
@@ -101,14 +105,15 @@ class MembershipStateMachine {
     if (this.over || this.inFlight || now < this.due || (grant && now >= grant.end && !grant.writes.length)) return null;
     this.#seq++; // for every attempt, also a retry
     const body = { ...this.#identity, seq: String(this.#seq) };
-    const ends = this.#leaving && !grant, leaves = ends && !this.#reportsFailure;
+    const leaves = this.#leaving && !grant;
     let verb = leaves ? ':leave' : ':checkIn', timeout = MAX_TIMEOUT, wait = 0;
-    if (ends) timeout = this.#nodes.length > 1 ? LEAVE_TIMEOUT : LEAVE_PATIENCE;
-    const prompt = this.#prompt || ends || grant?.writes.length;
+    if (leaves) timeout = this.#nodes.length > 1 ? LEAVE_TIMEOUT : LEAVE_PATIENCE;
+    const prompt = this.#prompt || leaves || grant?.writes.length;
     const returns = this.#returning && !prompt && !this.#leaving, node = returns ? this.#first : this.#nodes[0];
     if (returns) timeout = Math.min(RETURN_TIMEOUT, Math.floor(this.#interval / 4));
     if (leaves) {
       this.#givesUp = Math.min(this.#givesUp, now + LEAVE_PATIENCE);
+      if (this.#workFailure) body.work = { failure: this.#workFailure };
     } else {
       Object.assign(body, this.#attributes);
       if (this.#reason !== null) Object.assign(body, { electable: false, unelectableReason: this.#reason });
@@ -184,6 +189,7 @@ class MembershipStateMachine {
       this.#repeat(now);
     } else if (!(error instanceof ConnectionClosedError)) {
       this.#retry(now, error.message || error.code, error.code ?? error.name, 0);
+      if (request.leaves && !this.#response && this.#failures >= this.#nodes.length) this.#left(); // nothing to leave
     } else if (now - request.sent < 1_000) { // while it was idle
       this.#repeat(now, this.#prompt || !request.wait);
     } else { // the node may have failed, for all of its clients
@@ -193,8 +199,12 @@ class MembershipStateMachine {
     if (isSocket(request.node) && isSocket(this.#nodes[0])) this.due = Math.min(this.due, now + AGENT_PAUSE);
   }
 
-  /** The work of this grant has stopped. Gives up the lease if nothing else has asked it to stop. */
-  stopped(now, grant, failure = '', began = true) {
+  /**
+   * The work of this grant has stopped. Gives up the lease if nothing else has asked it to stop.
+   *
+   * @param {{ error: unknown } | null} failure
+   */
+  stopped(now, grant, failure = null, began = true) {
     this.expire(now);
     if (grant.returned) return;
     const asked = grant.mustStop(now);
@@ -210,7 +220,7 @@ class MembershipStateMachine {
   callEnded(now, grant, call) {
     this.expire(now);
     grant.calls.delete(call);
-    if (grant.stopsWithCalls && !grant.calls.size) this.#workEnded(now, grant, true, '');
+    if (grant.stopsWithCalls && !grant.calls.size) this.#workEnded(now, grant, true, null);
     this.#giveUp(now, grant);
   }
 
@@ -278,7 +288,7 @@ class MembershipStateMachine {
     if (this.#leaving) return;
     this.#leaving = true;
     if (this.grant) this.grant.askToStop(now, 'CLOSED');
-    else if (!(this.#reportsFailure && this.inFlight)) this.#sendNow(now);
+    else this.#sendNow(now);
   }
 
   #left() {
@@ -337,7 +347,7 @@ class MembershipStateMachine {
       this.#reportSoon(now);
       this.#logger.warn(`${this.#name}: ${this.#unfit}, and must stop`);
     }
-    if (now >= this.#fitAt && !this.#reportsFailure) {
+    if (now >= this.#fitAt && !this.#workFailure) {
       this.#unfit = null;
       this.#fitAt = Infinity;
       this.#prompt = true;
@@ -349,14 +359,15 @@ class MembershipStateMachine {
   #workEnded(now, { epoch, begin, calls }, asked, failure) {
     const lasted = now - begin;
     const how = failure ? 'has failed' : asked ? 'has stopped' : 'has ended';
-    let line = `the work of epoch ${epoch} ${how} after ${(lasted / 1000).toFixed(1)} s${failure && `: ${failure}`}`;
+    const end = `the work of epoch ${epoch} ${how} after ${(lasted / 1000).toFixed(1)} s`;
+    let line = failure ? `${end}: ${textOf(failure.error) || 'an error'}` : end;
     const rests = !asked && (failure || lasted < QUICK_WORK);
     if (lasted >= STEADY_WORK || !(asked || rests)) this.#rests = 0;
     if (rests) {
       const rest = Math.min(MAX_REST, 1_000 * 2 ** this.#rests++);
-      this.#unfit = shortened(line);
+      this.#unfit = shortened(failure ? `${end}: ${typeOf(failure.error)}` : end);
       this.#fitAt = now + rest;
-      this.#reportsFailure = Boolean(failure);
+      if (failure) this.#workFailure = { epoch: String(epoch), reason: this.#unfit };
       if (this.#rests > 1) line += `; unelectable for ${rest / 1000} s. The lease is held only while the work runs`;
     }
     if (calls.size) line += '; its jobs still run';
@@ -415,7 +426,8 @@ class MembershipStateMachine {
       this.#logger.warn(`${this.#name}: new labels, info or jobs are not stored: ${response.budgetNotice}`);
     }
     this.#clusterIsFull = Boolean(response.budgetNotice);
-    this.#reportsFailure &&= Boolean(this.grant?.releases);
+    if (!this.grant?.releases) this.#workFailure = null;
+    if (response.primary && !response.epoch) this.skippedJobs.primarySeen = now;
     if (!challenged && ACCEPTED.includes(response.role)) {
       this.registered = true;
       this.processWatch?.answered(request.node, response.processWatch);
@@ -493,6 +505,10 @@ class MembershipStateMachine {
         this.grant.checkpoints = checkpointsOf({ mayBeOld: true });
         this.#logger.warn(`${this.#name}: the agent or node at ${request.node} has delivered no checkpoints. Upgrade it to release 1.6.0 first`);
       }
+      const jobs = this.skippedJobs.takeUnattended(valid).join(', ');
+      if (jobs) {
+        this.#logger.warn(`${this.#name}: runs may be lost: this instance has skipped these jobs while no primary may have worked: ${jobs}`);
+      }
     } else if (valid) {
       this.due = now + MIN_PAUSE; // the response came too late
     }
@@ -522,11 +538,6 @@ class MembershipStateMachine {
     this.#prompt = true;
     this.#nodes.push(this.#nodes.shift());
     this.#failures++;
-    if (this.#leaving && !this.grant && !leaves) { // the error of the work gets one attempt
-      this.#reportsFailure = false;
-      this.#sendNow(now);
-      return;
-    }
     if (leaves) {
       // If no node can serve, they may be electing a leader.
       this.due = this.#failures < this.#nodes.length ? now : now + 250 + Math.random() * 250;
@@ -538,12 +549,21 @@ class MembershipStateMachine {
       this.#logged.add(`${node} ${kind}`);
       this.#logger.warn(`${this.#name}: ${this.failure}`);
     }
-    let pause = Math.min(MAX_PAUSE, MIN_PAUSE * 2 ** Math.min(this.#failures, 10)) * (0.5 + Math.random() / 2);
+    const doublings = !this.#response && this.#failures <= START_ATTEMPTS ? 4 : 10;
+    let pause = Math.min(MAX_PAUSE, MIN_PAUSE * 2 ** Math.min(this.#failures, doublings)) * (0.5 + Math.random() / 2);
     // Timeouts are spread already.
     if (this.#failures === 1 && now < sent + timeout) pause = Math.max(pause, this.#spread(now));
     const left = this.grant ? this.grant.writesEnd - now : Infinity;
     this.due = now + Math.max(MIN_PAUSE / 2, Math.min(pause + Math.min(delay, MAX_RETRY_AFTER), left / 8));
   }
+}
+
+/**
+ * @param {unknown} error
+ * @returns {string} its name for the cluster. A message can contain a password, and all readers of the pool would see it
+ */
+function typeOf(error) {
+  return error instanceof Error ? error.constructor.name : typeof error;
 }
 
 /** Reads the response to a check-in. Values out of range never grant a lease. */

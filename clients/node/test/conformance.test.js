@@ -94,6 +94,8 @@ class Run {
         if (name === 'node') assert.equal(request.node === this.sent[0].node, value === 'same');
         else if (name === 'wait') assert(value[0] * 1000 <= request.wait && request.wait <= value[1] * 1000, request.path);
         else if (name === 'reasonBegins') assert.equal(request.body.unelectableReason.slice(0, value.length), value);
+        else if (name === 'lacks') assert(!JSON.stringify(request.body).includes(value), value);
+        else if (name === 'failedEpoch') assert.equal(request.body.work.failure.epoch, value);
         else if (name === 'leave') assert.equal(request.leaves, Boolean(value));
         else assert.deepEqual(request.body[name] ?? null, value, name);
       }
@@ -148,7 +150,7 @@ class Run {
     } else if (step.suspend || step.setUptime) {
       this.uptime += (step.suspend ?? step.setUptime) * 1000;
     } else if (step.stopped) {
-      this.machine.stopped(this.clock(), this.machine.grant, step.failure);
+      this.machine.stopped(this.clock(), this.machine.grant, step.failure ? { error: new Error(step.failure) } : null);
     } else if (step.leave) {
       this.machine.leave(this.clock());
     } else {

@@ -1,13 +1,12 @@
 import asyncio
 import atexit
-import builtins
 import inspect
 import math
 import os
 import random
-import sys
 import threading
 import time
+from concurrent.futures import Future
 from contextlib import suppress
 from numbers import Real
 from typing import Any, Awaitable, Callable, Coroutine, Dict, Iterator, List, Mapping, Optional, Sequence, Tuple, Union
@@ -17,13 +16,13 @@ from ._checkpoints import Checkpoints, Write, not_primary
 from ._clock import LeaseClock
 from ._connection_file import connection_file_of, refuse_secrets
 from ._endpoints import endpoints
+from ._executor_calls import WATCHERS, watch_executor_calls
+from ._failure import describe
 from ._grant import Grant, StopReason
 from ._http import Transport
-from ._limits import (
-    check_name, check_resource, checked_attributes, checked_lease_ttl, shortened, spread_priority, text_of
-)
+from ._limits import check_name, check_resource, checked_attributes, checked_lease_ttl, shortened, spread_priority
 from ._log import LOG, Log
-from ._primary_only import ENCLOSING, Call, primary_only
+from ._primary_only import ENCLOSING, Call, Wrapper, primary_only
 from ._process import ProcessWatch, process_identity, this_process
 from ._site import default_site, nodes_near, with_site
 from ._standalone import StandaloneNode
@@ -40,6 +39,7 @@ _START = 20.0  # seconds after the start until which a call waits behind those t
 _UNATTENDED = 10.0  # seconds between a loop that is left and the warning that the `with` block continues
 _LONG_STOP = 10.0  # seconds after which a stop causes a warning
 _LINGER = 0.25  # seconds between a loop that is left and the release of its lease; usually the instance leaves first
+_EXECUTOR_CALLS = Wrapper(asyncio.AbstractEventLoop.run_in_executor)  # names them in the warning of a long stop
 
 
 class Superseded(Exception):
@@ -124,7 +124,8 @@ class Member:
                     work(lease.epoch)
 
     The instance holds the lease for as long as the body of the loop runs. If the body ends early, another instance takes
-    over. Other threads than that of the `with` block may run the loop; the block ends when their work has stopped.
+    over. After `break`, the lease lasts until the block ends or the next loop begins. Other threads than that of the `with`
+    block may run the loop; their lease ends with their loop, and the block ends when their work has stopped.
 
     `connection_file` is the path or the content of a file of `coordctl setup`, with the nodes, the CA and a token;
     `nodes`, `ca` and `token_file` replace its parts. The default is the variable COORDINATOR_CONNECTION_FILE, unless
@@ -218,7 +219,9 @@ class Member:
         self._working: Optional[Grant] = None  # whose work has begun last
         self._calls: List[Call] = []  # of functions with primary_only that are running
         self._body_ended: Optional[Tuple[Grant, float]] = None  # with the pause before the release; see _settle
-        self._unattended_since = math.inf  # when the loop was left
+        self._block_thread: Optional[threading.Thread] = None  # that entered the `with` block
+        self._kept: Optional[Grant] = None  # whose loop that thread has left
+        self._unattended_since = math.inf  # when another thread has left the loop
         self._loop_thread: Optional[threading.Thread] = None  # of run()
         self._takes_leases = False  # whether start(), run() or the loop has begun
         self._warned_of_skips = False
@@ -244,7 +247,7 @@ class Member:
                 self._pool, self._instance, self._nodes, incarnation, self._log, self._progress_deadline, dead, watch,
                 self._near_nodes, **self._attributes
             )
-            self._joined = self._clock()
+            self._joined, self._block_thread = self._clock(), threading.current_thread()
             self._process = this_process()
             if isinstance(self._transport, StandaloneNode):
                 self._log.warning("%s: standalone: there is no cluster, and every instance is primary", self._name)
@@ -261,17 +264,21 @@ class Member:
     def __exit__(self, _: Any = None, error: Optional[BaseException] = None, *__: Any) -> None:
         try:
             if self._process == this_process() and error is not None and _is_failure(error) and not self._machine.over:
-                self._log.warning("%s: leaves the pool because of %s", self._name, _describe(error))
-                with self._lock:  # the history of the pool names the error
+                self._log.warning("%s: leaves the pool because of %s", self._name, describe(error))
+                with self._lock:  # the history of the pool names the type of the error
                     grant = self._working
                     if grant and not self._works_elsewhere():
                         self._stopped(grant, error)
-                        self._machine.failed_after_all(self._clock(), grant, _describe(error))
+                        self._machine.failed_after_all(self._clock(), grant, error)
         finally:
             self._leave(math.inf)
 
     def __iter__(self) -> Iterator[Lease]:
         self._takes_leases = True
+        in_block = threading.current_thread() is self._block_thread
+        if self._kept:
+            self._body_ended, self._kept = (self._kept, 0.0), None
+            self._settle()
         while True:
             if self._process != this_process():
                 raise RuntimeError("a member works only in its `with` block, and only in the process that entered it")
@@ -289,8 +296,11 @@ class Member:
                 yield lease
                 pause = 0.0
             finally:
-                self._body_ended = lease._grant, pause
-                self._settle()
+                if pause and in_block:  # the block works like a lock
+                    self._kept = lease._grant
+                else:
+                    self._body_ended = lease._grant, pause
+                    self._settle()
 
     def start(self, work: Optional[Callable[[Lease], Any]] = None) -> "Member":
         """For servers that own the main thread, without a `with` block: runs `work(lease)` in a thread of its own while
@@ -320,8 +330,8 @@ class Member:
         A call from another such function is part of that run. It is still admitted after a request to stop, unless
         the job starts its next round without waiting for it. So a loop of such calls must watch its lease.
 
-        A coroutine is cancelled when it must stop, as in run(), and the call then returns STOPPED. An exception goes to
-        the caller, and doesn't affect the lease.
+        A handover doesn't cancel a coroutine. The end of the lease does, and a shutdown after ten seconds; the call then
+        returns STOPPED. An exception goes to the caller, and doesn't affect the lease.
         """
         return primary_only(self, function)
 
@@ -424,7 +434,10 @@ class Member:
             if not outermost.ended or outer.grant.must_stop(now):  # otherwise this call begins a run of its own
                 call.outer, call.outermost = outer, outermost
             return outer.grant
-        return self._admitting_grant()
+        grant = self._admitting_grant()
+        if not grant:
+            self._machine.skipped_jobs.add(self._clock(), call.wrapper.name)
+        return grant
 
     def _outer_call(self, call: Call) -> Optional[Call]:
         return next((outer for outer in call.enclosing if outer in self._calls), None)
@@ -481,7 +494,7 @@ class Member:
         if self._clock() >= self._unattended_since + _UNATTENDED and not self._machine.leaving:
             self._unattended_since = math.inf
             self._log.warning(
-                "%s: the program has left its loop over the leases, but not the `with` block. Leaving the loop ends the"
+                "%s: a thread has left its loop over the leases, but the `with` block continues. That has ended the"
                 " lease, so work after it isn't protected. If this instance becomes primary again, it blocks the others."
                 " Work inside the loop, or end the block", self._name
             )
@@ -699,7 +712,7 @@ class Member:
     async def run(self, work: Optional[Callable[[int], Awaitable[Any]]] = None, *, retry: bool = False) -> None:
         """For asyncio, without a `with` block: runs `work(epoch)` while this instance is primary, and cancels it when it
         must stop. It has ten seconds to clean up, or one after the end of the lease. Then it is cancelled again until it
-        ends.
+        ends. The lease is also held until the functions that it has passed to an executor have ended.
 
         Ends only by an exception: that of the work, Superseded, or CancelledError if this task is cancelled. With
         `retry`, work that fails is logged instead, and runs again after a rest or on another instance.
@@ -721,7 +734,7 @@ class Member:
                         return
                     await self._changes.wait_async(seen, _CHECK)
                     continue
-                task = self._task = _WorkTask(_call(work, lease.epoch))
+                task = self._task = self._start_task(_call(work, lease.epoch), lease._grant)
                 stray = None
                 try:
                     await _until_stop(task, lease)
@@ -756,10 +769,17 @@ class Member:
                 raise cancelled
 
     async def _supervise(self, call: Coroutine[Any, Any, Any], lease: Lease, outer: Optional[Call]) -> "asyncio.Future[Any]":
-        """Runs a coroutine with primary_only, cancels it when it must stop, and returns its task when that has ended."""
-        task = _WorkTask(call)
+        """Runs a coroutine with primary_only, and returns its task when that has ended.
+
+        Cancels it when the lease has ended, or a shutdown has waited for ten seconds.
+        """
+        task = self._start_task(call, lease._grant)
         try:
-            await _until_stop(task, lease)
+            gives_up = math.inf
+            while not task.done() and self._clock() < min(gives_up, lease._grant.end):
+                await asyncio.wait({task}, timeout=_POLL)
+                if self._machine.leaving:
+                    gives_up = min(gives_up, self._clock() + _CLEAN_UP)
             # A part of another job is cancelled through that job, or belongs to its cleanup.
             ends = self._clock() + _CLEAN_UP
             while outer and not outer.ended and not task.done() and self._clock() < min(ends, lease._grant.end):
@@ -767,6 +787,31 @@ class Member:
         finally:
             await self._cancel(task, lease._grant)
         return task
+
+    def _start_task(self, work: Coroutine[Any, Any, Any], grant: Grant) -> "asyncio.Future[Any]":
+        """Holds the lease for each function that the task passes to an executor, as for a job."""
+        def hold(end: "Future[Any]") -> None:
+            if not task.done():  # a task that the work has left behind inherits its watchers
+                self._hold_until(end, grant)
+
+        watch_executor_calls(asyncio.get_running_loop())
+        token = WATCHERS.set((hold, *WATCHERS.get()))
+        task = _WorkTask(work)
+        WATCHERS.reset(token)
+        return task
+
+    def _hold_until(self, end: "Future[Any]", grant: Grant) -> None:
+        call = Call(_EXECUTOR_CALLS)
+        call.grant = grant
+        with self._lock:
+            self._calls.append(call)
+            grant.calls.add(call)
+
+        def release(_: object) -> None:
+            call.ended = True
+            self._settle()
+
+        end.add_done_callback(release)
 
     async def _cancel(self, task: "asyncio.Future[Any]", grant: Grant) -> None:
         """Returns only when the task has ended, also if this one is cancelled meanwhile."""
@@ -808,8 +853,7 @@ class Member:
         with self._lock:
             self._worker = None
             releases = grant is self._machine.grant and not grant.must_stop(self._clock())
-            failure = _describe(error) if error else None
-            self._machine.stopped(self._clock(), grant, failure, began=grant is self._working)
+            self._machine.stopped(self._clock(), grant, error, began=grant is self._working)
             if releases and pause:
                 self._machine.due = self._clock() + pause
             self._wake()
@@ -896,11 +940,3 @@ def _is_failure(error: BaseException) -> bool:
     if isinstance(error, SystemExit):
         return bool(error.code) and error.code not in range(129, 193)
     return isinstance(error, Exception)
-
-
-def _describe(error: BaseException) -> str:
-    """The text of a group, such as that of asyncio.TaskGroup, only counts its errors. So this adds the first one."""
-    text = "%s: %s" % (type(error).__name__, text_of(error))
-    if sys.version_info >= (3, 11) and isinstance(error, builtins.BaseExceptionGroup):
-        return text + ": " + _describe(error.exceptions[0])
-    return text

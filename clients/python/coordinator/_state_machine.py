@@ -11,15 +11,18 @@ from urllib.parse import quote
 
 from ._checkpoints import Checkpoints, Write, not_primary
 from ._endpoints import is_socket
+from ._failure import describe, type_of
 from ._grant import Grant, StopReason
 from ._limits import shortened
 from ._patience import Patience
 from ._process import ProcessWatch
+from ._skipped_jobs import SkippedJobs
 from ._status import Primary, Status
 
 MAX_TIMEOUT = 20.0  # for a request; a node may delay its response for most of it, until something changes
 MAX_LEASE = 86400.0
 MIN_PAUSE, MAX_PAUSE = 0.05, 5.0  # between attempts while no node responds
+START_ATTEMPTS = 21  # with pauses below a second, so that the wait for the role misses no node that starts in time
 MAX_RETRY_AFTER = 30.0
 STANDBY_PAUSE = 1.0  # between two check-ins that wait at a node for news
 LEAVE_PATIENCE = 5.0  # enough for the nodes to elect a leader
@@ -104,7 +107,8 @@ class MembershipStateMachine:
         self.registered = False  # whether the cluster has accepted this run
         self._supersedes = [str(run) for run in supersedes]  # earlier runs that are certainly dead
         self._process_watch = process_watch
-        self._reports_failure = False  # whether the error of the work has yet to be sent; a leave can't carry it
+        self._work_failure: Optional[Dict[str, str]] = None  # for a leave, until a node has confirmed the release
+        self.skipped_jobs = SkippedJobs()
         self._name = "%s/%s" % (pool, instance)
         self._path = "/v1/pools/%s/instances/%s" % (quote(pool, safe=""), quote(instance, safe=""))
         self._nodes = random.sample(nodes, len(nodes))  # not all instances begin at the first one
@@ -157,9 +161,9 @@ class MembershipStateMachine:
         if returns:
             node, timeout = self._first, min(RETURN_TIMEOUT, self._interval / 4)
         if self._leaving and not grant:
-            timeout, prompt = LEAVE_TIMEOUT if len(self._nodes) > 1 else LEAVE_PATIENCE, True
-        if self._leaving and not grant and not self._reports_failure:
-            verb = ":leave"
+            verb, timeout = ":leave", LEAVE_TIMEOUT if len(self._nodes) > 1 else LEAVE_PATIENCE
+            if self._work_failure:
+                body["work"] = {"failure": self._work_failure}
             self._gives_up = min(self._gives_up, now + LEAVE_PATIENCE)
         else:
             body.update(self._attributes)
@@ -236,11 +240,13 @@ class MembershipStateMachine:
             self._repeat(now + self._spread(now))
         else:
             self._retry(now, str(why) or type(why).__name__, type(why).__name__, 0.0)
+            if request.leaves and not self._response and self._failures >= len(self._nodes):
+                self._left()  # there is nothing to leave
         if is_socket(request.node) and is_socket(self._nodes[0]):
             # A restarted agent watches this process only after its next check-in. An attempt costs the cluster nothing.
             self.due = min(self.due, now + AGENT_PAUSE)
 
-    def stopped(self, now: float, grant: Grant, failure: Optional[str] = None, began: bool = True) -> None:
+    def stopped(self, now: float, grant: Grant, failure: Optional[BaseException] = None, began: bool = True) -> None:
         """The work of this grant has stopped. Gives up the lease if nothing else has asked it to stop."""
         self.expire(now)
         if not grant.returned:  # otherwise an exception may have cut an earlier call short
@@ -269,11 +275,15 @@ class MembershipStateMachine:
     def awaits_role(self) -> bool:
         return not (self.registered or self.over or self._leaving)
 
-    def failed_after_all(self, now: float, grant: Grant, failure: str) -> None:
+    def failed_after_all(self, now: float, grant: Grant, failure: BaseException) -> None:
         """Adds an error to the release of work that has stopped without being asked to, unless that was sent already."""
         if grant.releases and (grant is self.grant or (self._released == grant.epoch and not self.in_flight)):
-            self._unfit = shortened(_end_of_work(grant.epoch, "has failed", now - grant.begin, failure))
-            self._fit_at, self._reports_failure = now + MAX_REST, True
+            self._fit_at = now + MAX_REST
+            self._report_failure(now, grant, failure)
+
+    def _report_failure(self, now: float, grant: Grant, failure: BaseException) -> None:
+        self._unfit = shortened(_end_of_work(grant.epoch, "has failed", now - grant.begin, type_of(failure)))
+        self._work_failure = {"epoch": str(grant.epoch), "reason": self._unfit}
 
     def _give_up(self, now: float, grant: Grant) -> None:
         """Ends the grant if neither its work nor a call runs any more."""
@@ -338,7 +348,7 @@ class MembershipStateMachine:
             return
         if self.grant:
             self.grant.ask_to_stop(now, "CLOSED")
-        elif not (self._reports_failure and self.in_flight):
+        else:
             self._send_now(now)
         self._leaving = True  # last, so that a call that an exception cuts short can be repeated
 
@@ -385,16 +395,17 @@ class MembershipStateMachine:
             self._unfit = "the work has made no progress for %g s" % self._progress_deadline
             self._report_soon(now)
             self._log.warning("%s: %s, and must stop", self._name, self._unfit)
-        if now >= self._fit_at and not self._reports_failure:
+        if now >= self._fit_at and not self._work_failure:
             self._unfit, self._fit_at, self._prompt = None, math.inf, True
         if now >= self._short_until:
             self._max_wait = MAX_WAIT
 
-    def _work_ended(self, now: float, grant: Grant, asked: bool, failure: Optional[str]) -> None:
+    def _work_ended(self, now: float, grant: Grant, asked: bool, failure: Optional[BaseException]) -> None:
         """After work that fails or returns at once, the instance rests. Otherwise the lease would move all the time."""
-        how = "has failed" if failure else "has stopped" if asked else "has ended"
+        text = None if failure is None else describe(failure)
+        how = "has failed" if text else "has stopped" if asked else "has ended"
         lasted = now - grant.begin
-        line = _end_of_work(grant.epoch, how, lasted, failure)
+        line = _end_of_work(grant.epoch, how, lasted, text)
         rests = not asked and (failure is not None or lasted < QUICK_WORK)
         if lasted >= STEADY_WORK or not (asked or rests):
             self._rests = 0
@@ -402,12 +413,13 @@ class MembershipStateMachine:
             rest = min(MAX_REST, 2 ** min(self._rests, 10))
             self._rests += 1
             self._unfit, self._fit_at = shortened(line), now + rest
-            self._reports_failure = failure is not None
+            if failure is not None:
+                self._report_failure(now, grant, failure)
             if self._rests > 1:
                 line += "; unelectable for %d s. The lease is held only while the work runs" % rest
         if grant.calls:
             line += "; its jobs still run"
-        (self._log.warning if failure or (rests and self._rests > 1) else self._log.info)("%s: %s", self._name, line)
+        (self._log.warning if text or (rests and self._rests > 1) else self._log.info)("%s: %s", self._name, line)
 
     def _shortens_waits(self, now: float, request: Request, certain: bool) -> bool:
         """Halves the long polls if a proxy has ended this one. A node that fails looks the same, but only once."""
@@ -459,7 +471,10 @@ class MembershipStateMachine:
         if response.budget_notice and not self._cluster_is_full:  # only when it begins, because its numbers keep changing
             self._log.warning("%s: new labels, info or jobs are not stored: %s", self._name, response.budget_notice)
         self._cluster_is_full = bool(response.budget_notice)
-        self._reports_failure = self._reports_failure and self.grant is not None and self.grant.releases
+        if not (self.grant and self.grant.releases):
+            self._work_failure = None
+        if response.primary and not response.epoch:
+            self.skipped_jobs.primary_seen = now
         if not challenged and response.role in ("ROLE_PRIMARY", "ROLE_DRAINING", "ROLE_STANDBY", "ROLE_UNELECTABLE"):
             self.registered = True
             if self._process_watch:
@@ -534,6 +549,10 @@ class MembershipStateMachine:
             if response.checkpoints is None:
                 line = "%s: the agent or node at %s has delivered no checkpoints. Upgrade it to release 1.6.0 first"
                 self._log.warning(line, self._name, request.node)
+            jobs = ", ".join(self.skipped_jobs.take_unattended(response.valid))
+            if jobs:
+                line = "%s: runs may be lost: this instance has skipped these jobs while no primary may have worked: %s"
+                self._log.warning(line, self._name, jobs)
         elif response.valid:
             self.due = now + MIN_PAUSE  # the response came too late
         grant = self.grant
@@ -558,10 +577,6 @@ class MembershipStateMachine:
         self.in_flight, self._prompt = None, True
         self._nodes.append(self._nodes.pop(0))
         self._failures += 1
-        if self._leaving and not self.grant and not leaves:  # the error of the work gets one attempt
-            self._reports_failure = False
-            self._send_now(now)
-            return
         if leaves:
             # If no node can serve, they may be electing a leader.
             self.due = now if self._failures < len(self._nodes) else now + random.uniform(0.25, 0.5)
@@ -572,7 +587,8 @@ class MembershipStateMachine:
         if (node, kind) not in self._logged:
             self._logged.add((node, kind))
             self._log.warning("%s: %s", self._name, self.failure)
-        pause = min(MAX_PAUSE, MIN_PAUSE * 2 ** min(self._failures, 10)) * random.uniform(0.5, 1)
+        doublings = 4 if not self._response and self._failures <= START_ATTEMPTS else 10
+        pause = min(MAX_PAUSE, MIN_PAUSE * 2 ** min(self._failures, doublings)) * random.uniform(0.5, 1)
         if self._failures == 1 and request and now < request.sent + request.timeout:  # timeouts are spread already
             pause = max(pause, self._spread(now))
         left = self.grant.writes_end - now if self.grant else math.inf

@@ -103,6 +103,10 @@ class Run:
                     assert value[0] <= request.wait <= value[1] + 1e-3, "waits %s" % request.wait
                 elif name == "reasonBegins":
                     assert request.body["unelectableReason"].startswith(value), request.body["unelectableReason"]
+                elif name == "lacks":
+                    assert value not in json.dumps(request.body), request.body
+                elif name == "failedEpoch":
+                    assert request.body["work"]["failure"]["epoch"] == value, request.body
                 elif name == "leave":
                     assert request.leaves == bool(value)
                 else:
@@ -160,7 +164,7 @@ class Run:
         elif "setUptime" in step:
             self.uptime += step["setUptime"]
         elif "stopped" in step:
-            self.machine.stopped(self.clock(), self.machine.grant, step.get("failure"))
+            self.machine.stopped(self.clock(), self.machine.grant, OSError(step["failure"]) if "failure" in step else None)
         elif "leave" in step:
             self.machine.leave(self.clock())
         else:

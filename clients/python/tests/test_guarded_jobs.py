@@ -1,6 +1,7 @@
 """The cases of clients/conformance/guarded-jobs.txt, and the same rules for coroutines."""
 import asyncio
 import socket
+import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -54,6 +55,7 @@ class GuardedJobsTest(LoggedTest):
 
     def test_first_coroutine_runs_and_can_call_another_while_it_stops(self) -> None:
         member, results = Member("billing", "a", standalone=True), []
+        member._clock, cleans_up = mock.Mock(return_value=0), threading.Event()
 
         @member.primary_only
         async def inner(lease: Lease, seconds: float) -> Any:
@@ -63,18 +65,25 @@ class GuardedJobsTest(LoggedTest):
         @member.primary_only
         async def outer(_: Lease) -> None:
             try:
-                member.unelectable("disk full")
+                member.close()
                 results.append(await inner(PATIENCE))  # is cancelled together with this job
             finally:
+                cleans_up.set()
                 results.append(await inner(0))
 
         async def main() -> None:
             run = asyncio.ensure_future(member.run())
-            self.assertIs(await outer(), STOPPED)
+            call = asyncio.ensure_future(outer())
+            for _ in range(400):  # the patience of the shutdown passes
+                if member.status.role == "DRAINING" and not cleans_up.is_set():
+                    member._clock.return_value += 4
+                if (await asyncio.wait({call}, timeout=0.15))[0]:
+                    break
+            self.assertIs(await call, STOPPED)
             run.cancel()
 
         asyncio.run(main())
-        self.assertEqual(results, ["UNELECTABLE"])
+        self.assertEqual(results, ["CLOSED"])
 
     def test_coroutines_wait_for_the_role_unless_the_program_has(self) -> None:
         async def work(_: Lease) -> bool:

@@ -4,6 +4,7 @@ import inspect
 import itertools
 import os
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from types import FrameType
 from typing import Callable
@@ -85,7 +86,13 @@ class InterruptedStopTest(LoggedTest):
 
         self.at_each_step(program)
 
-    def test_program_that_has_left_its_loop_is_warned_and_keeps_a_new_lease(self) -> None:
+    def test_lease_lasts_after_break_until_the_next_loop_begins(self) -> None:
+        with Member("billing", "a", standalone=True) as member:
+            first = next(iter(member))
+            self.assertFalse(first.wait(0.5))
+            self.assertEqual((next(iter(member)).epoch, first.stop_reason), (2, "RELEASED"))
+
+    def test_other_thread_that_has_left_its_loop_is_warned_and_keeps_a_new_lease(self) -> None:
         member, seconds = Member("billing", "a", standalone=True), itertools.count()
         clock = member._clock = mock.Mock(return_value=0)
 
@@ -94,10 +101,10 @@ class InterruptedStopTest(LoggedTest):
             member._tick()
             return member.status.role == "PRIMARY"
 
-        with member:
-            self.assertEqual(next(iter(member)).epoch, 1)
+        with member, ThreadPoolExecutor(1) as thread:
+            self.assertEqual(thread.submit(lambda: next(iter(member)).epoch).result(), 1)
             until(is_primary_a_second_later)
             self.assertTrue(all(is_primary_a_second_later() for _ in range(60)))
-            self.await_log("WARNING:coordinator:billing/a: the program has left its loop")
+            self.await_log("WARNING:coordinator:billing/a: a thread has left its loop")
             self.assertEqual(next(iter(member)).epoch, 2)
         self.assertEqual(sum("has left its loop" in line for line in self.lines), 1)

@@ -102,7 +102,8 @@ class MemberTest(unittest.TestCase):
             for lease in member:
                 self.assertFalse(lease.wait(0.1))
                 break
-            self.assertTrue(lease.must_stop())
+            self.assertFalse(lease.must_stop())
+        self.assertTrue(lease.must_stop())
         self.assertEqual((node.requests[0][1]["address"], node.requests[0][1]["priority"]), ("10.0.0.7:80", 5))
 
     @unittest.skipUnless(hasattr(os, "fork"), "needs fork")

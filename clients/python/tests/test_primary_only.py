@@ -5,7 +5,7 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, List
 
-from coordinator import SKIPPED, STOPPED, Lease, Member
+from coordinator import SKIPPED, Lease, Member
 from tests.test_abilities import PATIENCE, LoggedTest, until
 
 
@@ -62,19 +62,18 @@ class PrimaryOnlyTest(LoggedTest):
         self.member.primary_only(lambda _: self.member.close())()
         until(lambda: self.member.status.role == "CLOSED")
 
-    def test_coroutine_is_cancelled_and_cleans_up_with_the_lease(self) -> None:
+    def test_handover_lets_a_coroutine_finish_with_the_lease(self) -> None:
         @self.member.primary_only
-        async def job(lease: Lease) -> None:
-            try:
-                self.member.unelectable("disk full")
-                await asyncio.sleep(PATIENCE)
-            finally:
-                await self.member.write_checkpoints(lease.epoch, {"reason": lease.stop_reason})
+        async def job(lease: Lease) -> str:
+            self.member.unelectable("disk full")
+            await asyncio.sleep(0.5)  # the client looks at the lease several times
+            await self.member.write_checkpoints(lease.epoch, {"reason": lease.stop_reason})
+            return "finished"
 
         async def main() -> None:
             run = asyncio.ensure_future(self.member.run())
             await until_primary(self.member)
-            self.assertEqual([await job(), await job()], [STOPPED, SKIPPED])
+            self.assertEqual([await job(), await job()], ["finished", SKIPPED])
             self.assertEqual(self.member.checkpoints(1).values, {"reason": "UNELECTABLE"})
             run.cancel()
 

@@ -23,6 +23,7 @@ final class BackoffPolicy {
     private static final Duration MAX_HOLDER_BACK_OFF = Duration.ofSeconds(1);
     private static final Duration MAX_HINT = Duration.ofSeconds(30);
     private static final int MAX_TIMEOUT_FACTOR = 4;
+    private static final int START_ATTEMPTS = 21;
 
     private final Duration attemptTimeout;
     private final RandomGenerator random;
@@ -49,6 +50,11 @@ final class BackoffPolicy {
 
     Duration backOff(int failures) {
         return randomized(ceiling(failures, MAX_BACK_OFF));
+    }
+
+    /** Stays below a second at first, so that the wait for the role doesn't miss a node that starts in time. */
+    Duration startBackOff(int failures) {
+        return backOff(failures <= START_ATTEMPTS ? Math.min(failures, 4) : failures);
     }
 
     Duration holderBackOff(int failures, Duration leaseLeft) {

@@ -11,6 +11,9 @@ final class BundledNetty {
     /** The build of that jar renames this property together with the classes. */
     private static final String JFR_ENABLED = "io.netty.jfr.enabled";
 
+    /** Netty only puts it into the ids of its channels. Without it, Netty warns if no network has a hardware address. */
+    private static final String MACHINE_ID = "io.netty.machineId";
+
     private static final boolean IS_BUNDLED = JFR_ENABLED.startsWith(BundledNetty.class.getPackageName());
 
     private BundledNetty() {}
@@ -20,6 +23,9 @@ final class BundledNetty {
         try {
             if (IS_BUNDLED && System.getProperty(JFR_ENABLED) == null) {
                 System.setProperty(JFR_ENABLED, "false");
+            }
+            if (IS_BUNDLED && System.getProperty(MACHINE_ID) == null) {
+                System.setProperty(MACHINE_ID, "00:00:00:00:00:01");
             }
         } catch (SecurityException forbidden) {
             // The client works all the same.

@@ -8,6 +8,7 @@ import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.MembershipStateMachine.Effect;
 import dev.coordinator.client.internal.ElectionVeto;
 import dev.coordinator.client.internal.EventLoop;
+import dev.coordinator.client.internal.FailureText;
 import dev.coordinator.client.internal.JobCalls;
 import dev.coordinator.client.internal.JobCalls.JobCall;
 import dev.coordinator.client.internal.LeaseTerms;
@@ -29,6 +30,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -92,6 +94,7 @@ final class DefaultMembership
     private final CompletableFuture<Void> termination = new CompletableFuture<>();
     private final RoleWait roleWait;
     private final JobGate jobGate;
+    private final SkippedJobs skippedJobs = new SkippedJobs();
 
     private final JobChannel jobChannel =
             new JobChannel(report -> updateReportedState(state -> state.withJobs(report)));
@@ -154,10 +157,16 @@ final class DefaultMembership
         this.onEnded = context.onEnded();
         this.roleWait = new RoleWait(clock, eventLoop);
         this.jobGate = new JobGate(
-                instanceIncarnation, jobCalls, roleWait, () -> heldEpoch().filter(this::canStart));
-        this.listenerNotifier = new ListenerNotifier(listener, context.callbacks(), this::canStart, call -> {
-            Future<?> unused = eventLoop.schedule(CALLBACK_RETRY_DELAY, call);
-        });
+                instanceIncarnation, jobCalls, roleWait, () -> heldEpoch().filter(this::canStart), skippedJobs);
+        this.listenerNotifier = new ListenerNotifier(
+                listener,
+                context.callbacks(),
+                this::canStart,
+                call -> {
+                    Future<?> unused = eventLoop.schedule(CALLBACK_RETRY_DELAY, call);
+                },
+                this::releaseAfterFailure,
+                this::stopFailed);
     }
 
     /**
@@ -245,6 +254,7 @@ final class DefaultMembership
         boolean wasRegistered = snapshot.registered();
         apply(now -> {
             connectionManager.returnToFirstNode(now);
+            skippedJobs.responseReceived(now, response.hasPrimary() && response.getEpoch() == 0);
             return stateMachine.handleResponse(now, seq, response);
         });
         if (!wasRegistered && snapshot.registered()) {
@@ -453,18 +463,18 @@ final class DefaultMembership
     public Registration whilePrimary(PrimaryTask task) {
         return register(task, end -> {
             if (!end.asked() && end.failure().isPresent()) {
-                LOG.log(
-                        Level.WARNING,
-                        "{0} stays primary although its task has failed. With whilePrimaryThenHandOver, another"
-                                + " instance would take over",
-                        instanceIncarnation);
+                workEnded(end);
             }
         });
     }
 
     @Override
     public Registration whilePrimaryThenHandOver(PrimaryTask task) {
-        return register(task, end -> eventLoop.execute(() -> apply(now -> stateMachine.workEnded(now, end))));
+        return register(task, this::workEnded);
+    }
+
+    private void workEnded(WorkEnd end) {
+        eventLoop.execute(() -> apply(now -> stateMachine.workEnded(now, end)));
     }
 
     @Override
@@ -487,7 +497,12 @@ final class DefaultMembership
     /** A lambda expression may be a new object in each call, but its class stays the same. */
     @Override
     public boolean runIfPrimary(PrimaryTask job) throws Exception {
-        return jobGate.call(job.getClass(), job);
+        return jobGate.call(job.getClass(), job.getClass(), job);
+    }
+
+    @Override
+    public <T> Optional<CompletionStage<T>> startIfPrimary(AsyncPrimaryJob<T> job) throws Exception {
+        return jobGate.start(job);
     }
 
     @Override
@@ -495,7 +510,7 @@ final class DefaultMembership
         Object wrapper = new Object();
         return new GuardedJob(
                 this,
-                () -> jobGate.call(wrapper, job),
+                () -> jobGate.call(wrapper, job.getClass(), job),
                 () -> jobCalls.currentEpoch().isPresent());
     }
 
@@ -608,11 +623,22 @@ final class DefaultMembership
 
     @Override
     public void releaseAfterFailure(Epoch epoch, Throwable failure) {
-        Optional<String> error = Optional.of(String.valueOf(failure));
+        Optional<String> error = Optional.of(FailureText.of(failure));
         eventLoop.execute(() -> apply(now -> {
             Duration lasted = Duration.ofNanos(now.earliestNanos() - workBeginNanos);
             return stateMachine.workEnded(now, new WorkEnd(epoch, lasted, false, error));
         }));
+        if (!(failure instanceof FailureText.Publishable)) {
+            LOG.log(Level.ERROR, instanceIncarnation + " epoch=" + epoch + " the work has failed", failure);
+        }
+    }
+
+    private void stopFailed(Epoch epoch, Throwable failure) {
+        eventLoop.execute(() -> apply(now -> stateMachine.stopFailed(now, epoch, FailureText.of(failure))));
+        LOG.log(
+                Level.ERROR,
+                instanceIncarnation + " epoch=" + epoch + " onStandby has failed, so the lease isn't released",
+                failure);
     }
 
     @Override
@@ -635,7 +661,9 @@ final class DefaultMembership
                 isClosing = true;
                 Future<?> unused = eventLoop.schedule(closeTimeout, this::onCloseTimeout);
             }
-            apply(stateMachine::leave);
+            apply(now -> stateMachine.hasStopFailed() && applicationStopped.isDone()
+                    ? abandonLeave()
+                    : stateMachine.leave(now));
             endExitingWork();
         });
     }
@@ -676,24 +704,42 @@ final class DefaultMembership
 
     private List<Effect> abandonLeave() {
         if (stateMachine.hasUnreleasedLease()) {
-            String cause = jobThatMayStillWork()
-                    .map(call -> "doesn't release its lease: the interrupted job on thread " + call.name()
-                            + " has not returned normally, so its threads or processes may still work")
-                    .orElseGet(() -> applicationStopped.isDone()
-                            ? "has stopped, but no node has confirmed the release of its lease"
-                            : "doesn't release its lease: it still waits for " + unfinishedWork());
             RELEASE_LOG.log(
                     Level.WARNING,
                     "{0} {1}. A standby may have to wait until the lease expires",
                     instanceIncarnation,
-                    cause);
+                    whyLeaseIsKept());
             warningWritten = BackgroundLog.flush(); // The process may exit right after the close.
         }
         return stateMachine.abandon(StandbyReason.CLOSED);
     }
 
+    private String whyLeaseIsKept() {
+        if (stateMachine.hasStopFailed()) {
+            return "doesn't release its lease: onStandby has failed, so the work may continue";
+        }
+        return jobThatMayStillWork()
+                .map(call -> "doesn't release its lease: the interrupted job on thread " + call.name()
+                        + " has not returned normally, so its threads or processes may still work")
+                .orElseGet(() -> applicationStopped.isDone()
+                        ? "has stopped, but no node has confirmed the release of its lease"
+                        : "doesn't release its lease: it still waits for " + unfinishedWork());
+    }
+
+    private void warnOfSkippedJobs(Epoch epoch) {
+        List<String> jobs = skippedJobs.takeUnattended(leaseTerms().length().orElse(Duration.ZERO));
+        if (!jobs.isEmpty()) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0} epoch={1} runs may be lost: this instance has skipped these jobs while no primary may have worked: {2}",
+                    instanceIncarnation,
+                    epoch,
+                    String.join(", ", jobs));
+        }
+    }
+
     private String unfinishedWork() {
-        List<String> jobs = jobCalls.running().stream().map(JobGate::describe).toList();
+        List<String> jobs = jobGate.unfinished();
         return jobs.isEmpty() ? "a task or a listener" : String.join(", ", jobs);
     }
 
@@ -747,6 +793,9 @@ final class DefaultMembership
      * dead.
      */
     private void unlockWhenStopped() {
+        if (stateMachine.hasStopFailed()) {
+            return;
+        }
         boolean hasStopped = applicationStopped.isDone();
         CompletableFuture<Void> unlocking = applicationStopped.thenCompose(stopped -> recordedIncarnation.end());
         if (hasStopped) {
@@ -844,6 +893,7 @@ final class DefaultMembership
             listenerNotifier.notifyPrimary(startApplication.epoch());
             taskRunners.forEach(runner -> runner.start(startApplication.epoch()));
             LOG.log(Level.INFO, "{0} epoch={1} primary", instanceIncarnation, startApplication.epoch());
+            warnOfSkippedJobs(startApplication.epoch());
         } else if (effect instanceof Effect.StopApplication stopApplication) {
             stopApplication(stopApplication);
             LOG.log(
@@ -892,12 +942,12 @@ final class DefaultMembership
         latestStop = Optional.of(stopApplication);
         jobGate.workMustStop();
         CompletableFuture<?>[] stops = Stream.concat(
-                        Stream.of(listenerNotifier.notifyStandby(stopApplication.reason()), jobCalls.allEnded()),
+                        Stream.of(listenerNotifier.notifyStandby(stopApplication.reason()), jobGate.allEnded()),
                         taskRunners.stream().map(PrimaryTaskRunner::stop))
                 .toArray(CompletableFuture<?>[]::new);
         applicationStopped = CompletableFuture.allOf(stops);
-        CompletableFuture<Void> unused = applicationStopped.thenRun(() ->
-                eventLoop.execute(() -> apply(now -> jobThatMayStillWork().isPresent()
+        CompletableFuture<Void> unused = applicationStopped.thenRun(() -> eventLoop.execute(
+                () -> apply(now -> jobThatMayStillWork().isPresent() || (isClosing && stateMachine.hasStopFailed())
                         ? abandonLeave()
                         : stateMachine.applicationStopped(now, stopApplication.number()))));
     }

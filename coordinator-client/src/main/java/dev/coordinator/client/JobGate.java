@@ -7,8 +7,15 @@ import dev.coordinator.client.internal.StartQueue;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Gate for the wrapped jobs of one membership: decides whether a call runs, waits or is skipped. Thread-safe. */
 final class JobGate {
@@ -20,9 +27,17 @@ final class JobGate {
     private final RoleWait roleWait;
     private final Supplier<Optional<Epoch>> admitted;
     private final StartQueue startQueue = new StartQueue();
+    private final SkippedJobs skipped;
+    private final Set<CompletableFuture<Void>> futures = ConcurrentHashMap.newKeySet();
 
     /** @param admitted the epoch that is held, unless its work must stop */
-    JobGate(InstanceIncarnation instance, JobCalls calls, RoleWait roleWait, Supplier<Optional<Epoch>> admitted) {
+    JobGate(
+            InstanceIncarnation instance,
+            JobCalls calls,
+            RoleWait roleWait,
+            Supplier<Optional<Epoch>> admitted,
+            SkippedJobs skipped) {
+        this.skipped = skipped;
         this.instance = instance;
         this.calls = calls;
         this.roleWait = roleWait;
@@ -33,11 +48,48 @@ final class JobGate {
      * Returns whether the job has run.
      *
      * @param wrapper the same for all calls of this job
+     * @param jobClass names the job
      */
-    boolean call(Object wrapper, PrimaryTask job) throws Exception {
+    boolean call(Object wrapper, Class<?> jobClass, PrimaryTask job) throws Exception {
         if (calls.currentEpoch().isPresent()) {
             return callInner(job);
         }
+        boolean hasRun = runInTurn(wrapper, job);
+        if (!hasRun) {
+            skipped.add(jobClass);
+        }
+        return hasRun;
+    }
+
+    /** Returns the future of a job that has begun. A stop waits for it. */
+    <T> Optional<CompletionStage<T>> start(AsyncPrimaryJob<T> job) throws Exception {
+        AtomicReference<@Nullable CompletionStage<T>> started = new AtomicReference<>();
+        call(job.getClass(), job.getClass(), epoch -> {
+            CompletionStage<T> stage = job.start(epoch);
+            CompletableFuture<Void> end = new CompletableFuture<>();
+            CompletionStage<?> unused = stage.whenComplete((result, failure) -> end.complete(null));
+            futures.add(end);
+            unused = end.thenRun(() -> futures.remove(end));
+            started.set(stage);
+        });
+        return Optional.ofNullable(started.get());
+    }
+
+    /** Completes when the runs that are in progress now have ended, with the futures that they return. */
+    CompletableFuture<Void> allEnded() {
+        return calls.allEnded()
+                .thenCompose(ended -> CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new)));
+    }
+
+    /** Names what {@link #allEnded} waits for. */
+    List<String> unfinished() {
+        return Stream.concat(
+                        calls.running().stream().map(JobGate::describe),
+                        futures.stream().limit(1).map(future -> "the future of a job"))
+                .toList();
+    }
+
+    private boolean runInTurn(Object wrapper, PrimaryTask job) throws Exception {
         Optional<StartQueue.Place> queued = startQueue.enter(wrapper, !roleWait.hasEnded());
         if (queued.isEmpty()) {
             return run(job);
@@ -57,7 +109,7 @@ final class JobGate {
     }
 
     /** Names a run by the outermost method that a gate has called, and by its thread. */
-    static String describe(JobCall call) {
+    private static String describe(JobCall call) {
         List<StackTraceElement> frames = Lists.reverse(List.of(call.thread().getStackTrace())); // The outermost first.
         Predicate<StackTraceElement> isGate = frame -> frame.getClassName().equals(JobGate.class.getName());
         String job = frames.stream()

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -25,6 +26,8 @@ final class ListenerNotifier {
     private final Executor executor;
     private final Predicate<Epoch> canStart;
     private final Consumer<Runnable> retry;
+    private final BiConsumer<Epoch, Throwable> onFailedStart;
+    private final BiConsumer<Epoch, Throwable> onFailedStop;
 
     private Optional<Epoch> target = Optional.empty();
     private Optional<Epoch> notified = Optional.empty();
@@ -37,11 +40,19 @@ final class ListenerNotifier {
     private boolean scheduled;
 
     /** @param retry runs a job a little later */
-    ListenerNotifier(PrimaryListener listener, Executor executor, Predicate<Epoch> canStart, Consumer<Runnable> retry) {
+    ListenerNotifier(
+            PrimaryListener listener,
+            Executor executor,
+            Predicate<Epoch> canStart,
+            Consumer<Runnable> retry,
+            BiConsumer<Epoch, Throwable> onFailedStart,
+            BiConsumer<Epoch, Throwable> onFailedStop) {
         this.listener = listener;
         this.executor = executor;
         this.canStart = canStart;
         this.retry = retry;
+        this.onFailedStart = onFailedStart;
+        this.onFailedStop = onFailedStop;
     }
 
     synchronized void notifyPrimary(Epoch epoch) {
@@ -128,8 +139,9 @@ final class ListenerNotifier {
     private Optional<Runnable> chooseNext() {
         if (notified.isPresent() && !notified.equals(target)) {
             StandbyReason why = reason;
+            Epoch epoch = notified.get();
             notified = Optional.empty();
-            return Optional.of(() -> listener.onStandby(why));
+            return Optional.of(() -> stop(epoch, why));
         }
         if (notified.isEmpty()) {
             notified = target.filter(canStart);
@@ -148,12 +160,15 @@ final class ListenerNotifier {
         try {
             listener.onPrimary(epoch);
         } catch (Throwable e) {
-            LOG.log(
-                    Level.ERROR,
-                    "a listener threw an exception in onPrimary of epoch " + epoch + ". That doesn't release the lease,"
-                            + " so this instance stays primary without working. Catch the exception and call"
-                            + " releaseAfterFailure, so that another instance takes over",
-                    e);
+            onFailedStart.accept(epoch, e);
+        }
+    }
+
+    private void stop(Epoch epoch, StandbyReason why) {
+        try {
+            listener.onStandby(why);
+        } catch (Throwable e) {
+            onFailedStop.accept(epoch, e);
         }
     }
 }

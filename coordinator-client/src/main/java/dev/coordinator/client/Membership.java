@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -175,8 +176,8 @@ public interface Membership extends AutoCloseable {
      * task starts only after its previous call has returned. If the task was interrupted for a handover that is then
      * cancelled, it runs again in the same epoch.
      *
-     * <p><b>If the task returns or throws, the instance stays primary without working.</b> Use {@link
-     * #whilePrimaryThenHandOver} unless other work of this instance needs the lease.
+     * <p><b>If the task returns, the instance stays primary.</b> Use {@link #whilePrimaryThenHandOver} unless other work
+     * of this instance needs the lease. If the task throws, the term fails, as after {@link #releaseAfterFailure}.
      *
      * @return a registration; close it to unregister the task
      */
@@ -227,7 +228,8 @@ public interface Membership extends AutoCloseable {
      * {@link #close()} has waited for its timeout. A long job can ask {@link #stopReason} to learn that a handover is
      * waiting. Several jobs may run at the same time.
      *
-     * <p><b>The job must outlast the threads and processes that it starts</b>, also when it is interrupted.
+     * <p><b>The job must outlast the threads and processes that it starts</b>, also when it is interrupted. For a job that
+     * returns a future, use {@link #startIfPrimary}.
      *
      * <p>Call {@link #waitForRole} before the scheduler starts. Otherwise the first calls wait for the role, and then
      * run one at a time, in their order. Calls with the same lambda expression or class queue behind them, until 20 s
@@ -247,6 +249,22 @@ public interface Membership extends AutoCloseable {
             job.run(epoch.get());
         }
         return epoch.isPresent();
+    }
+
+    /**
+     * Like {@link #runIfPrimary}, for a job that returns a future. A handover or a {@link #close()} waits until that has
+     * completed. Nothing cancels it, so a long job must ask {@link #stopReason}.
+     *
+     * <p>The default implementation, which the client overrides, doesn't delay a handover.
+     *
+     * @return the future of the job; empty if the job was skipped
+     * @throws Exception what the job has thrown. That doesn't affect the lease
+     */
+    default <T> Optional<CompletionStage<T>> startIfPrimary(AsyncPrimaryJob<T> job) throws Exception {
+        Optional<Lease> lease = lease();
+        return lease.isEmpty()
+                ? Optional.empty()
+                : Optional.of(job.start(lease.get().epoch()));
     }
 
     /**
@@ -329,8 +347,9 @@ public interface Membership extends AutoCloseable {
 
     /**
      * Releases the lease because the work of this epoch has failed, as {@link #whilePrimaryThenHandOver} does after an
-     * exception: the history of the pool shows the error, and the instance is unelectable for 1 to 15 s. Does nothing
-     * if that epoch has ended. The default implementation, which the client overrides, only releases the lease.
+     * exception: the history of the pool shows the type of the error, the log shows the rest, and the instance is
+     * unelectable for 1 to 15 s. Releases nothing if that epoch has ended. The default implementation, which the client
+     * overrides, only releases the lease.
      */
     default void releaseAfterFailure(Epoch epoch, Throwable failure) {
         release();

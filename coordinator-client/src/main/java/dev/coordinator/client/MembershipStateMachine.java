@@ -78,6 +78,8 @@ final class MembershipStateMachine {
     private EpochCheckpoints checkpoints = EpochCheckpoints.NONE;
     /** The application has stopped, and the lease is kept until its writes have their results. */
     private boolean stopsAfterWrites;
+    /** The application may still work, so its lease must expire. */
+    private boolean hasStopFailed;
     /** The cluster can never accept the reported state. Nothing is sent until it changes. */
     private boolean invalid;
 
@@ -211,6 +213,22 @@ final class MembershipStateMachine {
         return takeEffects(now);
     }
 
+    /** The instance is unelectable until its lease has expired, so the cluster doesn't renew it. */
+    List<Effect> stopFailed(LeaseTime now, Epoch epoch, String failure) {
+        expireLease(now);
+        if (localLease instanceof HeldLease held && held.epoch().equals(epoch)) {
+            hasStopFailed = true;
+            String reason = "the stop of the work of epoch " + epoch + " has failed: " + failure;
+            rest = rest.or(() -> Optional.of(new Rest(reason, MIN_REST, ClockDeadline.NEVER)));
+            reportChanges(now);
+        }
+        return takeEffects(now);
+    }
+
+    boolean hasStopFailed() {
+        return hasStopFailed;
+    }
+
     /** Returns the deadline for the progress of the work. Any thread may use it. */
     ProgressDeadline progressDeadline() {
         return progressDeadline;
@@ -271,8 +289,11 @@ final class MembershipStateMachine {
     private void continueWrites(LeaseTime now) {
         if (writes.isDue()) {
             sendRequest(now);
-        } else if (stopsAfterWrites && writes.isEmpty()) {
+        } else if (stopsAfterWrites
+                && writes.isEmpty()
+                && !(hasStopFailed && writableLease().isPresent())) {
             stopsAfterWrites = false;
+            hasStopFailed = false;
             replacedLease = Optional.empty();
             if (localLease instanceof HeldLease held) {
                 localLease = new Stopped(held.epoch(), held.intent() == Intent.RELEASE);
@@ -548,7 +569,9 @@ final class MembershipStateMachine {
             checkInSchedule.requestFailed(
                     now.after(hinted.compareTo(maxDelay) > 0 ? backoffPolicy.holderBackOff(failures, left) : hinted));
         } else {
-            checkInSchedule.requestFailed(now.after(backoffPolicy.retryDelay(hint, backoffPolicy.backOff(failures))));
+            Duration backOff =
+                    proof.isRegistered() ? backoffPolicy.backOff(failures) : backoffPolicy.startBackOff(failures);
+            checkInSchedule.requestFailed(now.after(backoffPolicy.retryDelay(hint, backOff)));
         }
     }
 

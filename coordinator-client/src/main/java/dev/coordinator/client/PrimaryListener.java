@@ -6,7 +6,7 @@ package dev.coordinator.client;
  * <p>The calls of one membership come one at a time and in order, on the client's callback executor. Each
  * {@link #onPrimary} is followed by exactly one {@link #onStandby}, and {@code onStandby} is never called otherwise. An
  * epoch that ends before its {@code onPrimary} could be called isn't reported. The client continues to check in during
- * a call, however long it takes. An exception is logged and counts as a return.
+ * a call, however long it takes.
  *
  * <p>The cluster can cancel a handover. If that happens before {@code onStandby} is called, no call is made. Otherwise
  * {@code onPrimary} is called again with the same epoch, after {@code onStandby} has returned.
@@ -17,8 +17,8 @@ package dev.coordinator.client;
 public interface PrimaryListener {
 
     /**
-     * Starts the work: this instance is now primary. <b>An exception doesn't release the lease.</b> If the work can't
-     * start, call {@link Membership#releaseAfterFailure}.
+     * Starts the work: this instance is now primary. An exception fails the term, as
+     * {@link Membership#releaseAfterFailure} does. {@link #onStandby} follows then too.
      *
      * @param epoch the new epoch, whose number is the fencing token for everything that the application writes
      */
@@ -26,8 +26,8 @@ public interface PrimaryListener {
 
     /**
      * Stops the work. <b>Don't return until it has stopped</b>: the client then releases the lease, and the next
-     * primary starts. An exception counts as a return. If the lease has already ended, the next primary doesn't wait,
-     * so stop at once.
+     * primary starts. After an exception the work may continue, so the lease isn't released but expires. If the lease
+     * has already ended, the next primary doesn't wait, so stop at once.
      *
      * @param reason why the work must stop, and whether the lease is still held meanwhile
      */

@@ -1,5 +1,6 @@
 package dev.coordinator.client;
 
+import dev.coordinator.client.internal.FailureText;
 import dev.coordinator.client.internal.JobCalls;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
@@ -159,7 +160,7 @@ final class PrimaryTaskRunner implements Registration {
             failure = e instanceof InterruptedException && wasAsked() ? Optional.empty() : Optional.of(e);
         }
         Duration lasted = Duration.ofNanos(Math.max(0, nanos() - beginNanos));
-        WorkEnd end = new WorkEnd(epoch, lasted, wasAsked(), failure.map(Throwable::toString));
+        WorkEnd end = new WorkEnd(epoch, lasted, wasAsked(), failure.map(FailureText::of));
         onWorkEnd.accept(end);
         if (failure.isPresent()) {
             LOG.log(Level.ERROR, name + " " + end.describe(), failure.get());

@@ -8,7 +8,7 @@ import java.util.Optional;
  * End of one run of a {@link PrimaryTask}.
  *
  * @param asked whether the task was asked to stop
- * @param failure what it has thrown
+ * @param failure the type of what it has thrown
  */
 record WorkEnd(Epoch epoch, Duration lasted, boolean asked, Optional<String> failure) {
 

@@ -10,6 +10,7 @@ import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.LocalLease.Intent;
 import dev.coordinator.client.MembershipRequest.LeaseReport;
 import dev.coordinator.client.MembershipStateMachine.Effect;
+import dev.coordinator.client.internal.FailureText;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;
@@ -17,6 +18,7 @@ import dev.coordinator.v1.CheckpointOutcome;
 import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.Role;
 import dev.coordinator.v1.RoleReason;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,7 +62,16 @@ final class ConformanceRun {
         /** Fields as in the HTTP API; absent ones are missing. */
         Map<String, String> fields() {
             if (!(request instanceof MembershipRequest.CheckInMessage checkIn)) {
-                return Map.of("leave", "true");
+                return ((MembershipRequest.LeaveMessage) request)
+                        .failure()
+                        .map(failure -> Map.of(
+                                "leave",
+                                "true",
+                                "failedEpoch",
+                                Long.toString(failure.getEpoch()),
+                                "work",
+                                failure.getReason()))
+                        .orElse(Map.of("leave", "true"));
             }
             Map<String, String> lease = Map.of();
             if (checkIn.leaseReport() instanceof LeaseReport.Holding holding) {
@@ -195,8 +206,8 @@ final class ConformanceRun {
             perform(machine.tick(clock.read()));
             if (workingEpoch() != 0) {
                 Duration lasted = Duration.ofNanos(clock.read().latestNanos() - workBegin.latestNanos());
-                Optional<String> failure =
-                        Optional.ofNullable(step.get("failure")).map(JsonElement::getAsString);
+                Optional<String> failure = Optional.ofNullable(step.get("failure"))
+                        .map(text -> FailureText.of(new IOException(text.getAsString())));
                 perform(machine.workEnded(
                         clock.read(), new WorkEnd(new Epoch(workingEpoch()), lasted, false, failure)));
             }
@@ -264,6 +275,10 @@ final class ConformanceRun {
     private void compare(JsonObject request, Sent actual) {
         Map<String, String> fields = new HashMap<>(actual.fields());
         fields.put("node", actual.node() == sent.get(0).node() ? "same" : "other");
+        if (request.has("lacks")) {
+            assertThat(fields.toString()).doesNotContain(request.get("lacks").getAsString());
+            fields.put("lacks", request.get("lacks").getAsString());
+        }
         if (request.has("reasonBegins")) {
             fields.put("reasonBegins", request.get("reasonBegins").getAsString());
             assertThat(fields.get("unelectableReason"))

@@ -96,9 +96,9 @@ final class OutageLogTest {
     }
 
     @Test
-    void aFailedStartIsLoggedWithItsRemedy() {
+    void aFailedStartIsLogged() {
         try (Coordinator coordinator = client.standalone()) {
-            Membership billing = coordinator.join(MEMBER, new PrimaryListener() {
+            coordinator.join(MEMBER, new PrimaryListener() {
                 @Override
                 public void onPrimary(Epoch epoch) {
                     throw new IllegalStateException("no database");
@@ -107,8 +107,7 @@ final class OutageLogTest {
                 @Override
                 public void onStandby(StandbyReason reason) {}
             });
-            await().until(() -> logged.stream().anyMatch(line -> line.contains("call releaseAfterFailure")));
-            assertThat(billing.isPrimary()).isTrue();
+            await().until(() -> logged.stream().anyMatch(line -> line.contains("the work has failed")));
         }
     }
 

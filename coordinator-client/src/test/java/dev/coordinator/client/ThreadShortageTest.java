@@ -38,7 +38,8 @@ final class ThreadShortageTest {
                 calls.add("standby " + reason);
             }
         };
-        ListenerNotifier notifier = new ListenerNotifier(listener, threads, epoch -> true, retries::add);
+        ListenerNotifier notifier = new ListenerNotifier(
+                listener, threads, epoch -> true, retries::add, (epoch, failure) -> {}, (epoch, failure) -> {});
         notifier.notifyPrimary(new Epoch(7));
 
         exhausted = true;

@@ -47,6 +47,19 @@ final class WorkTest {
     }
 
     @Test
+    void taskOfWhilePrimaryEndsTheTermOnlyIfItThrows() throws InterruptedException {
+        billing.whilePrimary(epoch -> runs.add(epoch.number()));
+        assertThat(FakeNode.taken(runs)).isEqualTo(1);
+        client.advance(Duration.ofSeconds(5));
+        assertThat(billing.stopReason(new Epoch(1))).isEmpty();
+
+        billing.whilePrimary(epoch -> {
+            throw new IllegalStateException("no database");
+        });
+        await().until(() -> billing.stopReason(new Epoch(1)).isPresent());
+    }
+
+    @Test
     void workThatHangsKeepsItsLeaseUntilItHasStopped() throws InterruptedException {
         Semaphore hang = new Semaphore(0);
         billing.whilePrimary(epoch -> {

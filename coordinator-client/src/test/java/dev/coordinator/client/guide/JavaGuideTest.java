@@ -16,7 +16,6 @@ import dev.coordinator.v1.Role;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
@@ -66,15 +65,10 @@ final class JavaGuideTest {
     void listenerStartsAndStops() {
         try (Coordinator coordinator = Coordinator.connect(nodes)) {
             // region listener
-            CompletableFuture<Membership> billing = new CompletableFuture<>(); // for the listener
             PrimaryListener listener = new PrimaryListener() {
                 @Override
                 public void onPrimary(Epoch epoch) {
-                    try {
-                        scheduler.start(epoch);
-                    } catch (RuntimeException | Error e) {
-                        billing.join().releaseAfterFailure(epoch, e); // another instance takes over
-                    }
+                    scheduler.start(epoch);
                 }
 
                 @Override
@@ -82,7 +76,7 @@ final class JavaGuideTest {
                     scheduler.stop(); // returns when it has stopped
                 }
             };
-            billing.complete(coordinator.join(Member.of("billing", "billing-1").address("10.0.0.7:8080"), listener));
+            coordinator.join(Member.of("billing", "billing-1").address("10.0.0.7:8080"), listener);
             // endregion
             await().until(() -> done.contains("start 7"));
         }

@@ -1,7 +1,9 @@
 package dev.coordinator.cli.daemon.liveness;
 
+import dev.coordinator.client.internal.FailureText;
+
 /** Failure of a program, such as a hang. The pool's history shows its text. */
-public final class ProgramFailure extends Exception {
+public final class ProgramFailure extends Exception implements FailureText.Publishable {
 
     private static final long serialVersionUID = 1;
 

@@ -1,0 +1,73 @@
+"""The lease is held for the functions that a coroutine has passed to an executor, and for no others."""
+import asyncio
+import threading
+from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
+from typing import Any, List, Optional
+
+from coordinator import Lease, Member
+from tests.test_abilities import PATIENCE, LoggedTest, until
+
+
+class ExecutorCallsTest(LoggedTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.member = Member("billing", "a", standalone=True).start()
+        self.addCleanup(self.member.close)
+        self.began, self.may_end = threading.Event(), threading.Event()
+        self.addCleanup(self.may_end.set)
+        until(self.member.primary_only(lambda _: True))
+
+    def block(self) -> None:
+        self.began.set()
+        self.may_end.wait(PATIENCE)
+
+    def hand_over(self) -> None:
+        self.member.unelectable("disk full")
+        until(lambda: self.member.status.role == "UNELECTABLE")
+
+    def test_function_keeps_the_lease_after_its_job_was_cancelled(self) -> None:
+        @self.member.primary_only
+        async def job(_: Lease) -> None:
+            await asyncio.get_running_loop().run_in_executor(None, self.block)
+
+        async def main() -> None:
+            call = asyncio.ensure_future(job())
+            await asyncio.get_running_loop().run_in_executor(None, self.began.wait, PATIENCE)
+            call.cancel()
+            await asyncio.wait({call})
+            self.member.unelectable("disk full")
+            await asyncio.sleep(0.5)
+            self.assertEqual(self.member.status.role, "DRAINING")
+            self.may_end.set()
+
+        asyncio.run(main())
+        self.hand_over()
+
+    def test_other_functions_and_one_that_never_began_hold_nothing(self) -> None:
+        ran: List[bool] = []
+
+        @self.member.primary_only
+        async def job(_: Lease, executor: Optional[ThreadPoolExecutor]) -> None:
+            asyncio.get_running_loop().run_in_executor(executor, ran.append, True).cancel()
+
+        async def main() -> None:
+            loop, executor = asyncio.get_running_loop(), ThreadPoolExecutor(1)
+            loop.set_default_executor(executor)
+            other = loop.run_in_executor(None, self.block)
+            await job(None)
+            await job(executor)
+            again = loop.run_in_executor(None, self.block)
+            self.hand_over()
+            self.may_end.set()
+            await asyncio.gather(other, again)
+
+        asyncio.run(main())
+        self.assertEqual(ran, [])
+
+    def test_pool_of_processes_receives_its_function(self) -> None:
+        @self.member.primary_only
+        async def job(_: Lease) -> Any:
+            with ProcessPoolExecutor(1) as processes:
+                return await asyncio.get_running_loop().run_in_executor(processes, abs, -7)
+
+        self.assertEqual(asyncio.run(job()), 7)
