@@ -51,7 +51,9 @@ enum ProgramLanguage {
     /** @param classPath that of the {@link #project}, if there is one */
     Launcher build(List<Path> classPath, Path folder) throws IOException, InterruptedException {
         return switch (this) {
-            case JAVA -> compile("Jobs", List.of("Jobs"), classPath, folder);
+            case JAVA -> build("Jobs", classPath, folder);
+            case NODE -> build("jobs.cjs", classPath, folder);
+            case GO -> build("jobs.go", classPath, folder);
             case SPRING -> compile("shop.Shop", List.of("shop/Shop", "shop/Suite"), classPath, folder);
             case SPRING_WITH_BROKER ->
                 compile(
@@ -62,21 +64,31 @@ enum ProgramLanguage {
             case PYTHON -> {
                 InstalledTools.require(
                         Files.exists(Path.of("/usr/lib/python3/dist-packages/apscheduler")), "python3-apscheduler");
-                yield new Launcher(
+                yield build("wrapped_jobs.py", classPath, folder);
+            }
+        };
+    }
+
+    /** @param file the only source of the program, below {@link #SOURCES}; without {@code .java} */
+    Launcher build(String file, List<Path> classPath, Path folder) throws IOException, InterruptedException {
+        return switch (this) {
+            case JAVA, SPRING, SPRING_WITH_BROKER ->
+                compile(String.valueOf(Path.of(file).getFileName()), List.of(file), classPath, folder);
+            case PYTHON ->
+                new Launcher(
                         List.of(
                                 SYSTEM_PYTHON.toString(),
                                 "-B",
                                 "-u",
-                                SOURCES.resolve("wrapped_jobs.py").toString()),
+                                SOURCES.resolve(file).toString()),
                         Map.of("PYTHONPATH", CLIENTS.resolve("python").toString()));
-            }
             case NODE -> {
                 Files.writeString(
                         folder.resolve("coordinator-client.js"), "module.exports = require(process.env.CLIENT);");
                 yield new Launcher(
                         List.of(
                                 InstalledTools.require("node").toString(),
-                                SOURCES.resolve("jobs.cjs").toString()),
+                                SOURCES.resolve(file).toString()),
                         Map.of(
                                 "NODE_PATH",
                                 folder.toString(),
@@ -88,7 +100,7 @@ enum ProgramLanguage {
                 Files.writeString(
                         folder.resolve("go.mod"),
                         module.replace("../../../../clients/go", "\"" + CLIENTS.resolve("go") + "\""));
-                Path source = Files.copy(SOURCES.resolve("jobs.go"), folder.resolve("jobs.go"));
+                Path source = Files.copy(SOURCES.resolve(file), folder.resolve("main.go"));
                 yield new Launcher(List.of(GoProgram.build(source, folder).toString()), Map.of());
             }
         };
