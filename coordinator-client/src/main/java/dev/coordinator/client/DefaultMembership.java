@@ -947,7 +947,7 @@ final class DefaultMembership
                 .toArray(CompletableFuture<?>[]::new);
         applicationStopped = CompletableFuture.allOf(stops);
         CompletableFuture<Void> unused = applicationStopped.thenRun(() -> eventLoop.execute(
-                () -> apply(now -> jobThatMayStillWork().isPresent() || (isClosing && stateMachine.hasStopFailed())
+                () -> apply(now -> jobThatMayStillWork().isPresent() || (isLeaving && stateMachine.hasStopFailed())
                         ? abandonLeave()
                         : stateMachine.applicationStopped(now, stopApplication.number()))));
     }

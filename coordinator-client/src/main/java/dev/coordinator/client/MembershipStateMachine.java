@@ -216,7 +216,7 @@ final class MembershipStateMachine {
     /** The instance is unelectable until its lease has expired, so the cluster doesn't renew it. */
     List<Effect> stopFailed(LeaseTime now, Epoch epoch, String failure) {
         expireLease(now);
-        if (localLease instanceof HeldLease held && held.epoch().equals(epoch)) {
+        if (writableLease().filter(held -> held.epoch().equals(epoch)).isPresent()) {
             hasStopFailed = true;
             String reason = "the stop of the work of epoch " + epoch + " has failed: " + failure;
             rest = rest.or(() -> Optional.of(new Rest(reason, MIN_REST, ClockDeadline.NEVER)));

@@ -48,6 +48,16 @@ final class FailedStopTest {
     }
 
     @Test
+    void processThatReplacesTheInstanceWaitsForItsLease() {
+        Membership next = cluster.client("a after a reload").join(Member.of("billing", "a"));
+
+        cluster.advance(Duration.ofSeconds(100));
+        assertThat(a.isPrimary()).isFalse();
+        assertThat(next.isPrimary()).isFalse();
+        cluster.advanceUntil(next::isPrimary);
+    }
+
+    @Test
     void closeReleasesNothing() {
         Membership b = cluster.client("b").join(Member.of("billing", "b"));
         a.close();
