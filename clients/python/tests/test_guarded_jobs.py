@@ -55,7 +55,8 @@ class GuardedJobsTest(LoggedTest):
 
     def test_first_coroutine_runs_and_can_call_another_while_it_stops(self) -> None:
         member, results = Member("billing", "a", standalone=True), []
-        member._clock, cleans_up = mock.Mock(return_value=0), threading.Event()
+        clock = member._clock = mock.Mock(return_value=0)
+        cleans_up = threading.Event()
 
         @member.primary_only
         async def inner(lease: Lease, seconds: float) -> Any:
@@ -76,7 +77,7 @@ class GuardedJobsTest(LoggedTest):
             call = asyncio.ensure_future(outer())
             for _ in range(400):  # the patience of the shutdown passes
                 if member.status.role == "DRAINING" and not cleans_up.is_set():
-                    member._clock.return_value += 4
+                    clock.return_value += 4
                 if (await asyncio.wait({call}, timeout=0.15))[0]:
                     break
             self.assertIs(await call, STOPPED)
