@@ -8,7 +8,6 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /** The room in a pool's checkpoints that {@link PastRuns} only borrows, and gives back to any write that needs it. */
 public final class SpareRoom {
@@ -30,19 +29,6 @@ public final class SpareRoom {
      * @param changes of a write; an empty value removes its name
      */
     public static Map<String, String> reclaim(Map<String, String> stored, Map<String, String> changes) {
-        return reclaim(stored, changes, record -> true);
-    }
-
-    /**
-     * Like {@link #reclaim(Map, Map)}, but leaves the record of a running job as it is. A primary of release 1.1.0 ends a
-     * run only if the record still has the text that it wrote. Otherwise it takes the run for interrupted.
-     */
-    public static Map<String, String> reclaimForOperator(Map<String, String> stored, Map<String, String> changes) {
-        return reclaim(stored, changes, record -> record.run().result() != JobRecord.RunResult.RUNNING);
-    }
-
-    private static Map<String, String> reclaim(
-            Map<String, String> stored, Map<String, String> changes, Predicate<JobRecord> mayShorten) {
         Map<String, String> after = new TreeMap<>(stored);
         after.putAll(changes);
         after.values().removeIf(String::isEmpty);
@@ -50,7 +36,7 @@ public final class SpareRoom {
         if (excess <= 0) {
             return changes;
         }
-        Map<String, JsonObject> records = recordsIn(after, mayShorten);
+        Map<String, JsonObject> records = recordsIn(after);
         Map<String, String> amended = new TreeMap<>(changes);
         while (excess > 0) {
             Optional<Map.Entry<String, JsonObject>> next = records.entrySet().stream()
@@ -70,11 +56,10 @@ public final class SpareRoom {
     }
 
     /** An application may use a name that begins with {@code job/} for other data, which must stay as it is. */
-    private static Map<String, JsonObject> recordsIn(Map<String, String> checkpoints, Predicate<JobRecord> wanted) {
+    private static Map<String, JsonObject> recordsIn(Map<String, String> checkpoints) {
         Map<String, JsonObject> records = new TreeMap<>();
         checkpoints.forEach((name, text) -> {
-            if (name.startsWith(JobNames.RECORD)
-                    && JobRecord.parse(text).filter(wanted).isPresent()) {
+            if (name.startsWith(JobNames.RECORD) && JobRecord.parse(text).isPresent()) {
                 JsonObject json = JobJson.object(text);
                 if (!json.has("runs") || !PastRuns.parse(text).runs().isEmpty()) {
                     records.put(name, json);

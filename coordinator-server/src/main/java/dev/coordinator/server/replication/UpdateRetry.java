@@ -35,7 +35,7 @@ record UpdateRetry(int position, PendingCommand rejected, Command.UpdateCheckpoi
                     && rejected.reason() == CommandResult.RejectionReason.LIMIT_REACHED
                     && commands.get(i).command() instanceof Command.UpdateCheckpoints update
                     && !update.clear()) {
-                Map<String, String> values = SpareRoom.reclaimForOperator(stored.apply(update.pool()), update.values());
+                Map<String, String> values = SpareRoom.reclaim(stored.apply(update.pool()), update.values());
                 if (!values.equals(update.values())) {
                     retries.add(new UpdateRetry(
                             i,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.job.internal.JobLabels;
 import dev.coordinator.job.internal.JobNames;
+import dev.coordinator.job.internal.JobRecord;
 import dev.coordinator.job.internal.SpareRoom;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
@@ -65,7 +66,7 @@ final class UpdateRetryTest {
     }
 
     @Test
-    void recordOfARunningJobIsNeverShortened() {
+    void runningJobLosesOnlyItsListOfRuns() {
         String running = record(2).replace("{", "{\"due\":1,\"result\":\"running\",");
         set("job/a", running);
         node.log.commitAll(node.replica);
@@ -73,8 +74,10 @@ final class UpdateRetryTest {
         RecordingCommandCallback caller = set("cursor", LARGE.substring(100));
         node.log.commitAll(node.replica);
 
-        assertThat(caller.calls).singleElement().isInstanceOf(CommandResult.Rejected.class);
-        assertThat(stored()).isEqualTo(Map.of("job/a", running));
+        assertThat(caller.calls).singleElement().isInstanceOf(CommandResult.CheckpointsUpdated.class);
+        assertThat(JobRecord.parse(stored().getOrDefault("job/a", "")))
+                .isPresent()
+                .isEqualTo(JobRecord.parse(running));
     }
 
     @Test
