@@ -29,17 +29,13 @@ final class WatchEventQueue {
     /** Runs a task in the event loop, after those that were added before. */
     void add(Runnable event) {
         events.add(event);
-        requestTurn();
+        if (claimTurn()) {
+            loop.execute(this::takeTurn);
+        }
     }
 
-    /**
-     * The loop takes a scheduled task only after it has read its sockets. The turn itself is a plain task, so that the loop
-     * logs its failure.
-     */
-    private void requestTurn() {
-        if (!events.isEmpty() && !loop.isShuttingDown() && hasTurn.compareAndSet(false, true)) {
-            Future<?> unused = loop.schedule(() -> loop.execute(this::takeTurn), 0, TimeUnit.NANOSECONDS);
-        }
+    private boolean claimTurn() {
+        return !events.isEmpty() && !loop.isShuttingDown() && hasTurn.compareAndSet(false, true);
     }
 
     private void takeTurn() {
@@ -49,7 +45,11 @@ final class WatchEventQueue {
             }
         } finally {
             hasTurn.set(false);
-            requestTurn();
+            if (claimTurn()) {
+                // The loop reads its sockets before it takes a scheduled task, but logs only the failure of a plain
+                // one.
+                Future<?> unused = loop.schedule(() -> loop.execute(this::takeTurn), 0, TimeUnit.NANOSECONDS);
+            }
         }
     }
 }
