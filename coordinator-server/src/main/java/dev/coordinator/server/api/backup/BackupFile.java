@@ -151,10 +151,6 @@ public final class BackupFile {
                         + Integer.toUnsignedString(first.getHeader().getFormat()) + ", this release reads "
                         + BackupRecordWriter.FORMAT + "; use the release that wrote it, or a newer one");
             }
-            Optional<String> defect = RestoreChecks.findDefect(first.getHeader());
-            if (defect.isPresent()) {
-                throw new BackupException(name + " can't be restored: " + defect.get());
-            }
             return first.getHeader();
         }
 
@@ -293,6 +289,11 @@ public final class BackupFile {
      * @param fingerprint SHA-256 of the whole file, in hexadecimal
      */
     public record LoadedBackup(Backup backup, String fingerprint) {
+
+        /** Why it can't be restored, by the check that {@code coordctl backup verify} uses too. */
+        public Optional<String> findDefect() {
+            return RestoreChecks.findDefect(BackupRecordWriter.header(backup));
+        }
 
         /** Present if the clock of a restore is behind the time at which this backup was saved. */
         public Optional<String> clockWarning(long nowMillis) {

@@ -77,6 +77,10 @@ public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClust
      * @throws CommandException if epochs would exceed their limit
      */
     public StateSnapshot state() throws IOException {
+        Optional<String> defect = stored.findDefect();
+        if (defect.isPresent()) {
+            throw refusal("the backup can't be restored: " + defect.get());
+        }
         Recovery recovery =
                 new Recovery(id.createdMillis(), options.epochFloor(), options.unsafeNow(), requester(stored.backup()));
         Recovery.RecoveryResult outcome = recovery.recover(

@@ -2,7 +2,6 @@ package dev.coordinator.server.node.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Command;
@@ -14,7 +13,9 @@ import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
 import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.Recovery;
 import dev.coordinator.lease.ReportedJobs;
+import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 import dev.coordinator.server.api.backup.Backup;
@@ -23,8 +24,6 @@ import dev.coordinator.server.api.backup.BackupFile.LoadedBackup;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.node.command.CommandException;
 import dev.coordinator.server.node.setup.Restore.RestoreOptions;
-import dev.coordinator.v1.BackupHeader;
-import dev.coordinator.v1.BackupSource;
 import dev.coordinator.v1.internal.RestoreChecks;
 import java.io.IOException;
 import java.time.Duration;
@@ -193,18 +192,13 @@ final class RestoreTest {
         long epoch = RestoreChecks.EPOCH_LIMIT - (1L << 40) + distance;
         StateSnapshot state = Restore.begin(stored, options("--epoch-floor", Long.toString(epoch)), ID_CREATED)
                 .state();
-        BackupHeader header = BackupHeader.newBuilder()
-                .setNodeId("n1")
-                .setSource(BackupSource.BACKUP_SOURCE_QUORUM)
-                .setHighestEpoch(epoch)
-                .build();
+        LoadedBackup backup = new LoadedBackup(new Backup(stored.backup().metadata(), state), "bb");
 
-        Throwable refusal = catchThrowable(() ->
-                restore(new LoadedBackup(new Backup(stored.backup().metadata(), state), "bb"), ID_CREATED));
-
-        assertThat(refusal != null)
-                .isEqualTo(RestoreChecks.findDefect(header).isPresent())
-                .isEqualTo(distance == 0);
+        assertThat(backup.findDefect().isEmpty()).isEqualTo(distance < 0);
+        assertThat(
+                        new Recovery(ID_CREATED, 0, false, Requester.NONE).recover(state)
+                                instanceof Recovery.RecoveryResult.Recovered)
+                .isEqualTo(distance < 0);
     }
 
     @Test
