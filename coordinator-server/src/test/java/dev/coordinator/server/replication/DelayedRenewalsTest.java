@@ -102,7 +102,7 @@ final class DelayedRenewalsTest {
 
         PeerMessage sent = PeerMessageCodec.decode(follower.peers.sent.getLast().request);
 
-        assertThat(sent).isEqualTo(new PeerMessage.Forward(List.of(RENEWAL, RENEWAL), true, false));
+        assertThat(sent).isEqualTo(new PeerMessage.Forward(List.of(RENEWAL, RENEWAL), true, true));
     }
 
     @Test
@@ -192,7 +192,7 @@ final class DelayedRenewalsTest {
         follower.peers.ask(announcementFor("orders"));
 
         assertThat(PeerMessageCodec.decode(follower.peers.sent.getLast().request))
-                .isEqualTo(new PeerMessage.Forward(List.of(RENEWAL), true, false));
+                .isEqualTo(new PeerMessage.Forward(List.of(RENEWAL), true, true));
     }
 
     @Test
