@@ -75,6 +75,6 @@ class ActionModule(SiteAction):
         if cluster.look(self.coordctl).can_be_finalized:
             lines.append(
                 "Unless it is held, the upgrade is finalized a week after its last node, and then you can't roll back."
-                f" To do that now, run: {self._as_admin()} cluster finalize-upgrade. To wait longer, use hold-upgrade instead."
+                f" To do that now, run: {self._as_admin()} cluster finalize-upgrade. To wait longer, use hold-upgrade."
             )
         return lines
