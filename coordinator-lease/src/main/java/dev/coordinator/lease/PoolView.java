@@ -259,6 +259,7 @@ public record PoolView(
      * @param lastCheckInAgoMillis in cluster time
      * @param liveForMillis 0 if it is lost
      * @param left whether its incarnation has left or was evicted
+     * @param died whether it is lost because its process was reported as dead, and not by silence
      * @param eviction the eviction of its current incarnation, if any
      * @param problems what it reports about its host; none unless it is live
      */
@@ -268,6 +269,7 @@ public record PoolView(
             boolean live,
             boolean fresh,
             boolean left,
+            boolean died,
             InstanceAttributes attributes,
             IncarnationId incarnation,
             long seq,
@@ -299,6 +301,7 @@ public record PoolView(
                     instance.isLive(),
                     instance.isFresh(now),
                     instance.hasLeft(),
+                    instance.hasDied(),
                     withHost(instance),
                     instance.incarnation(),
                     instance.seq(),

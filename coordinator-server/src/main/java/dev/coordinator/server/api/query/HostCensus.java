@@ -1,6 +1,5 @@
 package dev.coordinator.server.api.query;
 
-import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.lease.Role;
@@ -16,7 +15,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
@@ -34,7 +32,6 @@ final class HostCensus implements PoolScanner.PoolVisitor {
     /** By host, the time since it last lost an instance, and how. */
     private final Map<String, Loss> lastLosses = new HashMap<>();
 
-    private Set<InstanceId> crashed = Set.of();
     private boolean isTruncated;
     private int unlabeled;
 
@@ -48,16 +45,6 @@ final class HostCensus implements PoolScanner.PoolVisitor {
     @Override
     public boolean needsInstances() {
         return true;
-    }
-
-    @Override
-    public boolean needsCrashes() {
-        return true;
-    }
-
-    @Override
-    public void crashed(Set<InstanceId> instances) {
-        crashed = instances;
     }
 
     @Override
@@ -101,8 +88,8 @@ final class HostCensus implements PoolScanner.PoolVisitor {
     }
 
     /** The report of a crash counts as a check-in. A silent instance is lost one TTL after its last one. */
-    private Loss loss(PoolView pool, InstanceView instance) {
-        return crashed.contains(instance.id())
+    private static Loss loss(PoolView pool, InstanceView instance) {
+        return instance.died()
                 ? new Loss(instance.lastCheckInAgoMillis(), true)
                 : new Loss(instance.lastCheckInAgoMillis() - pool.settings().leaseTtlMillis(), false);
     }
