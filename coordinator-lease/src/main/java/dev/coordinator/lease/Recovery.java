@@ -31,7 +31,7 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
     /** Leaves room for new grants: at the limit, the next grant would stop every node. */
     private static final long MAX_EPOCH = LeaseEpoch.LIMIT - (1L << 32);
 
-    /** More numbers than a cluster issues between a backup and its loss. The clock passes them in 72 minutes. */
+    /** Twice as many numbers as a cluster can issue between a backup and its loss. The clock passes them in 72 minutes. */
     private static final long SAFE_DISTANCE = 1L << 32;
 
     /** Result of a recovery. */
@@ -71,19 +71,19 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
      * with the clock, so that it is also above those of an earlier recovery of the same state.
      *
      * <p>Normally it is the clock in microseconds, which is also above the numbers of clusters that were recovered from
-     * other states. That isn't enough if an epoch floor or a wrong clock has put the stored number ahead of the clock,
-     * or if this clock is far behind. Then it is a large step above the stored number, plus a thousand for each second
-     * of the clock.
+     * other states. Where that isn't enough, it rises by a thousand for each second of the clock.
      */
     private long skipLost(long last, long savedWallMillis) {
         long now = micros(wallMillis);
         long saved = micros(savedWallMillis);
-        if (saved > last && now >= Math.min(saved, last + SAFE_DISTANCE)) {
-            return now;
+        if (saved <= last) {
+            // An epoch floor or a wrong clock has put the stored number ahead of the clock.
+            long step = last + PossiblyGrantedEpochs.MAX;
+            return Math.max(now, Math.max(step, Math.min(step + now / 1000, MAX_EPOCH - 1)));
         }
-        long step = last + PossiblyGrantedEpochs.MAX;
-        long rising = Math.min(step + now / 1000, MAX_EPOCH - 1);
-        return Math.max(now, Math.max(step, rising));
+        long safe = Math.min(saved, last + SAFE_DISTANCE);
+        // A clock that is behind must stay below the result of the right one, which the operator may use next.
+        return now >= safe ? now : Math.max((last + safe) / 2, safe - (safe - now) / 1000);
     }
 
     private List<Violation> violations(long lastEpoch) {

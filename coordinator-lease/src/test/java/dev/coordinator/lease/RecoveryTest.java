@@ -170,6 +170,20 @@ final class RecoveryTest {
         assertThat(previous).as("the clock has caught up").isEqualTo((WALL + 100 * DAY) * 1000);
     }
 
+    /** The operator restores with a clock that is behind, corrects it, and begins again. */
+    @ParameterizedTest
+    @ValueSource(longs = {-DAY, 1, 60_000, 3_600_000, DAY, 100 * DAY})
+    void aLaterClockNeverGivesLowerEpochs(long savedAfterMillis) {
+        StateSnapshot stored = restored(held().machine.snapshot(), WALL, WALL);
+        long previous = stored.lastEpoch();
+
+        for (long wall = WALL - DAY; wall < WALL + 2 * DAY; wall += 600_000) {
+            long next = restored(stored, WALL + savedAfterMillis, wall).lastEpoch();
+            assertThat(next).as("at %d", wall).isGreaterThanOrEqualTo(previous);
+            previous = next;
+        }
+    }
+
     private static StateSnapshot restored(StateSnapshot stored, long savedMillis, long wallMillis) {
         return snapshot(new Recovery(wallMillis, 0, false, OPERATOR).recover(stored, savedMillis));
     }
