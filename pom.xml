@@ -613,6 +613,8 @@
               <excludes>
                 <exclude>dev.coordinator.*.internal</exclude>
                 <exclude>dev.coordinator.*.shaded</exclude>
+                <!-- Java makes it public, but its interface is package-private. -->
+                <exclude>dev.coordinator.client.MembershipRequest$LeaveMessage</exclude>
                 <!-- The breaks against 1.6.0. Each has an upgrade step in the changelog. Delete them after the next release. -->
                 <exclude>dev.coordinator.client.CheckpointException$Reason#NODE_TOO_OLD</exclude>
                 <exclude>dev.coordinator.client.Incarnation#MOST_SUPERSEDED</exclude>

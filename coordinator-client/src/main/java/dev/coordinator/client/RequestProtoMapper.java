@@ -82,7 +82,10 @@ final class RequestProtoMapper {
                 .setInstanceId(instanceIncarnation.instanceId())
                 .setIncarnation(instanceIncarnation.incarnation())
                 .setSeq(leave.seq());
-        leave.failure().ifPresent(failure -> request.getWorkBuilder().setFailure(failure));
+        // Nodes of release 1.6.0 ignore the report, but count a death as a failed term too.
+        leave.failure()
+                .ifPresent(
+                        failure -> request.setProcessDied(true).getWorkBuilder().setFailure(failure));
         return request.build();
     }
 

@@ -33,6 +33,9 @@ final class FailedLeaveTest {
         it.pass(Duration.ofSeconds(2));
 
         assertThat(leave().getSeq()).isGreaterThan(first);
+        assertThat(leave().getProcessDied())
+                .as("for nodes that ignore the report")
+                .isTrue();
         assertThat(leave().getWork()).isEqualTo(crashIn(7));
     }
 
@@ -53,6 +56,7 @@ final class FailedLeaveTest {
         it.stopped();
 
         assertThat(leave().hasWork()).isFalse();
+        assertThat(leave().getProcessDied()).isFalse();
     }
 
     @Test

@@ -109,7 +109,8 @@ final class LeaveProcessor {
                 .orElse(trigger);
     }
 
+    /** A process that reports the failure of its work is alive, whatever it tells nodes that ignore that report. */
     private boolean isDeath(Command.Leave leave) {
-        return leave.processDied() && context.usesRules(RulesVersion.V4);
+        return leave.processDied() && leave.failure().isEmpty() && context.usesRules(RulesVersion.V4);
     }
 }

@@ -3,6 +3,7 @@ package dev.coordinator.cli.daemon.run;
 import dev.coordinator.cli.daemon.guard.DaemonReport;
 import dev.coordinator.cli.daemon.guard.DisguisedWork;
 import dev.coordinator.cli.daemon.guard.GuardedProcess;
+import dev.coordinator.cli.daemon.guard.OwnLabels;
 import dev.coordinator.cli.daemon.guard.ProcessSpec;
 import dev.coordinator.cli.daemon.guard.SignalScope;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.StopDeadlines;
@@ -19,6 +20,7 @@ import dev.coordinator.client.Registration;
 import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.time.Time;
+import dev.coordinator.v1.internal.GroupLabels;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -222,7 +224,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
                             .orElse("."));
             if (delay.isEmpty()) {
                 if (isFailure(status) && stopReason.isEmpty() && startFailure().isEmpty()) {
-                    WorkReporter.of(membership).failedIn(epoch, "the program has exited with " + status);
+                    reportCrash("the program has exited with " + status);
                 }
                 stopReason = Optional.of(StopReason.PROGRAM_ENDED);
                 return OptionalInt.of(runConfig
@@ -236,6 +238,11 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
             }
             cause = "RESTARTED";
         }
+    }
+
+    private void reportCrash(String reason) {
+        WorkReporter.of(membership).failedIn(epoch, reason);
+        new OwnLabels(membership, alerts).set(GroupLabels.FAILURE, reason);
     }
 
     /** TERM and INT are requests to stop. systemd may send them to all processes, and the program may end first. */
