@@ -44,7 +44,7 @@ final class FailedTermRules {
             if (workOf(context, holder).hasStartedIn(held.grant().epoch())) {
                 pool.setFailedTerms(failed.withWorkSince(context.now()));
             }
-        } else if (context.now().millisSince(failed.workingSince())
+        } else if (failed.workedMillis() + context.now().millisSince(failed.workingSince())
                 >= pool.settings().flapWindowMillis()) {
             pool.forgetFailedTerms();
         } else if (failed.hasRecoveredSince(failed.workingSince(), context.now())) {
@@ -83,15 +83,16 @@ final class FailedTermRules {
             if (hasFailed) {
                 recordFailure(context, pool);
             } else {
-                recordOtherEnd(pool, cause);
+                recordOtherEnd(context, pool, cause);
             }
         }
         return hasFailed;
     }
 
     /** Work that ends in order interrupts the row. A planned move says nothing about it. */
-    private static void recordOtherEnd(Pool pool, ChangeCause cause) {
-        FailedTerms failed = pool.failedTerms();
+    private static void recordOtherEnd(ApplyContext context, Pool pool, ChangeCause cause) {
+        FailedTerms failed =
+                pool.failedTerms().plusWork(context.usesRules(RulesVersion.V10) ? workMillis(context, pool) : 0);
         boolean hasEndedInOrder = pool.leaseState() instanceof LeaseState.Held
                 && (cause == ChangeCause.LEFT || cause == ChangeCause.RELEASED);
         pool.setFailedTerms((hasEndedInOrder ? failed.recovered() : failed).withoutWork());
@@ -100,10 +101,7 @@ final class FailedTermRules {
     private static void recordFailure(ApplyContext context, Pool pool) {
         FailedTerms failed = pool.failedTerms();
         LeaseGrant grant = pool.held().orElseThrow().grant();
-        long workMillis = failed.isWorking()
-                ? context.now().millisSince(failed.workingSince()) - pool.primarySilentForMillis(context.now())
-                : 0;
-        pool.setFailedTerms(failed.withFailure(grant.epoch(), context.now(), workMillis));
+        pool.setFailedTerms(failed.withFailure(grant.epoch(), context.now(), workMillis(context, pool)));
         pool.instance(grant.primary())
                 .ifPresent(instance -> instance.setTurns(
                         instance.turns().failedIn(grant.epoch().number())));
@@ -111,6 +109,14 @@ final class FailedTermRules {
             // An instance that has made way for this term must not wait while broken ones take turns.
             pool.instances().forEach(instance -> instance.setYieldsUntil(ClusterTime.ZERO));
         }
+    }
+
+    /** How long the work of the current term has run, up to the last check-in of its primary. */
+    private static long workMillis(ApplyContext context, Pool pool) {
+        FailedTerms failed = pool.failedTerms();
+        return failed.isWorking()
+                ? context.now().millisSince(failed.workingSince()) - pool.primarySilentForMillis(context.now())
+                : 0;
     }
 
     /** A lease that is not renewed during a drain can expire although its holder checks in. That is no silence. */

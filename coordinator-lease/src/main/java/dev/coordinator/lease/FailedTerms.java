@@ -10,11 +10,19 @@ package dev.coordinator.lease;
  * @param lastEnd of the latest one
  * @param longestWorkMillis how long the work ran in the longest one. The first one doesn't count: it may have been good
  * @param workingSince start of the work in the current term; {@link ClusterTime#NEVER} if there is none
+ * @param workedMillis how long the work has run in the terms that have ended since the latest failed one. Since version 10
+ *     of the rules
  */
 public record FailedTerms(
-        int count, int inARow, long lastEpoch, ClusterTime lastEnd, long longestWorkMillis, ClusterTime workingSince) {
+        int count,
+        int inARow,
+        long lastEpoch,
+        ClusterTime lastEnd,
+        long longestWorkMillis,
+        ClusterTime workingSince,
+        long workedMillis) {
 
-    public static final FailedTerms NONE = new FailedTerms(0, 0, 0, ClusterTime.ZERO, 0, ClusterTime.NEVER);
+    public static final FailedTerms NONE = new FailedTerms(0, 0, 0, ClusterTime.ZERO, 0, ClusterTime.NEVER, 0);
 
     /** After a single failure, a restart in the same place is the quickest repair. */
     private static final int MIN_FOR_RANKING = 2;
@@ -57,7 +65,8 @@ public record FailedTerms(
                 epoch.number(),
                 now,
                 Math.max(longestWorkMillis, workMillis),
-                ClusterTime.NEVER);
+                ClusterTime.NEVER,
+                0);
     }
 
     private static int oneMore(int number) {
@@ -65,7 +74,16 @@ public record FailedTerms(
     }
 
     FailedTerms withWorkSince(ClusterTime since) {
-        return isEmpty() ? this : new FailedTerms(count, inARow, lastEpoch, lastEnd, longestWorkMillis, since);
+        return isEmpty()
+                ? this
+                : new FailedTerms(count, inARow, lastEpoch, lastEnd, longestWorkMillis, since, workedMillis);
+    }
+
+    FailedTerms plusWork(long millis) {
+        return isEmpty()
+                ? this
+                : new FailedTerms(
+                        count, inARow, lastEpoch, lastEnd, longestWorkMillis, workingSince, workedMillis + millis);
     }
 
     FailedTerms withoutWork() {
@@ -73,6 +91,8 @@ public record FailedTerms(
     }
 
     FailedTerms recovered() {
-        return inARow == 0 ? this : new FailedTerms(count, 0, lastEpoch, lastEnd, longestWorkMillis, workingSince);
+        return inARow == 0
+                ? this
+                : new FailedTerms(count, 0, lastEpoch, lastEnd, longestWorkMillis, workingSince, workedMillis);
     }
 }

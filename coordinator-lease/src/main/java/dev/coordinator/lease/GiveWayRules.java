@@ -17,6 +17,18 @@ final class GiveWayRules {
 
     private GiveWayRules() {}
 
+    /** A new instance joins the end of the queue, because its id may be all that is new. */
+    static void instanceJoins(ApplyContext context, Instance instance) {
+        if (instance.pool().giveWayMoves().count() > 0) {
+            instance.setTurns(instance.turns().movedIn(context.idAllocator().lastEpoch()));
+        }
+    }
+
+    /** What suspends failback suspends these moves too: an operator's move, a hold of the jobs, a cancelled handover. */
+    static ClusterTime notBefore(Pool pool) {
+        return ClusterTime.later(pool.giveWayMoves().pauseEnd(), pool.failbackNotBefore());
+    }
+
     /** Starts the move if it is due. Called for every renewal, so it returns at once if no part fails. */
     static Optional<LeaseState.Draining> startIfDue(ApplyContext context, Instance holder, LeaseState.Held held) {
         if (holder.attributes().work().failingParts().isEmpty()) {
@@ -24,9 +36,7 @@ final class GiveWayRules {
         }
         Pool pool = holder.pool();
         List<BrokenPart> parts = failingParts(holder);
-        if (parts.isEmpty()
-                || pool.pause().isPresent()
-                || pool.giveWayMoves().pauseEnd().isAfter(context.now())) {
+        if (parts.isEmpty() || pool.pause().isPresent() || notBefore(pool).isAfter(context.now())) {
             return Optional.empty();
         }
         if (pool.giveWayMoves().hasEnded(context.now())) {

@@ -30,7 +30,7 @@ public record GiveWayView(
         return new GiveWayView(
                 parts,
                 !parts.isEmpty() && new Ranking(pool, now).chooseForGivingWay().isPresent(),
-                Math.max(0, moves.pauseEnd().millisSince(now)),
+                Math.max(0, GiveWayRules.notBefore(pool).millisSince(now)),
                 now.millisSince(moves.last()) < RECENT_MILLIS ? latestMove(pool) : Optional.empty());
     }
 

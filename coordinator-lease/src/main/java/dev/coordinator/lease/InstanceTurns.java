@@ -7,7 +7,8 @@ package dev.coordinator.lease;
  *
  * @param failedEpoch its latest term among the {@link FailedTerms} of its pool
  * @param joinedEpoch the latest of those terms at the time when it joined the pool
- * @param movedEpoch the latest epoch in which it was to give way, or to take over from a primary that gave way
+ * @param movedEpoch the latest epoch in which it was to give way, or to take over from a primary that gave way; or the latest
+ *     one when it joined
  * @param hasGivenWay whether its current incarnation has given way, and has not been primary since
  */
 public record InstanceTurns(long failedEpoch, long joinedEpoch, long movedEpoch, boolean hasGivenWay) {

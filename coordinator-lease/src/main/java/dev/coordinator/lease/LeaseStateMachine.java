@@ -458,8 +458,17 @@ public final class LeaseStateMachine {
             if (to.isAtLeast(RulesVersion.V7) && !context.usesRules(RulesVersion.V7)) {
                 pools.setPolicy(pools.policy().withOrigin(context.wallMillis()));
             }
+            if (to.isAtLeast(RulesVersion.V10) && !context.usesRules(RulesVersion.V10)) {
+                pools.all().forEach(this::revokeHandles);
+            }
             idAllocator.raiseRules(to);
             pools.budgetRules().setRules(idAllocator.rules());
+        }
+
+        /** Earlier rules have not stored what the instances report about their work, so all must send it again. */
+        private void revokeHandles(Pool pool) {
+            pools.beforeChange(pool);
+            pool.instances().forEach(idAllocator::revokeHandle);
         }
 
         private CommandResult operate(Command.Operate operate) {

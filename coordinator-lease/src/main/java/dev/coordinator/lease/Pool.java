@@ -487,6 +487,7 @@ final class Pool {
         Instance instance = new Instance(this, id);
         instance.setForgottenEpoch(context.idAllocator().lastEpoch());
         FailedTermRules.instanceJoins(context, instance);
+        GiveWayRules.instanceJoins(context, instance);
         instances.put(instance);
         context.idAllocator().register(instance);
         return instance;

@@ -106,10 +106,14 @@ final class Ranking implements Comparator<Instance> {
                 .min(this);
     }
 
-    /** Successor of a primary that gives way: of the fresh candidates that would start, the one that has waited longest. */
+    /**
+     * Successor of a primary that gives way: the fresh candidate that has waited longest. Not one that is among the failed
+     * terms or would refuse the start, because all the work would then stop for one of its parts.
+     */
     Optional<Instance> chooseForGivingWay() {
         return candidates()
-                .filter(instance -> !pool.isPrimary(instance.id()))
+                .filter(instance ->
+                        !pool.isPrimary(instance.id()) && instance.turns().failedEpoch() == 0)
                 .filter(instance -> instance.isFresh(now) && !DoubtRules.refusesStart(instance))
                 .min(Comparator.comparingLong(
                                 (Instance instance) -> instance.turns().movedEpoch())

@@ -112,7 +112,7 @@ final class TestInstance {
 
     ReceivedResponse leavesAfterCrash() {
         return scenario.does(new Command.Leave(
-                PoolScenario.POOL, id, incarnation, nextSeq(), false, Optional.of(new WorkFacts.TermFailure(0, ""))));
+                PoolScenario.POOL, id, incarnation, nextSeq(), true, Optional.of(new WorkFacts.TermFailure(0, ""))));
     }
 
     Command.CheckIn checkIn() {

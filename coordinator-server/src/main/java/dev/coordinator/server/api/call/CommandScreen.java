@@ -9,6 +9,7 @@ import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.lease.RenewalHandle;
+import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.lease.StatedLease;
 import dev.coordinator.server.auth.Permission;
@@ -196,11 +197,13 @@ public final class CommandScreen {
         boolean mayState = usesRules(RulesVersion.V3);
         long stated = checkIn.attributes().leaseTtlMillis();
         String notice = stated == 0 ? "" : mayState ? denial(caller, checkIn) : StatedLease.NOT_FINALIZED;
-        boolean losesReport = hasReport(checkIn) && !usesRules(rulesForReports(checkIn));
-        Command.CheckIn known = losesReport
-                ? checkIn.withoutWork().withJobs(checkIn.jobs().knownTo(RulesVersion.of(knownRules.get())))
-                : checkIn;
-        Command screened = known.withWrite(checkIn.write().filter(write -> rejection.isEmpty()))
+        boolean losesJobs =
+                !checkIn.jobs().isEmpty() && !usesRules(checkIn.jobs().neededRules());
+        ReportedJobs jobs = losesJobs ? checkIn.jobs().knownTo(RulesVersion.of(knownRules.get())) : checkIn.jobs();
+        // Version 10 begins by revoking all handles, so the report about the work arrives then.
+        Command screened = (usesRules(RulesVersion.V10) ? checkIn : checkIn.withoutWork())
+                .withJobs(jobs)
+                .withWrite(checkIn.write().filter(write -> rejection.isEmpty()))
                 .withLeaseTtl(notice.isEmpty() ? stated : 0, mayState ? defaultLease.millis() : 0);
         log.submit(caller.quotaKey(), screened, urgency, new CommandCallback() {
             @Override
@@ -208,7 +211,7 @@ public final class CommandScreen {
                 callback.completed(
                         logIndex,
                         result instanceof CommandResult.CheckInResult checkedIn
-                                ? amended(checkedIn, rejection, notice, losesReport)
+                                ? amended(checkedIn, rejection, notice, losesJobs)
                                 : result);
             }
 
@@ -242,11 +245,11 @@ public final class CommandScreen {
             CommandResult.CheckInResult result,
             Optional<CheckpointResult> rejection,
             String notice,
-            boolean losesReport) {
+            boolean losesJobs) {
         CheckInExtras extras = rejection.map(result.extras()::withWrite).orElse(result.extras());
         extras.write().ifPresent(write -> writeMeter.accept(write.outcome()));
         return notice.isEmpty()
-                ? result.with(extras, losesReport ? RenewalHandle.NONE : result.renewalHandle())
+                ? result.with(extras, losesJobs ? RenewalHandle.NONE : result.renewalHandle())
                 : result.with(extras.withLeaseTtlNotice(notice), RenewalHandle.NONE);
     }
 }

@@ -106,7 +106,8 @@ final class PoolCodec {
                 .setInARow(failed.inARow())
                 .setLastEpoch(failed.lastEpoch())
                 .setLastEndMs(failed.lastEnd().millis())
-                .setLongestWorkMs(failed.longestWorkMillis());
+                .setLongestWorkMs(failed.longestWorkMillis())
+                .setWorkedMs(failed.workedMillis());
         CodecSupport.setUnlessNever(failed.workingSince(), out::setWorkingSinceMs);
         return out.build();
     }
@@ -118,7 +119,8 @@ final class PoolCodec {
                 in.getLastEpoch(),
                 new ClusterTime(in.getLastEndMs()),
                 in.getLongestWorkMs(),
-                CodecSupport.timeOrNever(in.hasWorkingSinceMs(), in.getWorkingSinceMs()));
+                CodecSupport.timeOrNever(in.hasWorkingSinceMs(), in.getWorkingSinceMs()),
+                in.getWorkedMs());
     }
 
     /** State of a pool's lease ↔ the messages of a snapshot. */

@@ -128,14 +128,8 @@ final class WorkReportsTest {
                 .noneMatch(command -> command instanceof Command.CheckIn checkIn && checkIn.reportsWork())
                 .noneMatch(command -> command instanceof Command.Leave leave
                         && leave.failure().isPresent());
-        assertThat(screened.getHandle())
-                .as("a renewal would never bring the report")
-                .isZero();
+        assertThat(screened.getHandle()).as("renewals share their commits").isNotZero();
         assertThat(pool().getLastChange().getCause()).isEqualTo(ChangeCause.CHANGE_CAUSE_PROCESS_DIED);
-
-        guarded.node.log.finalizeUpgrade();
-
-        assertThat(send(request("b").setWork(FAILING_JOB)).getHandle()).isNotZero();
     }
 
     @Test

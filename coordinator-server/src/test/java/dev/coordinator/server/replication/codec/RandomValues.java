@@ -280,7 +280,8 @@ public final class RandomValues {
     }
 
     private FailedTerms failedTerms() {
-        return new FailedTerms(1 + random.nextInt(1_000), random.nextInt(1_000), positive(), time(), number(), time());
+        return new FailedTerms(
+                1 + random.nextInt(1_000), random.nextInt(1_000), positive(), time(), number(), time(), number());
     }
 
     private int account() {
