@@ -6,8 +6,8 @@ import dev.coordinator.client.internal.JobCalls.JobCall;
 import dev.coordinator.client.internal.StartQueue;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,7 +28,7 @@ final class JobGate {
     private final Supplier<Optional<Epoch>> admitted;
     private final StartQueue startQueue = new StartQueue();
     private final SkippedJobs skipped;
-    private final Set<CompletableFuture<Void>> futures = ConcurrentHashMap.newKeySet();
+    private final Map<Object, CompletableFuture<Void>> futures = new ConcurrentHashMap<>();
 
     /** @param admitted the epoch that is held, unless its work must stop */
     JobGate(
@@ -68,8 +68,9 @@ final class JobGate {
             CompletionStage<T> stage = job.start(epoch);
             CompletableFuture<Void> end = new CompletableFuture<>();
             CompletionStage<?> unused = stage.whenComplete((result, failure) -> end.complete(null));
-            futures.add(end);
-            unused = end.thenRun(() -> futures.remove(end));
+            Object key = new Object();
+            futures.put(key, end);
+            unused = end.thenRun(() -> futures.remove(key));
             started.set(stage);
         });
         return Optional.ofNullable(started.get());
@@ -78,14 +79,14 @@ final class JobGate {
     /** Completes when the runs that are in progress now have ended, with the futures that they return. */
     CompletableFuture<Void> allEnded() {
         return calls.allEnded()
-                .thenCompose(ended -> CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new)));
+                .thenCompose(ended -> CompletableFuture.allOf(futures.values().toArray(CompletableFuture<?>[]::new)));
     }
 
     /** Names what {@link #allEnded} waits for. */
     List<String> unfinished() {
         return Stream.concat(
                         calls.running().stream().map(JobGate::describe),
-                        futures.stream().limit(1).map(future -> "the future of a job"))
+                        futures.isEmpty() ? Stream.empty() : Stream.of("the future of a job"))
                 .toList();
     }
 

@@ -37,7 +37,11 @@ sealed interface MembershipRequest {
         }
     }
 
-    /** @param failure present if the term that this request ends has failed */
+    /**
+     * Leaves the pool.
+     *
+     * @param failure present if the term that this request ends has failed
+     */
     record LeaveMessage(long seq, Optional<WorkFailure> failure) implements MembershipRequest {}
 
     /** What a check-in reports about the lease. */

@@ -30,7 +30,7 @@ final class SkippedJobs {
     }
 
     void responseReceived(LeaseTime now, boolean namesOtherPrimary) {
-        for (Class<?> job : recent) {
+        for (Class<?> job : List.copyOf(recent)) {
             recent.remove(job);
             String name = job.getName().replaceFirst("(.*)\\$\\$Lambda.*", "a lambda in $1");
             if (latestSkipNanos.size() < MAX_JOBS || latestSkipNanos.containsKey(name)) {

@@ -44,7 +44,8 @@ final class FailedStopTest {
         assertThat(b.isPrimary()).isTrue();
 
         b.close();
-        cluster.advanceUntil(a::isPrimary);
+        cluster.advance(Duration.ofSeconds(5));
+        assertThat(a.isPrimary()).isTrue();
     }
 
     @Test
@@ -54,7 +55,8 @@ final class FailedStopTest {
         cluster.advance(Duration.ofSeconds(100));
         assertThat(a.isPrimary()).isFalse();
         assertThat(next.isPrimary()).isFalse();
-        cluster.advanceUntil(next::isPrimary);
+        cluster.advance(Duration.ofSeconds(25));
+        assertThat(next.isPrimary()).isTrue();
     }
 
     @Test
@@ -64,6 +66,7 @@ final class FailedStopTest {
 
         cluster.advance(Duration.ofSeconds(100));
         assertThat(b.isPrimary()).isFalse();
-        cluster.advanceUntil(b::isPrimary);
+        cluster.advance(Duration.ofSeconds(25));
+        assertThat(b.isPrimary()).isTrue();
     }
 }
