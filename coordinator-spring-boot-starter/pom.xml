@@ -43,6 +43,12 @@
       <version>${spring-boot-3.version}</version>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-tx</artifactId>
+      <version>${spring-6.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- Since Spring Boot 4, health indicators have another package. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -61,12 +67,6 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-web</artifactId>
       <version>${spring-boot-3.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-tx</artifactId>
-      <version>${spring-6.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -38,13 +38,11 @@ public class Shop {
                 run(Registry.class);
             }
             case "first-calls" -> firstCalls();
-            case "unguarded-job" -> run(Cache.class, UnguardedJob.class);
             case "call-in-refresh" -> run(Cache.class, Invoices.class, CallingListener.class);
-            case "refresh-uses-bean" -> run(Cache.class, Report.class, UsingListener.class);
             case "late-node-question" -> run(Cache.class, AskingRunner.class, Announcement.class);
             case "slow-bean-alone" -> {
                 System.setProperty("coordinator.enabled", "false");
-                run(SlowBean.class, UnguardedJob.class);
+                run(SlowBean.class, DailyJob.class);
             }
             case "refresh-awaits-grant" -> run(WaitingListener.class);
             case "late-node" -> run(Invoices.class, Runner.class, Announcement.class);
@@ -52,7 +50,6 @@ public class Shop {
             case "slow-listener" -> run(SlowListener.class);
             case "endless-listener" -> run(EndlessListener.class);
             case "endless-loop" -> endlessLoop();
-            case "tests-without-cluster" -> Suite.run();
             default -> throw new IllegalArgumentException(args[0]);
         }
         event("closed");
@@ -179,24 +176,6 @@ public class Shop {
         }
     }
 
-    static class Report {
-
-        @Autowired
-        Cache cache;
-    }
-
-    static class UsingListener {
-
-        @Autowired
-        Report report;
-
-        @EventListener(ContextRefreshedEvent.class)
-        void refreshed() {
-            event("reported");
-            FINISHED.countDown();
-        }
-    }
-
     static class AskingRunner implements ApplicationRunner {
 
         @Autowired
@@ -267,8 +246,9 @@ public class Shop {
         }
     }
 
-    static class UnguardedJob {
+    static class DailyJob {
 
+        @PrimaryOnly
         @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.DAYS)
         void daily() {
             event("ran daily");

@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -56,10 +55,7 @@ final class ConnectionManager implements ConnectionListener {
     private final Set<Endpoint> streamsUnsupported = new HashSet<>();
     private final Set<String> loggedTlsErrors = new HashSet<>();
     private final OutageLog outages;
-    /** Those whose connection has failed since the last response. */
-    private final Set<Endpoint> unreachable = new HashSet<>();
 
-    private volatile CompletableFuture<Void> allUnreachable = new CompletableFuture<>();
     private Optional<CheckInConnection> current = Optional.empty();
     private Optional<CheckInConnection> previous = Optional.empty();
     /** The last connection that has responded, while the current one has not. */
@@ -139,11 +135,6 @@ final class ConnectionManager implements ConnectionListener {
         }
     }
 
-    /** Completes when the connection to each node has failed since the last response. Any thread may call it. */
-    CompletableFuture<Void> allUnreachable() {
-        return allUnreachable;
-    }
-
     void checkInSucceeded() {
         outages.checkInSucceeded(endpoint());
     }
@@ -209,10 +200,6 @@ final class ConnectionManager implements ConnectionListener {
     @Override
     public void responseReceived(CheckInConnection connection) {
         outages.responseReceived();
-        unreachable.clear();
-        if (allUnreachable.isDone()) {
-            allUnreachable = new CompletableFuture<>();
-        }
         if (isCurrent(connection)) {
             currentHasResponded = true;
             failedAttempts = 0;
@@ -232,11 +219,7 @@ final class ConnectionManager implements ConnectionListener {
             outages.noResponse(endpoint(), reason);
         }
         switch (failureKind) {
-            case UNREACHABLE -> {
-                if (!currentHasResponded && unreachable.add(endpoint()) && unreachable.containsAll(endpoints)) {
-                    allUnreachable.complete(null);
-                }
-            }
+            case UNREACHABLE -> {}
             case ABORTED -> failedAttempts++;
             case STREAMS_UNSUPPORTED -> {
                 streamsUnsupported.add(endpoint());

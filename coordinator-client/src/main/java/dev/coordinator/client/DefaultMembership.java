@@ -12,10 +12,11 @@ import dev.coordinator.client.internal.FailureText;
 import dev.coordinator.client.internal.JobCalls;
 import dev.coordinator.client.internal.JobCalls.JobCall;
 import dev.coordinator.client.internal.LeaseTerms;
+import dev.coordinator.client.internal.NamedWork;
 import dev.coordinator.client.internal.SimulatedClient.MaybeSimulated;
-import dev.coordinator.client.internal.StartingMembership;
 import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.client.internal.job.JobChannel;
+import dev.coordinator.client.internal.job.PrimaryLookup;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
 import java.io.UncheckedIOException;
@@ -51,11 +52,11 @@ final class DefaultMembership
         implements Membership,
                 ResponseHandler,
                 JobChannel.Provider,
+                PrimaryLookup,
                 ElectionVeto.VetoProvider,
                 WorkReporter.ReporterProvider,
                 LeaseTerms.TermsProvider,
-                MaybeSimulated,
-                StartingMembership {
+                MaybeSimulated {
 
     /** Timers stop while the machine is suspended and the lease doesn't, so a holder reads the clock often. */
     private static final Duration MAX_HOLDER_SLEEP = Duration.ofSeconds(1);
@@ -94,6 +95,7 @@ final class DefaultMembership
     private final CompletableFuture<Void> termination = new CompletableFuture<>();
     private final RoleWait roleWait;
     private final JobGate jobGate;
+    private final NamedWork listenerWork;
     private final SkippedJobs skippedJobs = new SkippedJobs();
 
     private final JobChannel jobChannel =
@@ -158,6 +160,7 @@ final class DefaultMembership
         this.roleWait = new RoleWait(clock, eventLoop);
         this.jobGate = new JobGate(
                 instanceIncarnation, jobCalls, roleWait, () -> heldEpoch().filter(this::canStart), skippedJobs);
+        this.listenerWork = listener instanceof NamedWork named ? named : List::of;
         this.listenerNotifier = new ListenerNotifier(
                 listener,
                 context.callbacks(),
@@ -194,6 +197,11 @@ final class DefaultMembership
     @Override
     public JobChannel jobChannel() {
         return jobChannel;
+    }
+
+    @Override
+    public void lookUpPrimary() {
+        eventLoop.execute(this::handleNudge);
     }
 
     @Override
@@ -483,17 +491,6 @@ final class DefaultMembership
         return snapshot.registered();
     }
 
-    @Override
-    public boolean awaitsRole() {
-        return !roleWait.hasEnded();
-    }
-
-    @Override
-    public boolean waitForRoleUnlessUnreachable() {
-        roleWait.awaitUnless(connectionManager.allUnreachable());
-        return snapshot.registered();
-    }
-
     /** A lambda expression may be a new object in each call, but its class stays the same. */
     @Override
     public boolean runIfPrimary(PrimaryTask job) throws Exception {
@@ -739,7 +736,8 @@ final class DefaultMembership
     }
 
     private String unfinishedWork() {
-        List<String> jobs = jobGate.unfinished();
+        List<String> jobs = Stream.concat(jobGate.unfinished().stream(), listenerWork.unfinishedWork().stream())
+                .toList();
         return jobs.isEmpty() ? "a task or a listener" : String.join(", ", jobs);
     }
 

@@ -43,13 +43,8 @@ final class RoleWait {
 
     /** Returns early if the thread is interrupted, and keeps that status. */
     void await() {
-        awaitUnless(new CompletableFuture<>());
-    }
-
-    /** Also returns when the future has completed. That doesn't end the wait of other threads. */
-    void awaitUnless(CompletableFuture<?> pointless) {
         if (!hasEnded()) {
-            awaitUntil(LIMIT, CompletableFuture.anyOf(ended, pointless), this::end);
+            awaitUntil(LIMIT, ended, this::end);
         }
     }
 

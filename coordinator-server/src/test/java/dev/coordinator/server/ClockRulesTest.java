@@ -101,7 +101,7 @@ final class ClockRulesTest {
     void noTestOfTheFirstTierUsesRealTime() {
         assertThat(FIRST_TIER)
                 .map(ClockRulesTest::className)
-                .contains("ClusterTest", "SupervisorTest", "PrimaryRunsTest");
+                .contains("ClusterTest", "SupervisorTest", "PrimaryOnlyTest");
         assertThat(Stream.of(READS_OR_SLEEPS, CHOOSES_SYSTEM_TIME, LETS_TIME_PASS)
                         .flatMap(calls -> places(FIRST_TIER, calls)))
                 .as("advance a ManualTime, or mark the test with @FullTier")

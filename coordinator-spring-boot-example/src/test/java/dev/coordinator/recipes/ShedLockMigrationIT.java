@@ -5,6 +5,7 @@ import static dev.coordinator.recipes.Pause.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.recipes.InvoiceJob.Invoices;
+import dev.coordinator.spring.NotPrimaryException;
 import dev.coordinator.spring.PrimaryOnly;
 import dev.coordinator.test.TestCluster;
 import dev.coordinator.test.TestClusterExtension;
@@ -29,6 +30,8 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 
 /** Two releases of an application side by side: one with ShedLock only, with both locks, or with Coordinator only. */
 @Timeout(180)
@@ -97,6 +100,23 @@ final class ShedLockMigrationIT {
         assertThat(postgres.sql("SELECT * FROM shedlock")).isEmpty();
     }
 
+    /** Without a record, the next primary can't repeat the run of an old instance. */
+    @Test
+    void onlyTheReleaseWithoutTheOldLockRecordsItsRuns() {
+        start("both", InvoiceJob.class, ShedLock.class, Scheduling.class, HourlyJob.class);
+
+        assertThat(cluster.checkpoints("billing")).containsOnlyKeys("job/HourlyJob::run");
+    }
+
+    @EnableScheduling
+    static class Scheduling {}
+
+    static class HourlyJob {
+        @Scheduled(cron = "@hourly")
+        @PrimaryOnly
+        void run() {}
+    }
+
     private List<String> sendersWhileTheFirstWorks(Runnable first, Runnable second) {
         CompletableFuture<Void> working = inBackground(first);
         pause.awaitReached();
@@ -115,11 +135,22 @@ final class ShedLockMigrationIT {
     }
 
     private Runnable withBoth() {
-        return start("both", InvoiceJob.class, ShedLock.class)::sendInvoices;
+        return asTick(start("both", InvoiceJob.class, ShedLock.class)::sendInvoices);
     }
 
     private Runnable withCoordinator() {
-        return start("new", NewJob.class)::sendInvoices;
+        return asTick(start("new", NewJob.class)::sendInvoices);
+    }
+
+    /** A standby skips the call of a scheduler, and rejects that of a test. */
+    private static Runnable asTick(Runnable job) {
+        return () -> {
+            try {
+                job.run();
+            } catch (NotPrimaryException skipped) {
+                // The list of senders shows it.
+            }
+        };
     }
 
     private <T> T start(String id, Class<T> job, Class<?>... more) {

@@ -1,5 +1,6 @@
 package dev.coordinator.spring;
 
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
@@ -29,9 +30,13 @@ final class BeanCallbacks {
 
     /** Whether Spring calls the method to pass a dependency to the new bean. */
     static boolean isInjection(Method method, Class<?> type) {
-        return INJECTING.stream().anyMatch(name -> AnnotatedElementUtils.isAnnotated(method, name))
+        return isInjected(method)
                 || ClassUtils.getAllInterfacesForClassAsSet(type).stream()
                         .anyMatch(known -> isAwareSetter(method, known));
+    }
+
+    static boolean isInjected(AnnotatedElement member) {
+        return INJECTING.stream().anyMatch(name -> AnnotatedElementUtils.isAnnotated(member, name));
     }
 
     /** An application's interface can extend {@link Aware} and add methods for its own work. */

@@ -16,6 +16,7 @@ import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
 
@@ -101,9 +102,7 @@ final class ClientSettings {
         String address = text(properties.address())
                 .orElseGet(() -> port.map(number -> host() + ":" + number).orElse(""));
         String instanceId = text(properties.instanceId())
-                .orElseGet(() -> host()
-                        + port.map(number -> ":" + number)
-                                .orElseGet(() -> "-" + ProcessHandle.current().pid()));
+                .orElseGet(() -> defaultId(port, !properties.stateDir().isEmpty()));
         check("coordinator.pool", () -> Member.of(pool, "any"));
         Member member = check("coordinator.instance-id", () -> Member.of(pool, instanceId));
         Member withAddress = check("coordinator.address", () -> member.address(address));
@@ -117,10 +116,18 @@ final class ClientSettings {
         }
         if (properties.instanceId().isEmpty() && port.isEmpty()) {
             throw new SettingException(
-                    "coordinator.state-dir would have no effect, because the instance id contains the process id.",
+                    "coordinator.state-dir would have no effect, because the instance id changes with each start.",
                     "Set coordinator.instance-id to an id that stays the same after a restart.");
         }
         return check("coordinator.state-dir", () -> withLabels.stateDirectory(Path.of(properties.stateDir())));
+    }
+
+    /** Replicas can have the same host name, port and process id. Only a state directory needs an id that stays. */
+    private static String defaultId(Optional<String> port, boolean mustStay) {
+        String place = host()
+                + port.map(number -> ":" + number)
+                        .orElseGet(() -> "-" + ProcessHandle.current().pid());
+        return mustStay ? place : place + "-" + UUID.randomUUID().toString().substring(0, 6);
     }
 
     private static Optional<String> text(String setting) {

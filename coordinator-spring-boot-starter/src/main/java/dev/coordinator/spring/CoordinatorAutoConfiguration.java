@@ -1,25 +1,32 @@
 package dev.coordinator.spring;
 
 import dev.coordinator.client.Coordinator;
+import dev.coordinator.client.Member;
 import dev.coordinator.client.Membership;
-import dev.coordinator.client.PrimaryTask;
+import dev.coordinator.client.PrimaryListener;
 import dev.coordinator.time.Time;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import org.aopalliance.intercept.MethodInterceptor;
-import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.aop.support.AopUtils;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Joins the pool of the application. Besides {@link PrimaryOnly} and {@link CurrentEpoch}, beans can use the {@link
@@ -29,17 +36,6 @@ import org.springframework.core.env.Environment;
 @EnableConfigurationProperties(CoordinatorProperties.class)
 public class CoordinatorAutoConfiguration {
 
-    private static final Set<String> ROLE_QUESTIONS = Set.of(
-            "isPrimary",
-            "fencingToken",
-            "signedFencingToken",
-            "lease",
-            "primary",
-            "status",
-            "isRegistered",
-            "waitForRole",
-            "runIfPrimary");
-
     @Bean
     @ConditionalOnMissingBean
     @ConditionalOnProperty(name = "coordinator.enabled", havingValue = "true", matchIfMissing = true)
@@ -48,76 +44,68 @@ public class CoordinatorAutoConfiguration {
     }
 
     @Bean
-    ApplicationMembership coordinatorApplicationMembership(
+    JobPools coordinatorJobPools(
             CoordinatorProperties properties,
             ObjectProvider<Coordinator> coordinator,
-            Environment environment,
             ObjectProvider<PrimaryLifecycle> beans,
-            ApplicationEventPublisher events,
-            BeanFactory factory) {
-        Time time = timeOf(factory);
-        return new ApplicationMembership(
-                () -> ClientSettings.member(properties, environment),
-                properties.enabled() ? Optional.of(coordinator.getObject()::join) : Optional.empty(),
+            ConfigurableApplicationContext context) {
+        Time time = timeOf(context);
+        String ownPool = ClientSettings.pool(properties, context.getEnvironment());
+        Optional<BiFunction<Member, PrimaryListener, Membership>> cluster =
+                properties.enabled() ? Optional.of(coordinator.getObject()::join) : Optional.empty();
+        ApplicationTerm.TermParts parts = new ApplicationTerm.TermParts(
+                () -> beans.orderedStream().toList(), context.getBean(LeaseListeners.class)::publish);
+        Optional<EpochScheduling.Processor> scheduling = Optional.ofNullable(
+                context.getBeanProvider(EpochScheduling.Processor.class).getIfAvailable());
+        ApplicationExecutors executors = context.getBean(ApplicationExecutors.class);
+        Function<String, ApplicationMembership> newPool = name -> new ApplicationMembership(
+                name,
+                cluster,
+                name.equals(ownPool) ? parts : ApplicationTerm.TermParts.NONE,
+                new PoolRecords(
+                        () -> scheduling.stream()
+                                .flatMap(processor -> processor.liveJobs().stream())
+                                .filter(job -> job.pool().orElse(ownPool).equals(name))
+                                .toList(),
+                        time),
+                new InterruptedWork(executors::busy),
                 properties.stopTimeout(),
-                beans,
-                events,
-                new ContextRefresh(time),
+                time);
+        return new JobPools(
+                newPool.apply(ownPool),
+                newPool,
+                () -> context.getBean(PrimaryOnlyPostProcessor.class).namedPools(),
+                SingletonSupplier.of(() -> ClientSettings.member(properties, context.getEnvironment()))::obtain,
+                context,
+                new ApplicationStart(context.getBean(CallOrigins.class).startingThread(), time),
                 time);
     }
 
-    /** The application joins only after it has started, so calls are passed on to the membership that exists then. */
+    /** It is no {@code Lifecycle}, so that executors can depend on it without stopping before the pools. */
+    @Bean(JobPools.END_OF_SHUTDOWN)
+    @Lazy(false)
+    DisposableBean coordinatorEndOfShutdown(JobPools pools) {
+        return pools::finishShutdown;
+    }
+
+    @Bean
+    ApplicationMembership coordinatorApplicationMembership(JobPools pools) {
+        return pools.application();
+    }
+
+    @Bean
+    MethodGuard coordinatorGuard(JobPools pools, CallOrigins origins, Environment environment, BeanFactory factory) {
+        return new MethodGuard(pools, origins, environment, timeOf(factory));
+    }
+
     @Bean(destroyMethod = "")
-    Membership coordinatorMembership(ApplicationMembership application) {
-        return ProxyFactory.getProxy(Membership.class, (MethodInterceptor) call -> {
-            Membership joined = application
-                    .joined()
-                    .orElseThrow(() -> new IllegalStateException("the application joins its pool when it has started;"
-                            + " use the membership after that, such as in an ApplicationRunner"));
-            String method = call.getMethod().getName();
-            // Without a cluster, no other instance could take over.
-            if (application.isLocal() && method.startsWith("release")) {
-                return null;
-            }
-            if (application.isLocal() && method.equals("whilePrimaryThenHandOver")) {
-                return joined.whilePrimary((PrimaryTask) Objects.requireNonNull(call.getArguments()[0]));
-            }
-            if (method.equals("runIfPrimary")) {
-                application.refresh().openIfOwnThread();
-            }
-            // Without a cluster, the role is known, and the asking thread may be the one that starts the beans.
-            if (!application.isLocal() && ROLE_QUESTIONS.contains(method)) {
-                application.startWait().ifPresent(StartWait::awaitAnswer);
-            }
-            switch (method) {
-                case "unelectable" ->
-                    application.electability().declare(Optional.of(Objects.toString(call.getArguments()[0], "")));
-                case "electable" -> application.electability().declare(Optional.empty());
-                default -> {
-                    return AopUtils.invokeJoinpointUsingReflection(joined, call.getMethod(), call.getArguments());
-                }
-            }
-            return null;
-        });
+    Membership coordinatorMembership(JobPools pools, MethodGuard guard) {
+        return MembershipBean.of(pools, guard);
     }
 
     @Bean
-    JobPools coordinatorJobPools(
-            ApplicationMembership application,
-            CoordinatorProperties properties,
-            ObjectProvider<PrimaryOnlyPostProcessor> methods,
-            ConfigurableApplicationContext context) {
-        return new JobPools(
-                application,
-                ClientSettings.pool(properties, context.getEnvironment()),
-                () -> methods.getObject().namedPools(),
-                context,
-                timeOf(context));
-    }
-
-    @Bean
-    CurrentEpoch currentEpoch(JobPools pools) {
-        return pools::currentEpoch;
+    CurrentEpoch currentEpoch(MethodGuard guard) {
+        return guard::currentEpoch;
     }
 
     @Bean
@@ -126,8 +114,45 @@ public class CoordinatorAutoConfiguration {
     }
 
     @Bean
-    static PrimaryOnlyPostProcessor primaryOnlyPostProcessor(ObjectProvider<JobPools> pools, Environment environment) {
-        return new PrimaryOnlyPostProcessor(call -> pools.getObject().invoke(call), environment);
+    static CallOrigins coordinatorCallOrigins() {
+        return new CallOrigins();
+    }
+
+    @Bean
+    static LeaseListeners coordinatorLeaseListeners(ApplicationContext context) {
+        return new LeaseListeners(context);
+    }
+
+    @Bean
+    static ApplicationExecutors coordinatorApplicationExecutors(ConfigurableListableBeanFactory beans) {
+        return new ApplicationExecutors(beans);
+    }
+
+    /** The guard is looked up without a lock, because the thread that creates the beans may call a method too. */
+    @Bean
+    static PrimaryOnlyPostProcessor primaryOnlyPostProcessor(
+            ObjectProvider<MethodGuard> guards, Environment environment) {
+        AtomicReference<@Nullable MethodGuard> found = new AtomicReference<>();
+        return new PrimaryOnlyPostProcessor(
+                call -> {
+                    MethodGuard guard = found.get();
+                    if (guard == null) {
+                        guard = guards.getObject();
+                        found.set(guard);
+                    }
+                    return guard.invoke(call);
+                },
+                environment);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(ConfigurableTransactionManager.class)
+    static class Transactions {
+
+        @Bean
+        static InterruptedTransactions coordinatorInterruptedTransactions() {
+            return new InterruptedTransactions();
+        }
     }
 
     /** Returns the time of this machine, unless a test has registered another one. */

@@ -1,8 +1,10 @@
 package dev.coordinator.spring;
 
 import dev.coordinator.client.Epoch;
-import dev.coordinator.spring.MethodSettings.JobAttributes;
+import dev.coordinator.client.internal.job.JobDefinition;
+import dev.coordinator.spring.MethodSettings.Recording;
 import dev.coordinator.time.Time;
+import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
 import java.time.ZoneId;
 import java.util.List;
@@ -11,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -24,6 +27,7 @@ import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProc
 import org.springframework.scheduling.annotation.SchedulingConfiguration;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.TriggerTask;
+import org.springframework.scheduling.support.ScheduledMethodRunnable;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 import org.springframework.util.StringValueResolver;
@@ -31,7 +35,7 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Lets {@code @Scheduled} methods with {@link PrimaryOnly} have their epoch as parameter, which Spring rejects, and
- * make up for skipped runs.
+ * make up for skipped runs. It also marks the ticks of all other methods.
  *
  * <p>It replaces Spring's processor of {@code @Scheduled}, unless another library has replaced that already.
  */
@@ -59,9 +63,6 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
         @SuppressWarnings("ThreadLocalUsage")
         private final ThreadLocal<Boolean> isPeriodic = ThreadLocal.withInitial(() -> false);
 
-        @SuppressWarnings("ThreadLocalUsage")
-        private final ThreadLocal<Boolean> hasInitialDelay = ThreadLocal.withInitial(() -> false);
-
         private final Map<String, JobTask> recordedJobs = new ConcurrentHashMap<>();
         private Optional<BeanFactory> factory = Optional.empty();
         private StringValueResolver resolver = text -> text;
@@ -81,9 +82,6 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
         public void setBeanFactory(BeanFactory beans) {
             super.setBeanFactory(beans);
             factory = Optional.of(beans);
-            registrar.aroundStart(scheduleTasks -> Optional.ofNullable(
-                            beans.getBeanProvider(JobPools.class).getIfUnique())
-                    .ifPresentOrElse(pools -> pools.schedulerStart().hold(registrar, scheduleTasks), scheduleTasks));
         }
 
         @Override
@@ -94,7 +92,9 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
 
         @Override
         protected void processScheduled(Scheduled scheduled, Method method, Object bean) {
-            Optional<JobAttributes> recorded = recordedJob(method);
+            Optional<MethodSettings> recorded = settingsOf(method, bean)
+                    .filter(settings -> settings.recording() == Recording.NAMED
+                            || !scheduled.cron().isEmpty());
             if (recorded.isPresent()) {
                 processRecorded(scheduled, method, bean, recorded.get());
                 return;
@@ -103,48 +103,57 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
                     || scheduled.fixedRate() >= 0
                     || !scheduled.fixedDelayString().isEmpty()
                     || !scheduled.fixedRateString().isEmpty());
-            hasInitialDelay.set(scheduled.initialDelay() > 0
-                    || !scheduled.initialDelayString().isEmpty());
             try {
                 super.processScheduled(scheduled, method, bean);
             } finally {
                 isPeriodic.remove();
-                hasInitialDelay.remove();
             }
         }
 
-        private void processRecorded(Scheduled scheduled, Method method, Object bean, JobAttributes job) {
+        private void processRecorded(Scheduled scheduled, Method method, Object bean, MethodSettings settings) {
             Time time = CoordinatorAutoConfiguration.timeOf(factory.orElseThrow());
             String zone = resolver.resolveStringValue(scheduled.zone());
             JobRegistrar.Diversion diversion = new JobRegistrar.Diversion(
+                    settings.recording() == Recording.NAMED,
                     zone == null || zone.isEmpty()
                             ? ZoneId.systemDefault()
                             : StringUtils.parseTimeZoneString(zone).toZoneId(),
-                    (schedule, text) -> schedule(
-                            job.name(),
-                            new RecordedJob(
-                                    scheduledJob(bean, method, scheduled.scheduler()),
-                                    job.on(schedule, text),
-                                    this::liveJobs,
-                                    time)),
+                    (schedule, text) -> {
+                        JobDefinition job = new JobDefinition(
+                                freeName(settings), schedule, settings.catchUp(), settings.repeatsInterrupted(), text);
+                        ScheduledJob call = scheduledJob(bean, method, scheduled.scheduler(), settings);
+                        return schedule(new RecordedJob(call, settings, job, time));
+                    },
                     time);
             registrar.divert(diversion, () -> super.processScheduled(scheduled, method, bean));
         }
 
-        private @Nullable ScheduledTask schedule(String name, RecordedJob job) {
-            JobTask other = recordedJobs.get(name);
-            if (other != null && getScheduledTasks().contains(other.task())) {
-                throw new IllegalArgumentException("the job '" + name + "' exists already: " + other.task());
+        /** A method can have several schedules, and a class several beans. */
+        private String freeName(MethodSettings settings) {
+            Set<ScheduledTask> live = getScheduledTasks();
+            String name = settings.jobName();
+            for (int number = 2; ; number++) {
+                JobTask other = recordedJobs.get(name);
+                if (other == null || !live.contains(other.task())) {
+                    return name;
+                }
+                if (settings.recording() == Recording.NAMED) {
+                    throw new IllegalArgumentException("the job '" + name + "' exists already: " + other.task());
+                }
+                name = settings.jobName() + "-" + number;
             }
+        }
+
+        private @Nullable ScheduledTask schedule(RecordedJob job) {
             ScheduledTask task = registrar.scheduleTriggerTask(new TriggerTask(job, RecordedJob.everySecond()));
             if (task != null) {
-                recordedJobs.put(name, new JobTask(job, task));
+                recordedJobs.put(job.definition().name(), new JobTask(job, task));
             }
             return task;
         }
 
         /** Returns the jobs whose beans have not been destroyed. */
-        private List<RecordedJob> liveJobs() {
+        List<RecordedJob> liveJobs() {
             Set<ScheduledTask> live = getScheduledTasks();
             return recordedJobs.values().stream()
                     .filter(each -> live.contains(each.task()))
@@ -152,21 +161,37 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
                     .toList();
         }
 
-        private Optional<JobAttributes> recordedJob(Method method) {
-            return AnnotatedElementUtils.hasAnnotation(method, PrimaryOnly.class)
-                    ? MethodSettings.of(method, factory.orElseThrow().getBean(Environment.class))
-                            .job()
-                    : Optional.empty();
+        /** Empty for a method without a guard, and for one whose parameters Spring must reject. */
+        private Optional<MethodSettings> settingsOf(Method method, Object bean) {
+            if (!AnnotatedElementUtils.hasAnnotation(method, PrimaryOnly.class)) {
+                return Optional.empty();
+            }
+            Environment environment = factory.orElseThrow().getBean(Environment.class);
+            List<Class<?>> parameters = List.of(method.getParameterTypes());
+            return Optional.of(MethodSettings.of(method, AopProxyUtils.ultimateTargetClass(bean), environment))
+                    .filter(settings -> (settings.hasCron() || settings.recording() == Recording.NAMED)
+                            ? MethodSettings.hasParametersOfJob(method)
+                            : (parameters.isEmpty() || parameters.equals(List.of(Epoch.class))));
         }
 
         @Override
         protected Runnable createRunnable(Object bean, Method method, @Nullable String qualifier) {
-            return isJob(method) || recordedJob(method).isPresent()
-                    ? scheduledJob(bean, method, qualifier)
-                    : super.createRunnable(bean, method, qualifier);
+            Optional<MethodSettings> settings = settingsOf(method, bean);
+            if (settings.isPresent()) {
+                return scheduledJob(bean, method, qualifier, settings.get());
+            }
+            Runnable task = super.createRunnable(bean, method, qualifier);
+            Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
+            return new ScheduledMethodRunnable(bean, invocable, qualifier, () -> ObservationRegistry.NOOP) {
+                @Override
+                public void run() {
+                    CallOrigins.runAsTick(task);
+                }
+            };
         }
 
-        private ScheduledJob scheduledJob(Object bean, Method method, @Nullable String qualifier) {
+        private ScheduledJob scheduledJob(
+                Object bean, Method method, @Nullable String qualifier, MethodSettings settings) {
             BeanFactory beans = factory.orElseThrow();
             Object wrapper = beans.getBean(PrimaryOnlyPostProcessor.class)
                     .earlyWrapperOf(bean)
@@ -178,16 +203,10 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
                     invocable,
                     qualifier,
                     registrar,
-                    SingletonSupplier.of(() -> beans.getBean(JobPools.class).membershipOf(method))::obtain,
+                    SingletonSupplier.of(() -> beans.getBean(JobPools.class))::obtain,
+                    settings.pool(),
                     isPeriodic.get(),
-                    hasInitialDelay.get(),
                     CoordinatorAutoConfiguration.timeOf(beans));
-        }
-
-        private static boolean isJob(Method method) {
-            List<Class<?>> parameters = List.of(method.getParameterTypes());
-            return (parameters.isEmpty() || parameters.equals(List.of(Epoch.class)))
-                    && AnnotatedElementUtils.hasAnnotation(method, PrimaryOnly.class);
         }
     }
 }

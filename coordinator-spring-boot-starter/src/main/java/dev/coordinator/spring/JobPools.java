@@ -1,177 +1,191 @@
 package dev.coordinator.spring;
 
-import dev.coordinator.client.Epoch;
-import dev.coordinator.client.internal.LateCalls.LateCall;
+import dev.coordinator.client.Member;
 import dev.coordinator.time.Time;
-import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.aopalliance.intercept.MethodInvocation;
-import org.jspecify.annotations.Nullable;
-import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.core.ResolvableType;
 
-/** Pools of the {@link PrimaryOnly} methods: joins those that methods name, and passes each call to its pool. */
-final class JobPools implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
+/**
+ * Pools of the application: its own, and those that methods name. It joins them when the application has started, and
+ * leaves them before anything else stops.
+ */
+final class JobPools implements SmartLifecycle, DisposableBean, ApplicationListener<ContextClosedEvent> {
+
+    /** The bean that calls {@link #finishShutdown} when Spring destroys it. */
+    static final String END_OF_SHUTDOWN = "coordinatorEndOfShutdown";
 
     private final ApplicationMembership application;
-    private final String applicationPool;
+    private final Function<String, ApplicationMembership> newPool;
     private final Supplier<Set<String>> namedPools;
+    private final Supplier<Member> member;
     private final ConfigurableApplicationContext context;
-    private final EarlyCalls earlyCalls;
-    private final SchedulerStart schedulerStart;
-    private final Map<Method, MethodSettings> settings = new ConcurrentHashMap<>();
+    private final Time time;
     private final Map<String, ApplicationMembership> others = new ConcurrentHashMap<>();
-    /** Not static, because another application context in this process has pools of its own. */
-    @SuppressWarnings("ThreadLocalUsage")
-    private final ThreadLocal<@Nullable PrimaryRuns> innermost = new ThreadLocal<>();
 
+    private volatile ApplicationStart start;
     private volatile boolean running;
+    private boolean hasRun;
+    private Optional<String> unelectable = Optional.empty();
+    private volatile Optional<Thread> keepAlive = Optional.empty();
 
-    /** @param namedPools called when the application has started */
+    /** The suppliers are called when the application has started: only then the port of its web server is known. */
     JobPools(
             ApplicationMembership application,
-            String applicationPool,
+            Function<String, ApplicationMembership> newPool,
             Supplier<Set<String>> namedPools,
+            Supplier<Member> member,
             ConfigurableApplicationContext context,
+            ApplicationStart start,
             Time time) {
         this.application = application;
-        this.applicationPool = applicationPool;
+        this.newPool = newPool;
         this.namedPools = namedPools;
+        this.member = member;
         this.context = context;
-        this.earlyCalls = new EarlyCalls(time);
-        this.schedulerStart = new SchedulerStart(time, this::holdsSchedulerBack);
+        this.start = start;
+        this.time = time;
     }
 
-    /** Without a cluster, the start waits for the beans without a limit. */
-    private boolean holdsSchedulerBack() {
-        return application
-                .startWait()
-                .filter(wait -> application.isLocal() ? !wait.hasEnded() : wait.isPreparing())
-                .isPresent();
+    ApplicationMembership application() {
+        return application;
     }
 
-    @Nullable
-    Object invoke(MethodInvocation call) throws Throwable {
-        Method method = AopUtils.getMostSpecificMethod(
-                call.getMethod(), AopUtils.getTargetClass(Objects.requireNonNull(call.getThis())));
-        MethodSettings job = settingsOf(method);
-        ApplicationMembership membership = membership(job.pool());
-        boolean isRequest = job.handlesRequests() && !WebRequests.isCalledByScheduler();
-        PrimaryRuns outer = innermost.get();
-        boolean isNested = outer != null || application.runs().isInRun();
-        Optional<Electability.Limit> limit =
-                job.maxDuration().map(duration -> membership.electability().limit(PrimaryRuns.name(method), duration));
-        Optional<LateCall> late = isNested
-                ? Optional.empty()
-                : earlyCalls.enter(method, isRequest, waitsOfCaller(membership), membership.runs());
-        innermost.set(membership.runs());
-        try {
-            return membership
-                    .runs()
-                    .invoke(call, isRequest || isNested, () -> limit.ifPresent(Electability.Limit::start));
-        } catch (NotPrimaryException e) {
-            throw isRequest ? WebRequests.unavailable(e, method) : e;
-        } finally {
-            late.ifPresent(earlyCalls::leave);
-            innermost.set(outer);
-            if (limit.isPresent() && limit.get().end()) {
-                membership.runs().markInterrupted();
-                if (!isNested) {
-                    Thread.interrupted(); // The thread continues with other work.
-                }
-            }
-        }
+    ApplicationStart latestStart() {
+        return start;
     }
 
-    /** The methods of all pools follow the beans of the application's own pool. */
-    private List<StartWait> waitsOfCaller(ApplicationMembership pool) {
-        return Stream.of(application, pool)
-                .distinct()
-                .flatMap(each -> each.startWait().stream())
-                .filter(StartWait::delaysCaller)
-                .toList();
+    /** Returns the pool of the application first. */
+    List<ApplicationMembership> all() {
+        return Stream.concat(Stream.of(application), others.values().stream()).toList();
     }
 
-    /** Returns the epoch of the innermost method that runs in this thread. */
-    Epoch currentEpoch() {
-        return Objects.requireNonNullElse(innermost.get(), application.runs()).get();
-    }
-
-    ApplicationMembership membershipOf(Method method) {
-        return membership(settingsOf(method).pool());
-    }
-
-    private MethodSettings settingsOf(Method method) {
-        return settings.computeIfAbsent(method, key -> MethodSettings.of(key, context.getEnvironment()));
-    }
-
-    private ApplicationMembership membership(Optional<String> pool) {
-        return pool.filter(name -> !name.equals(applicationPool))
+    /** @param pool empty for that of the application */
+    ApplicationMembership get(Optional<String> pool) {
+        return pool.filter(name -> !name.equals(application.name()))
                 .map(name -> Optional.ofNullable(others.get(name)).orElseGet(() -> add(name)))
                 .orElse(application);
     }
 
     /** Joins at once if the application runs: the type of a lazy bean may be unknown at the start. */
-    private synchronized ApplicationMembership add(String pool) {
-        ApplicationMembership membership = others.computeIfAbsent(pool, application::inPool);
-        if (running && !membership.isRunning()) {
-            membership.start();
+    private synchronized ApplicationMembership add(String name) {
+        ApplicationMembership pool = others.computeIfAbsent(name, newPool);
+        if (running && pool.joined().isEmpty()) {
+            pool.join(member.get(), start);
+            declare(pool);
         }
-        return membership;
+        return pool;
     }
 
+    /** Whether the primary has yet to reach this stage. The methods of all pools follow the beans of the application. */
+    boolean isBefore(ApplicationTerm.Stage stage, ApplicationMembership pool) {
+        return application.isBefore(stage) || pool.isBefore(stage);
+    }
+
+    /** @param reason why the instance must not be primary of any pool; empty if it may be */
+    synchronized void declareUnelectable(Optional<String> reason) {
+        unelectable = reason;
+        all().forEach(this::declare);
+    }
+
+    /** Without a cluster, no other instance could take over. */
+    private void declare(ApplicationMembership pool) {
+        pool.joined()
+                .filter(membership -> !pool.isLocal())
+                .ifPresent(membership -> unelectable.ifPresentOrElse(membership::unelectable, membership::electable));
+    }
+
+    /** The last phase to start and the first one to stop: the lease is handed over while the web server still works. */
     @Override
     public int getPhase() {
-        return application.getPhase();
+        return Integer.MAX_VALUE;
     }
 
-    /** The listeners of the refresh find the role known, and the scheduler and the runners also find the work of the primary started. */
     @Override
     public void start() {
-        StopOrder.declare(context.getBeanFactory(), application);
+        boolean isRestart = hasRun;
+        hasRun = true;
+        if (isRestart) {
+            finishShutdown();
+            start = new ApplicationStart(Thread.currentThread(), time);
+        }
+        StopOrder.declare(context.getBeanFactory(), getPhase());
         joinAll();
-        List<StartWait> waits = Stream.concat(Stream.of(application), others.values().stream())
-                .flatMap(pool -> pool.startWait().stream())
-                .toList();
-        waits.forEach(StartWait::awaitRole);
-        application
-                .refresh()
-                .beforeListeners(
-                        context,
-                        listeners -> application
-                                .startWait()
-                                .filter(wait -> wait.isPending() && listeners.useWorkOfPrimary())
-                                .ifPresent(StartWait::awaitEnd));
-        application.refresh().afterListeners(context, () -> {
-            waits.forEach(StartWait::awaitPrimaryWork);
-            schedulerStart.release();
-        });
+        if (hasBeans()) {
+            keepProcessAlive();
+        }
+        start.awaitRole(all());
+        if (isRestart) {
+            start.awaitBeans(all()); // A restart has no refresh.
+        } else {
+            afterListenersOfTheRefresh(() -> start.awaitBeans(all()));
+        }
     }
 
-    SchedulerStart schedulerStart() {
-        return schedulerStart;
+    boolean hasBeans() {
+        return context.getBeanNamesForType(PrimaryLifecycle.class).length > 0;
     }
 
     private synchronized void joinAll() {
-        namedPools.get().forEach(pool -> membership(Optional.of(pool)));
+        namedPools.get().forEach(pool -> get(Optional.of(pool)));
+        unelectable = Optional.empty();
+        application.join(member.get(), start);
         running = true;
         others.keySet().forEach(this::add);
+    }
+
+    /** Of the listeners without an order, the one that is added last is called last. Lazy ones must exist before. */
+    private void afterListenersOfTheRefresh(Runnable action) {
+        context.getBeanProvider(
+                        ResolvableType.forClassWithGenerics(ApplicationListener.class, ContextRefreshedEvent.class))
+                .forEach(listener -> {});
+        context.addApplicationListener(new ApplicationListener<ContextRefreshedEvent>() {
+            @Override
+            public void onApplicationEvent(ContextRefreshedEvent event) {
+                if (event.getApplicationContext().equals(context)) {
+                    action.run();
+                }
+            }
+
+            @Override
+            public boolean supportsAsyncExecution() {
+                return false;
+            }
+        });
+    }
+
+    /** A standby whose work is in a {@link PrimaryLifecycle} may have no other thread that isn't a daemon. */
+    private void keepProcessAlive() {
+        Thread thread = new Thread(
+                () -> {
+                    while (!Thread.interrupted()) {
+                        LockSupport.park();
+                    }
+                },
+                "coordinator-keep-alive");
+        thread.setDaemon(false);
+        thread.start();
+        keepAlive = Optional.of(thread);
     }
 
     /** Lazy beans have been created since the start. Spring stops its components after this event. */
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
-        StopOrder.declare(context.getBeanFactory(), application);
+        StopOrder.declare(context.getBeanFactory(), getPhase());
     }
 
     @Override
@@ -179,15 +193,45 @@ final class JobPools implements SmartLifecycle, ApplicationListener<ContextClose
         return false;
     }
 
+    /** Leaves all pools at the same time. The test kit runs its simulation on the calling thread, so there they take turns. */
     @Override
     public void stop() {
-        List<ApplicationMembership> joined;
         synchronized (this) {
             running = false;
-            joined = List.copyOf(others.values());
         }
-        joined.forEach(ApplicationMembership::stop);
-        earlyCalls.clear();
+        all().forEach(pool -> pool.runs().close());
+        start.end();
+        List<Thread> leaving = new ArrayList<>();
+        for (ApplicationMembership pool : others.values()) {
+            if (pool.isSimulated()) {
+                pool.leave();
+            } else {
+                Thread thread = ApplicationTerm.thread("coordinator-leave", pool::leave);
+                thread.start();
+                leaving.add(thread);
+            }
+        }
+        application.leave();
+        leaving.forEach(thread -> ApplicationTerm.awaitWhile(thread, () -> true, time));
+        if (all().stream().anyMatch(pool -> pool.joined().isPresent())) {
+            context.getBean(ApplicationExecutors.class).endBefore(END_OF_SHUTDOWN);
+        }
+        keepAlive.ifPresent(Thread::interrupt);
+    }
+
+    /** Leaves the pools that still wait for the work of an interrupted run. */
+    void finishShutdown() {
+        long begin = time.nanoTime();
+        all().forEach(pool -> pool.finishLeave(begin));
+        all().forEach(ApplicationMembership::awaitLeft);
+    }
+
+    /** Spring may destroy the beans of a failed start without stopping them. */
+    @Override
+    public void destroy() {
+        all().forEach(pool -> pool.runs().close());
+        start.end();
+        keepAlive.ifPresent(Thread::interrupt);
     }
 
     @Override

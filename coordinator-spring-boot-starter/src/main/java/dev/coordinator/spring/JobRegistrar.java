@@ -7,7 +7,6 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.Objects;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.config.FixedDelayTask;
@@ -24,20 +23,12 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<@Nullable Diversion> diversion = new ThreadLocal<>();
 
-    private Consumer<Runnable> aroundStart = Runnable::run;
-
-    /** @param target receives the schedule, and its cron expression if it has one */
-    record Diversion(ZoneId zone, BiFunction<JobSchedule, String, @Nullable ScheduledTask> target, Time time) {}
-
-    /** The action is called when the scheduler is chosen. It must run its argument, which passes the tasks to the scheduler. */
-    void aroundStart(Consumer<Runnable> action) {
-        aroundStart = action;
-    }
-
-    @Override
-    public void afterPropertiesSet() {
-        aroundStart.accept(super::afterPropertiesSet);
-    }
+    /**
+     * @param isNamed whether the job has a given name
+     * @param target receives the schedule, and its cron expression if it has one
+     */
+    record Diversion(
+            boolean isNamed, ZoneId zone, BiFunction<JobSchedule, String, @Nullable ScheduledTask> target, Time time) {}
 
     /** Diverts what the action schedules on this thread. */
     void divert(Diversion to, Runnable action) {
@@ -57,7 +48,10 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
         }
         CronExpression cron = CronExpression.parse(task.getExpression());
         if (cron.next(LocalDateTime.ofInstant(to.time().instant(), to.zone())) == null) {
-            throw new IllegalArgumentException("the job is never due: " + cron);
+            if (to.isNamed()) {
+                throw new IllegalArgumentException("the job is never due: " + cron);
+            }
+            return super.scheduleCronTask(task); // Applications turn a method off in this way.
         }
         JobSchedule schedule = new JobSchedule.LocalTimes(local -> Objects.requireNonNull(cron.next(local)), to.zone());
         return to.target().apply(schedule, task.getExpression());

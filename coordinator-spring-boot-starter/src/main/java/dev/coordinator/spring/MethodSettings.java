@@ -3,7 +3,7 @@ package dev.coordinator.spring;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.internal.job.JobDefinition;
-import dev.coordinator.client.internal.job.JobSchedule;
+import dev.coordinator.client.internal.job.UnnamedJobs;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,54 +11,109 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.ClassUtils;
 
 /**
  * Settings of a {@link PrimaryOnly} method, with placeholders resolved.
  *
+ * @param name for logs
  * @param pool empty for the pool of the application
- * @param job empty if its runs are not recorded
+ * @param jobName as given, or else made of the class and the method
  */
 record MethodSettings(
-        Optional<String> pool, Optional<Duration> maxDuration, boolean handlesRequests, Optional<JobAttributes> job) {
+        String name,
+        Optional<String> pool,
+        Optional<Duration> maxDuration,
+        boolean handlesRequests,
+        boolean isAsync,
+        boolean isListener,
+        boolean isScheduled,
+        boolean hasCron,
+        String jobName,
+        Recording recording,
+        Duration catchUp,
+        boolean repeatsInterrupted) {
 
-    /** Attributes of a recorded job, apart from its schedule. */
-    record JobAttributes(String name, Duration catchUp, boolean repeatsInterrupted) {
-
-        JobDefinition on(JobSchedule schedule, String scheduleText) {
-            return new JobDefinition(name, schedule, catchUp, repeatsInterrupted, scheduleText);
-        }
+    /** How the cluster records the runs. */
+    enum Recording {
+        NAMED,
+        UNNAMED,
+        /** The method has no {@code cron}, or instances that only use ShedLock may make its runs. */
+        NONE
     }
 
     private static final Duration SHORTEST = Duration.ofMillis(1);
     private static final Duration LONGEST = Duration.ofDays(365);
+    private static final Duration UNNAMED_CATCH_UP = Duration.ofHours(1);
+    private static final String SCHEDULER_LOCK = "net.javacrumbs.shedlock.spring.annotation.SchedulerLock";
 
-    /** @throws IllegalArgumentException if an attribute of the annotation is invalid */
-    static MethodSettings of(Method method, Environment environment) {
+    /** Leaves room for a hash, and for the number of a second job with the same name. */
+    private static final int MAX_PLAIN_NAME = 50;
+
+    /**
+     * @param type the class of the bean
+     * @throws IllegalArgumentException if an attribute of the annotation is invalid
+     */
+    static MethodSettings of(Method method, Class<?> type, Environment environment) {
         PrimaryOnly annotation =
                 Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, PrimaryOnly.class));
+        Set<Scheduled> schedules = AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class);
+        boolean hasCron = schedules.stream().anyMatch(each -> !each.cron().isEmpty());
+        Optional<String> job = resolve(annotation.job(), environment).map(JobDefinition::checkName);
+        Optional<Duration> catchUp = resolve(annotation.catchUp(), environment)
+                .map(text -> duration("catchUp", text, JobDefinition.MIN_CATCH_UP, "1s"));
+        Recording recording = Recording.NONE;
+        if (job.isPresent()) {
+            checkNamedJob(method, type, schedules);
+            recording = Recording.NAMED;
+        } else if (hasCron
+                && !MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY)
+                        .isPresent(SCHEDULER_LOCK)) {
+            recording = Recording.UNNAMED;
+        }
+        require(
+                job.isPresent() || (catchUp.isEmpty() && !annotation.repeatInterrupted()),
+                "catchUp and repeatInterrupted need a job");
         return new MethodSettings(
+                PrimaryRuns.name(method),
                 resolve(annotation.pool(), environment)
                         .map(pool -> Member.of(pool, "any").pool()),
                 resolve(annotation.maxDuration(), environment)
                         .map(text -> duration("maxDuration", text, SHORTEST, "1ms")),
                 WebRequests.areHandledBy(method),
-                job(method, annotation, environment));
+                isAsync(method, type),
+                isListener(method, type),
+                !schedules.isEmpty(),
+                hasCron,
+                job.orElseGet(() -> defaultJobName(method, type)),
+                recording,
+                catchUp.orElse(job.isPresent() ? JobDefinition.DEFAULT_CATCH_UP : UNNAMED_CATCH_UP),
+                annotation.repeatInterrupted());
     }
 
-    private static Optional<JobAttributes> job(Method method, PrimaryOnly annotation, Environment environment) {
-        Optional<String> name = resolve(annotation.job(), environment).map(JobDefinition::checkName);
-        Optional<Duration> catchUp = resolve(annotation.catchUp(), environment)
-                .map(text -> duration("catchUp", text, JobDefinition.MIN_CATCH_UP, "1s"));
-        if (name.isEmpty()) {
-            require(catchUp.isEmpty() && !annotation.repeatInterrupted(), "catchUp and repeatInterrupted need a job");
-            return Optional.empty();
+    private static String defaultJobName(Method method, Class<?> type) {
+        String name = ClassUtils.getUserClass(type).getSimpleName() + UnnamedJobs.SEPARATOR + method.getName();
+        String plain = name.replaceAll("[^A-Za-z0-9_:]", "_");
+        if (plain.equals(name) && name.length() <= MAX_PLAIN_NAME) {
+            return name;
         }
-        Set<Scheduled> schedules = AnnotatedElementUtils.findMergedRepeatableAnnotations(method, Scheduled.class);
+        int part = MAX_PLAIN_NAME / 2 - 1;
+        return plain.replaceAll("([^:]{" + part + "})[^:]+", "$1") + "." + Integer.toHexString(name.hashCode());
+    }
+
+    private static void checkNamedJob(Method method, Class<?> type, Set<Scheduled> schedules) {
         require(schedules.size() == 1, "a job needs exactly one @Scheduled");
         Scheduled scheduled = schedules.iterator().next();
         require(
@@ -68,15 +123,35 @@ record MethodSettings(
                                 || scheduled.fixedDelay() >= 0
                                 || !scheduled.fixedDelayString().isEmpty()),
                 "a job needs cron or fixedDelay");
+        require(hasParametersOfJob(method), "a job can have only an Instant and an Epoch as parameters");
         require(
-                Set.of(Epoch.class, Instant.class).containsAll(List.of(method.getParameterTypes())),
-                "a job can have only an Instant and an Epoch as parameters");
-        require(
-                !AnnotatedElementUtils.hasAnnotation(method, Async.class)
-                        && !AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class),
+                !isAsync(method, type),
                 "a job can't be @Async, because it would be recorded as finished before its work has ended");
-        return Optional.of(new JobAttributes(
-                name.get(), catchUp.orElse(JobDefinition.DEFAULT_CATCH_UP), annotation.repeatInterrupted()));
+    }
+
+    static boolean hasParametersOfJob(Method method) {
+        return Set.of(Epoch.class, Instant.class).containsAll(List.of(method.getParameterTypes()));
+    }
+
+    static boolean isAsync(Method method, Class<?> type) {
+        return AnnotatedElementUtils.hasAnnotation(method, Async.class)
+                || AnnotatedElementUtils.hasAnnotation(type, Async.class);
+    }
+
+    private static boolean isListener(Method method, Class<?> type) {
+        return AnnotatedElementUtils.hasAnnotation(method, EventListener.class)
+                || (method.getName().equals("onApplicationEvent") && ApplicationListener.class.isAssignableFrom(type));
+    }
+
+    static boolean returnsFuture(Method method) {
+        Class<?> type = method.getReturnType();
+        return Future.class.isAssignableFrom(type) || CompletionStage.class.isAssignableFrom(type);
+    }
+
+    /** Whether it returns a future, or a reactive type such as {@code Mono}. */
+    static boolean returnsLateResult(Method method) {
+        return returnsFuture(method)
+                || ReactiveAdapterRegistry.getSharedInstance().getAdapter(method.getReturnType()) != null;
     }
 
     private static void require(boolean condition, String problem) {

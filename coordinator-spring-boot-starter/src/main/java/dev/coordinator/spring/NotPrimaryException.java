@@ -1,10 +1,10 @@
 package dev.coordinator.spring;
 
 /**
- * Thrown by a {@link PrimaryOnly} method that returns a value, if this instance isn't primary.
+ * Thrown by a {@link PrimaryOnly} method that isn't run, because this instance doesn't work as the primary.
  *
- * <p>A nested call throws it too, even of a {@code void} method, if the lease has ended since the outer
- * {@code @PrimaryOnly} method began.
+ * <p>A {@code void} method is skipped instead if each instance gets the call: from a scheduler, an event, or the start of
+ * the application. Within another {@code @PrimaryOnly} method, it always throws.
  */
 public final class NotPrimaryException extends IllegalStateException {
 

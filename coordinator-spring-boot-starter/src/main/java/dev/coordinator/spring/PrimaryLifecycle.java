@@ -20,7 +20,7 @@ public interface PrimaryLifecycle {
 
     /**
      * Stops the bean, and returns when it has stopped. The lease is held until then, unless it has already ended.
-     * Called after {@link #start} has returned or thrown.
+     * Called after {@link #start} has returned or thrown. If it throws, the lease isn't released, but expires.
      */
     void stop();
 }

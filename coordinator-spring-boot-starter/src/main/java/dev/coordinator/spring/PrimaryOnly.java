@@ -21,14 +21,14 @@ import java.lang.annotation.Target;
  * <p>A parameter of type {@link Epoch} receives the epoch if the caller passes null, as Spring's scheduler does. Other
  * beans can read it from {@link CurrentEpoch}.
  *
- * <p>On a standby, a {@code void} method does nothing, and any other method throws {@link NotPrimaryException}. A
- * method of a controller responds with 503.
+ * <p>On a standby, the call throws {@link NotPrimaryException}, and a method of a controller responds with 503. A {@code
+ * void} method is skipped instead if a scheduler, an event or a runner has led to the call.
  *
- * <p>The lease is released only after the method has returned. If the lease is handed over, the method may finish
- * within {@code coordinator.stop-timeout}. After that, or as soon as the lease has ended, its thread is interrupted.
+ * <p>The lease is released only after the method has returned. Its thread is interrupted when the lease has ended, and at
+ * a shutdown after {@code coordinator.stop-timeout}. None of its transactions commits after that.
  *
- * <p>As with {@code @Transactional}, Spring intercepts only calls from other beans and from its scheduler, not
- * {@code this.sendInvoices()}.
+ * <p>As with {@code @Transactional}, Spring doesn't intercept {@code this.sendInvoices()}. So the application doesn't start
+ * if an unguarded method makes such a call.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
@@ -54,7 +54,7 @@ public @interface PrimaryOnly {
     /**
      * Name under which the runs of a {@code @Scheduled} method are recorded in the cluster: 1 to 64 characters of
      * {@code [A-Za-z0-9._:-]}, unique in the application. For {@code cron} and {@code fixedDelay}. May contain
-     * placeholders. Default: runs are not recorded.
+     * placeholders. Default: a {@code cron} method is named after its class and itself, and other runs are not recorded.
      *
      * <p>A new primary makes up the latest missed run, and never starts a finished one again. Each due run is done or
      * reported. A parameter of type {@link java.time.Instant} receives the due time, for use as an idempotency key.
@@ -63,7 +63,7 @@ public @interface PrimaryOnly {
 
     /**
      * How long after its due time a run of the {@link #job} may still start; from 1 s to 365 days. Default: {@code
-     * "24h"}. May contain placeholders.
+     * "24h"}; a {@code cron} method without a job name has an hour. May contain placeholders.
      */
     String catchUp() default "";
 

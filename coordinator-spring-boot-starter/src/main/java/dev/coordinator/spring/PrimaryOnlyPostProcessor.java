@@ -1,18 +1,15 @@
 package dev.coordinator.spring;
 
+import dev.coordinator.spring.MethodSettings.Recording;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.MethodMatcher;
@@ -36,19 +33,18 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
-import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Wraps beans with {@link PrimaryOnly} methods, and rejects methods for which the annotation could not work. */
 final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
         implements BeanFactoryPostProcessor, SmartInitializingSingleton {
 
-    private static final String ASYNC = "org.springframework.scheduling.annotation.Async";
     /** Spring calls these methods before it has wrapped the bean, or without the wrapper. */
     private static final List<String> CALLED_UNWRAPPED = List.of(
             "jakarta.annotation.PostConstruct",
@@ -58,12 +54,8 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
     /** Part of the annotations of all listeners for messages, such as {@code @KafkaListener}. */
     private static final String MESSAGE_MAPPING = "org.springframework.messaging.handler.annotation.MessageMapping";
 
-    private static final String INTEGRATION = "org.springframework.integration.annotation.";
-
     /** Kotlin adds a parameter of this type to each {@code suspend} function. */
     private static final String CONTINUATION = "kotlin.coroutines.Continuation";
-
-    private static final Log LOG = LogFactory.getLog(PrimaryOnlyPostProcessor.class);
 
     private final Advisor primaryOnly;
     private final Environment environment;
@@ -72,6 +64,7 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
     private final List<Object> earlyWrappers = new CopyOnWriteArrayList<>();
 
     private Optional<ConfigurableListableBeanFactory> beans = Optional.empty();
+    private final Set<Class<?>> checked = ConcurrentHashMap.newKeySet();
     private final Set<String> wrapped = ConcurrentHashMap.newKeySet();
     private Runnable checkAll = () -> {};
 
@@ -118,15 +111,19 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
                         && !factory.getBeanDefinition(name).isAbstract())
                 .flatMap(name -> Stream.ofNullable(factory.getType(name, false)))
                 .filter(super::isEligible)
-                .forEach(type -> forEachPrimaryOnly(type, this::readSettings)));
+                .forEach(type -> readSettings(type)));
         return Set.copyOf(namedPools);
     }
 
-    private void readSettings(Method method) {
+    private void readSettings(Class<?> type) {
+        forEachPrimaryOnly(type, method -> readSettings(method, type));
+    }
+
+    private void readSettings(Method method, Class<?> type) {
         try {
-            MethodSettings settings = MethodSettings.of(method, environment);
+            MethodSettings settings = MethodSettings.of(method, type, environment);
             settings.pool().ifPresent(namedPools::add);
-            if (settings.job().isPresent() && hasOtherScheduling()) {
+            if (settings.recording() == Recording.NAMED && hasOtherScheduling()) {
                 throw new IllegalArgumentException("the runs of a job can't be recorded, because another library has"
                         + " replaced Spring's ScheduledAnnotationBeanPostProcessor");
             }
@@ -168,11 +165,6 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
                             method,
                             "it is an init or destroy method, which Spring calls on every instance. Use a"
                                     + " PrimaryLifecycle");
-                }
-                if (discardsIntegrationMessages(method)) {
-                    LOG.warn("a standby discards the messages of the @PrimaryOnly method " + type.getName() + "."
-                            + method.getName() + ". Unless every instance receives each message, start its endpoint on"
-                            + " the primary only, with a PrimaryLifecycle");
                 }
             });
         }
@@ -231,8 +223,29 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
         if (result instanceof Advised advised && advised.indexOf(primaryOnly) >= 0) {
             checkAsyncIsOutside(advised, AopUtils.getTargetClass(bean));
             wrapped.add(name);
+            copyDependencies(target(bean), result);
         }
         return result;
+    }
+
+    /**
+     * Spring can't pass a final method on to the bean, so it runs on the wrapper, whose fields are empty. The wrapper gets
+     * those that never change. Each method in a base class of Kotlin is final unless it is declared open.
+     */
+    private static void copyDependencies(Object bean, Object wrapper) {
+        Class<?> type = bean.getClass();
+        boolean hasFinalMethod = Stream.of(
+                        ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS))
+                .anyMatch(method -> (method.getModifiers() & (Modifier.FINAL | Modifier.PRIVATE | Modifier.STATIC))
+                        == Modifier.FINAL);
+        if (hasFinalMethod && type.isInstance(wrapper) && !AopUtils.isAopProxy(bean)) {
+            ReflectionUtils.doWithFields(
+                    type,
+                    field -> field.set(wrapper, field.get(bean)),
+                    field -> !Modifier.isStatic(field.getModifiers())
+                            && (Modifier.isFinal(field.getModifiers()) || BeanCallbacks.isInjected(field))
+                            && field.trySetAccessible());
+        }
     }
 
     /** Checks that {@code @Async} wraps our advisor. Advisors that exist already would run inside it. */
@@ -255,13 +268,20 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
     @Override
     protected boolean isEligible(Class<?> targetClass) {
         boolean eligible = super.isEligible(targetClass);
-        if (eligible) {
+        if (eligible && !checked.contains(targetClass)) {
             forEachPrimaryOnly(
                     targetClass,
                     method -> problem(method, targetClass).ifPresent(problem -> {
                         throw unusable(method, problem);
                     }));
-            forEachPrimaryOnly(targetClass, this::readSettings);
+            readSettings(targetClass);
+            SelfCalls.forEachUnguarded(ClassUtils.getUserClass(targetClass), (method, caller) -> {
+                throw unusable(
+                        method,
+                        caller + " calls it on this, which bypasses the guard, so it would run on every instance. Add"
+                                + " @PrimaryOnly to the caller, or move one of them to another bean");
+            });
+            checked.add(targetClass);
         }
         return eligible;
     }
@@ -308,21 +328,12 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
             return Optional.of("a standby would discard the messages. Start the listener on the primary only, with a"
                     + " PrimaryLifecycle");
         }
-        if (returnsBeforeItsWorkEnds(method)) {
+        if (MethodSettings.returnsLateResult(method)
+                && !(MethodSettings.returnsFuture(method) && MethodSettings.isAsync(method, targetClass))) {
             return Optional.of("it returns before its work has ended, so the lease could be released too early."
                     + " Wait for the result in the method");
         }
         return WebRequests.problem(method);
-    }
-
-    /**
-     * Spring Integration's handlers have no common annotation. On a standby, one that returns a value throws instead.
-     * Discarding is right if each instance has its own source of messages, such as a poller, so it isn't rejected.
-     */
-    private static boolean discardsIntegrationMessages(Method method) {
-        return method.getReturnType() == void.class
-                && Stream.of("ServiceActivator", "Router", "Splitter", "Aggregator")
-                        .anyMatch(name -> AnnotatedElementUtils.isAnnotated(method, INTEGRATION + name));
     }
 
     /** An application joins its pool at the end of its start, and learns a little later whether it is primary. */
@@ -348,12 +359,5 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
                 .map(EventListener::classes)
                 .map(classes -> classes.length == 0 ? method.getParameterTypes() : classes)
                 .orElseGet(() -> new Class<?>[0]);
-    }
-
-    private static boolean returnsBeforeItsWorkEnds(Method method) {
-        Class<?> type = method.getReturnType();
-        boolean isFuture = Future.class.isAssignableFrom(type) || CompletionStage.class.isAssignableFrom(type);
-        return (isFuture && !AnnotatedElementUtils.isAnnotated(method, ASYNC))
-                || (!isFuture && ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null);
     }
 }

@@ -30,9 +30,9 @@ final class ScheduledJob extends ScheduledMethodRunnable {
     private static final Log LOG = LogFactory.getLog(ScheduledJob.class);
 
     private final ScheduledTaskRegistrar registrar;
-    private final Supplier<ApplicationMembership> pool;
+    private final Supplier<JobPools> pools;
+    private final Optional<String> pool;
     private final boolean catchesUp;
-    private final boolean hasInitialDelay;
     private final Time time;
     private final Runnable onPrimary = this::scheduleCatchUp;
     /** Regular runs overlap only as their scheduler allows. A run that catches up overlaps with none. */
@@ -46,15 +46,15 @@ final class ScheduledJob extends ScheduledMethodRunnable {
             Method method,
             @Nullable String qualifier,
             ScheduledTaskRegistrar registrar,
-            Supplier<ApplicationMembership> pool,
+            Supplier<JobPools> pools,
+            Optional<String> pool,
             boolean catchesUp,
-            boolean hasInitialDelay,
             Time time) {
         super(bean, method, qualifier, () -> ObservationRegistry.NOOP);
         this.registrar = registrar;
         this.pool = pool;
         this.catchesUp = catchesUp;
-        this.hasInitialDelay = hasInitialDelay;
+        this.pools = pools;
         this.time = time;
     }
 
@@ -66,7 +66,7 @@ final class ScheduledJob extends ScheduledMethodRunnable {
     private void runOrDefer() {
         if (catchesUp) {
             skipped = true; // Set first, because the instance can become primary right after the check.
-            if (pool().runs().defer(onPrimary, isFirst.getAndSet(false), hasInitialDelay)) {
+            if (pool().runs().defer(onPrimary, isFirst.getAndSet(false))) {
                 return;
             }
             skipped = false;
@@ -75,7 +75,11 @@ final class ScheduledJob extends ScheduledMethodRunnable {
     }
 
     ApplicationMembership pool() {
-        return pool.get();
+        return pools().get(pool);
+    }
+
+    JobPools pools() {
+        return pools.get();
     }
 
     /** Calls the method, with the due time if it is a recorded job. */
@@ -91,7 +95,7 @@ final class ScheduledJob extends ScheduledMethodRunnable {
                         Objects.requireNonNullElse(registrar.getObservationRegistry(), ObservationRegistry.NOOP))
                 // The wrapper of the bean replaces a null argument by the epoch.
                 .observe(() -> {
-                    ReflectionUtils.invokeMethod(getMethod(), getTarget(), arguments);
+                    CallOrigins.runAsTick(() -> ReflectionUtils.invokeMethod(getMethod(), getTarget(), arguments));
                 });
     }
 

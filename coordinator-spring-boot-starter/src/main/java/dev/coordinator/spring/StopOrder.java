@@ -7,7 +7,7 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Order of a shutdown: {@link PrimaryLifecycle} beans stop before the components that they use. The registry of JMS
- * listeners has the same phase as the membership. If Spring stopped it first, a bean could no longer wait for the message
+ * listeners has the same phase as the pools. If Spring stopped it first, a bean could no longer wait for the message
  * in progress.
  */
 final class StopOrder {
@@ -15,17 +15,26 @@ final class StopOrder {
     private StopOrder() {}
 
     /** Covers the beans that exist by now. Spring stops a component after those that depend on it. */
-    static void declare(ConfigurableListableBeanFactory beans, ApplicationMembership membership) {
+    static void declare(ConfigurableListableBeanFactory beans, int phase) {
         Set<String> used = new LinkedHashSet<>();
         for (String name : beans.getBeanNamesForType(PrimaryLifecycle.class)) {
-            used.addAll(BeanDependencies.of(beans, name));
+            addDependencies(beans, name, used);
         }
-        for (String membershipName : beans.getBeanNamesForType(ApplicationMembership.class)) {
+        for (String pools : beans.getBeanNamesForType(JobPools.class)) {
             used.stream()
                     .filter(name -> beans.getSingleton(name) instanceof SmartLifecycle component
-                            && component.getPhase() == membership.getPhase()
-                            && !(component instanceof ApplicationMembership || component instanceof JobPools))
-                    .forEach(name -> beans.registerDependentBean(name, membershipName));
+                            && component.getPhase() == phase
+                            && !(component instanceof JobPools))
+                    .forEach(name -> beans.registerDependentBean(name, pools));
+        }
+    }
+
+    /** The indirect ones count too: a bean may leave its components to a helper. */
+    private static void addDependencies(ConfigurableListableBeanFactory beans, String name, Set<String> used) {
+        for (String dependency : beans.getDependenciesForBean(name)) {
+            if (used.add(dependency)) {
+                addDependencies(beans, dependency, used);
+            }
         }
     }
 }

@@ -5,12 +5,9 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
-import org.springframework.scheduling.annotation.Async;
-import org.springframework.scheduling.support.ScheduledMethodRunnable;
 import org.springframework.util.ClassUtils;
 
 /** Rules for {@link PrimaryOnly} methods of controllers. Spring's web classes are named, because they may be absent. */
@@ -26,9 +23,6 @@ final class WebRequests {
             "org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody",
             "org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter",
             "org.springframework.web.servlet.mvc.method.annotation.SseEmitter");
-    private static final List<String> REQUEST_FRAMES = List.of(
-            "jakarta.servlet.http.HttpServlet",
-            "org.springframework.web.reactive.result.method.InvocableHandlerMethod");
     private static final String RESPONSE_ENTITY = "org.springframework.http.ResponseEntity";
     private static final String STATUS_EXCEPTION = "org.springframework.web.server.ResponseStatusException";
     private static final int SERVICE_UNAVAILABLE = 503;
@@ -47,10 +41,7 @@ final class WebRequests {
         if (List.of(method.getParameterTypes()).contains(Epoch.class)) {
             return Optional.of("Spring would read the Epoch parameter from the request. Inject CurrentEpoch instead");
         }
-        boolean isAsync = Stream.of(method, method.getDeclaringClass())
-                .anyMatch(element -> MergedAnnotations.from(element, SearchStrategy.TYPE_HIERARCHY)
-                        .isPresent(Async.class));
-        if (isAsync && method.getReturnType() == void.class) {
+        if (MethodSettings.isAsync(method, method.getDeclaringClass()) && method.getReturnType() == void.class) {
             return Optional.of("a standby would confirm requests that it discards. Remove @Async");
         }
         if (LATE_RESULTS.contains(resultType(method).getName())) {
@@ -62,19 +53,6 @@ final class WebRequests {
     private static Class<?> resultType(Method method) {
         ResolvableType type = ResolvableType.forMethodReturnType(method);
         return (type.toClass().getName().equals(RESPONSE_ENTITY) ? type.getGeneric() : type).toClass();
-    }
-
-    /** A method of a controller can be {@code @Scheduled} too. */
-    static boolean isCalledByScheduler() {
-        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
-                .walk(frames -> frames.anyMatch(
-                        frame -> ScheduledMethodRunnable.class.isAssignableFrom(frame.getDeclaringClass())));
-    }
-
-    /** Whether this thread handles a request, for example in a service that a controller has called. */
-    static boolean isCalledInRequest() {
-        return StackWalker.getInstance()
-                .walk(frames -> frames.anyMatch(frame -> REQUEST_FRAMES.contains(frame.getClassName())));
     }
 
     /** Returns the exception for which Spring responds with 503. An {@code @ExceptionHandler} also matches its cause. */

@@ -2,17 +2,20 @@ package dev.coordinator.spring;
 
 import static dev.coordinator.spring.ManualApplications.advanceUntil;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import dev.coordinator.client.Checkpoints;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.MemberStatus;
 import dev.coordinator.client.Membership;
+import dev.coordinator.client.Registration;
 import dev.coordinator.client.StandbyReason;
 import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
@@ -24,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.support.GenericApplicationContext;
 
 /** Beans of the primary start slowly, fail, or close the application. The test plays the client, on other threads. */
@@ -45,13 +50,17 @@ final class ApplicationMembershipTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final GenericApplicationContext context = new GenericApplicationContext();
     private final ApplicationMembership application = new ApplicationMembership(
-            () -> Member.of("billing", "billing-1"),
+            "billing",
             Optional.of((member, listener) -> ProxyFactory.getProxy(Membership.class, (MethodInterceptor)
                     call -> answer(call.getMethod().getName()))),
-            Duration.ofHours(1),
-            context.getDefaultListableBeanFactory().getBeanProvider(PrimaryLifecycle.class),
-            context,
-            ContextRefresh.ended(time),
+            new ApplicationTerm.TermParts(
+                    () -> context.getBeanProvider(PrimaryLifecycle.class)
+                            .orderedStream()
+                            .toList(),
+                    context::publishEvent),
+            new PoolRecords(List::of, time),
+            new InterruptedWork(List::of),
+            Duration.ofSeconds(10),
             time);
 
     private volatile MemberRole role = MemberRole.PRIMARY;
@@ -61,7 +70,9 @@ final class ApplicationMembershipTest {
             case "member" -> Member.of("billing", "billing-1");
             case "status" -> new MemberStatus(role, "", Optional.empty(), List.of(), false, Optional.empty());
             case "fencingToken" -> role == MemberRole.STANDBY ? OptionalLong.empty() : OptionalLong.of(EPOCH.number());
-            case "isRegistered" -> true;
+            case "stopReason" -> Optional.of(StandbyReason.STEP_DOWN).filter(any -> role != MemberRole.PRIMARY);
+            case "checkpoints" -> Checkpoints.NONE;
+            case "onPrimaryChange" -> (Registration) () -> {};
             case "close" -> {
                 role = MemberRole.DRAINING;
                 CompletableFuture.runAsync(() -> application.onStandby(StandbyReason.CLOSED), threads)
@@ -80,7 +91,9 @@ final class ApplicationMembershipTest {
             }
         });
         context.refresh();
-        application.start();
+        ApplicationStart start = new ApplicationStart(Thread.currentThread(), time);
+        start.awaitBeans(List.of(application));
+        application.join(Member.of("billing", "billing-1"), start);
     }
 
     @AfterEach
@@ -111,8 +124,7 @@ final class ApplicationMembershipTest {
         await().until(stop::isDone);
         assertThat(done)
                 .containsOnlyOnce("stop first", "stop slow")
-                .doesNotContain("start third", "LeaseGrantedEvent", "release", "releaseAfterFailure")
-                .contains("LeaseLostEvent");
+                .doesNotContain("start third", "LeaseGrantedEvent", "LeaseLostEvent", "release", "releaseAfterFailure");
     }
 
     /** A connection that the bean closes may not respond either. */
@@ -198,7 +210,7 @@ final class ApplicationMembershipTest {
         mayReturn.countDown();
 
         await().until(stop::isDone);
-        assertThat(done).endsWith("stop slow", "LeaseLostEvent").doesNotContain("LeaseGrantedEvent");
+        assertThat(done).endsWith("stop slow").doesNotContain("LeaseGrantedEvent");
     }
 
     @Test
@@ -210,7 +222,7 @@ final class ApplicationMembershipTest {
         assertThat(done).containsExactly("start broken", "releaseAfterFailure");
 
         application.onStandby(StandbyReason.RELEASED);
-        assertThat(done).endsWith("stop broken", "LeaseLostEvent");
+        assertThat(done).endsWith("stop broken");
     }
 
     /** Otherwise the lease would be held until it expires. */
@@ -218,7 +230,7 @@ final class ApplicationMembershipTest {
     void methodThatClosesTheApplicationIsNotAwaited() throws Throwable {
         application.onPrimary(EPOCH);
         intercepted(() -> {
-                    application.stop();
+                    closeApplication();
                     done.add("interrupted: " + Thread.currentThread().isInterrupted());
                 })
                 .run();
@@ -228,10 +240,111 @@ final class ApplicationMembershipTest {
 
     @Test
     void beanThatClosesTheApplicationIsNotAwaited() {
-        bean("fatal", application::stop);
+        bean("fatal", this::closeApplication);
         application.onPrimary(EPOCH);
         await().until(() -> done.contains("stop fatal"));
-        assertThat(done).containsExactly("start fatal", "LeaseLostEvent", "released", "stop fatal");
+        assertThat(done).containsExactly("start fatal", "released", "stop fatal");
+    }
+
+    @Test
+    void handoverInterruptsNoRunUntilTheLeaseEnds() {
+        CompletableFuture<Void> stop = stopDuringARun();
+        time.advance(Duration.ofHours(1));
+        time.awaitTimer(PrimaryRuns.LEASE_CHECK_INTERVAL);
+        assertThat(done).doesNotContain("interrupted");
+        assertThat(application.unfinishedWork()).containsExactly("the method job");
+
+        role = MemberRole.STANDBY;
+        advanceUntil(time, () -> done.contains("interrupted"));
+        assertThat(stop).isNotDone();
+        mayReturn.countDown();
+        await().until(stop::isDone);
+    }
+
+    @Test
+    void beansOutlastARunAlthoughAListenerOfTheGrantEndsSooner() {
+        bean("bean", () -> {});
+        context.addApplicationListener(ApplicationListener.forPayload(payload -> {
+            while (payload instanceof LeaseGrantedEvent && !Thread.interrupted()) {
+                LockSupport.park();
+            }
+        }));
+        CompletableFuture<Void> start = CompletableFuture.runAsync(() -> application.onPrimary(EPOCH), threads);
+        await().until(() -> done.contains("LeaseGrantedEvent"));
+        beginRun();
+        role = MemberRole.DRAINING;
+        advanceUntil(time, start::isDone);
+
+        CompletableFuture<Void> stop =
+                CompletableFuture.runAsync(() -> application.onStandby(StandbyReason.STEP_DOWN), threads);
+        await().until(() -> Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().equals("coordinator-start-" + EPOCH)));
+
+        assertThat(done).doesNotContain("stop bean");
+        mayReturn.countDown();
+        await().until(stop::isDone);
+        assertThat(done).contains("stop bean");
+    }
+
+    @Test
+    void otherRunsContinueWhenAHandoverIsCancelled() {
+        CompletableFuture<Void> stop = stopDuringARun();
+        intercepted(() -> done.add("during the handover")).run();
+
+        role = MemberRole.PRIMARY;
+        advanceUntil(time, () -> {
+            intercepted(() -> done.add("after it")).run();
+            return done.contains("after it");
+        });
+
+        assertThat(done).doesNotContain("during the handover", "interrupted");
+        mayReturn.countDown();
+        await().until(stop::isDone);
+    }
+
+    /** The notification about the end of a lease may be late. */
+    @Test
+    void noRunBeginsAfterTheEndOfTheLease() {
+        application.onPrimary(EPOCH);
+        role = MemberRole.STANDBY;
+
+        intercepted(() -> done.add("ran")).run();
+
+        assertThat(done).doesNotContain("ran");
+    }
+
+    @Test
+    void stopThatThrowsFailsAfterTheOtherPartsHaveStopped() {
+        bean("first", () -> {});
+        bean("broken", () -> {}, () -> {
+            throw new IllegalArgumentException("no connection");
+        });
+        application.onPrimary(EPOCH);
+        role = MemberRole.DRAINING;
+
+        assertThatThrownBy(() -> application.onStandby(StandbyReason.STEP_DOWN))
+                .hasCauseInstanceOf(IllegalArgumentException.class);
+
+        assertThat(done).endsWith("stop broken", "stop first", "LeaseLostEvent");
+    }
+
+    private void beginRun() {
+        threads.execute(intercepted(() -> {
+            done.add("began");
+            ignoreInterrupts();
+        }));
+        await().until(() -> done.contains("began"));
+    }
+
+    private CompletableFuture<Void> stopDuringARun() {
+        application.onPrimary(EPOCH);
+        beginRun();
+        role = MemberRole.DRAINING;
+        time.advance(PrimaryRuns.LEASE_CHECK_INTERVAL);
+        CompletableFuture<Void> stop =
+                CompletableFuture.runAsync(() -> application.onStandby(StandbyReason.STEP_DOWN), threads);
+        time.awaitTimer(PrimaryRuns.LEASE_CHECK_INTERVAL);
+        return stop;
     }
 
     private void ignoreInterrupts() {
@@ -244,10 +357,19 @@ final class ApplicationMembershipTest {
         }
     }
 
+    private void closeApplication() {
+        application.runs().close();
+        application.leave();
+    }
+
     private Runnable intercepted(Runnable job) {
-        ProxyFactory factory = new ProxyFactory(job);
-        factory.addAdvice((MethodInterceptor) call -> application.runs().invoke(call, false, () -> {}));
-        return (Runnable) factory.getProxy();
+        return () -> application.runs().begin("job", false).ifPresent(run -> {
+            try {
+                job.run();
+            } finally {
+                application.runs().end(run);
+            }
+        });
     }
 
     private void bean(String name, Runnable start) {

@@ -2,43 +2,40 @@ package dev.coordinator.spring;
 
 import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.ClientTime;
+import dev.coordinator.client.internal.StartQueue;
 import dev.coordinator.testing.FreePorts;
 import dev.coordinator.testing.ManualTime;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
-import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.scheduling.annotation.SchedulingConfigurer;
-import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
-import org.springframework.scheduling.config.ScheduledTaskRegistrar;
-import org.springframework.standin.StandInListenerEndpointRegistry;
 
 /** The order of a start: the role, the listeners of the refresh, the beans and listeners of the primary, the first calls. */
 @Timeout(180)
@@ -55,15 +52,17 @@ final class ApplicationStartTest {
         context.getBean(Jobs.class).report(done);
         done.add("started");
     }));
-    private final ApplicationContextRunner primary = application
-            .withBean(Coordinator.class, () -> ClientTime.standalone(time))
-            .withBean(PrimaryLifecycle.class, () -> bean(beanStarted::join));
 
     static class Jobs {
 
         @PrimaryOnly
         void bill(List<String> done) {
             done.add("billed");
+        }
+
+        @PrimaryOnly
+        void run(Runnable work) {
+            work.run();
         }
 
         @PrimaryOnly(pool = "reports")
@@ -78,73 +77,104 @@ final class ApplicationStartTest {
         beanStarted.complete(null);
     }
 
-    @Test
-    void firstCallsRunInEachPool() {
-        CompletableFuture<Void> run = start(primary);
-        // The client's listener and the start both wait for the bean.
-        await().until(() -> Collections.frequency(time.timers(), PrimaryRuns.LEASE_CHECK_INTERVAL) >= 2);
-        beanStarted.complete(null);
-
-        assertThat(run).succeedsWithin(PATIENCE);
-        assertThat(done).containsExactly("billed", "reported", "started");
-    }
-
-    @Test
-    void firstCallsFollowTheListenersOfTheGrant() {
-        CompletableFuture<Void> run = start(application
-                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
-                .withBean(
-                        ApplicationListener.class,
-                        () -> ApplicationListener.forPayload(event -> {
-                            if (event instanceof LeaseGrantedEvent) {
-                                done.add("preparing");
-                                beanStarted.join();
-                                done.add("prepared");
-                            }
-                        })));
-        // The client's listener and the start both wait for it.
-        await().until(() -> done.contains("preparing")
-                && Collections.frequency(time.timers(), PrimaryRuns.LEASE_CHECK_INTERVAL) >= 2);
-        beanStarted.complete(null);
-
-        assertThat(run).succeedsWithin(PATIENCE);
-        assertThat(done).containsExactly("preparing", "prepared", "billed", "reported", "started");
-    }
-
     @EnableScheduling
     static class PlainJobs {
 
-        final CompletableFuture<Boolean> daily = new CompletableFuture<>();
-        final CompletableFuture<Boolean> once = new CompletableFuture<>();
-        private volatile boolean isPrimary;
-
-        @EventListener(LeaseGrantedEvent.class)
-        void granted() {
-            isPrimary = true;
-        }
+        final CompletableFuture<Void> daily = new CompletableFuture<>();
 
         @Scheduled(fixedDelay = 86_400_000)
         void runDaily() {
-            daily.complete(isPrimary);
-        }
-
-        @Scheduled(initialDelay = 0)
-        void runOnce() {
-            once.complete(isPrimary);
+            daily.complete(null);
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void scheduledMethodWithoutAGuardFollowsTheListenersOfTheGrant(boolean isEnabled) {
-        PlainJobs jobs = new PlainJobs();
-        quiet.withBean(Coordinator.class, () -> ClientTime.standalone(time))
-                .withPropertyValues("coordinator.enabled=" + isEnabled)
-                .withBean(PlainJobs.class, () -> jobs)
+    @ExtendWith(OutputCaptureExtension.class)
+    void callOfAListenerOfTheRefreshRunsBeforeTheBeansWithAWarning(boolean hasCluster, CapturedOutput output) {
+        application
+                .withPropertyValues("coordinator.enabled=" + hasCluster)
+                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
+                .run(context -> assertThat(done).containsExactly("billed", "reported", "started", "bean"));
+
+        assertThat(output).contains("Jobs.bill() runs before the PrimaryLifecycle beans have started");
+    }
+
+    @Test
+    void applicationStartsAlthoughABeanOfThePrimaryHangs() {
+        CompletableFuture<Void> run = CompletableFuture.runAsync(
+                () -> quiet.withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                        .withBean(PrimaryLifecycle.class, () -> bean(beanStarted::join))
+                        .run(context -> beanStarted.complete(null)),
+                task -> new Thread(task).start());
+
+        ManualApplications.advanceUntil(time, beanStarted::isDone);
+
+        assertThat(run).succeedsWithin(PATIENCE);
+    }
+
+    /** Its nodes may be starting too. */
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void startWaitsForAMissingClusterForALimitedTime(CapturedOutput output) {
+        long begin = time.nanoTime();
+        CompletableFuture<Void> run = start(application
+                .withPropertyValues(missingCluster())
+                .withInitializer(onRefresh(
+                        context -> assertThat(time.since(begin)).isGreaterThanOrEqualTo(ApplicationStart.STEP_LIMIT))));
+        ManualApplications.advanceUntil(time, run::isDone);
+
+        assertThat(run).isCompleted();
+        assertThat(done).containsExactly("started");
+        assertThat(output).contains("set coordinator.enabled=false");
+    }
+
+    @Test
+    void callBeforeTheJoinThrowsOnTheStartingThread() {
+        quiet.withPropertyValues("coordinator.enabled=false")
+                .withInitializer(atPhaseZero(jobs -> jobs.bill(done)))
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .isInstanceOf(NotPrimaryException.class)
+                        .hasMessageContaining("only at the end of its start"));
+    }
+
+    @Test
+    void callsBeforeTheJoinWaitOnOtherThreadsAndRunInTheirOrderUntilTheLimit() {
+        quiet.withPropertyValues("coordinator.enabled=false")
+                .withBean(PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
+                .withInitializer(atPhaseZero(jobs -> {
+                    awaitWaiting(() -> jobs.run(() -> done.add("first")));
+                    awaitWaiting(() -> jobs.run(() -> {
+                        done.add("long");
+                        beanStarted.join();
+                    }));
+                    awaitWaiting(() -> jobs.run(() -> done.add("last")));
+                }))
                 .run(context -> {
-                    assertThat(jobs.daily).succeedsWithin(PATIENCE).isEqualTo(true);
-                    assertThat(jobs.once).succeedsWithin(PATIENCE).isEqualTo(true);
+                    await().until(() -> done.contains("long"));
+                    context.getBean(Jobs.class).bill(done);
+                    assertThat(done).containsExactly("bean", "first", "long", "billed");
+
+                    time.advance(StartQueue.LIMIT);
+                    ManualApplications.advanceUntil(time, () -> done.contains("last"));
+                    beanStarted.complete(null);
                 });
+    }
+
+    /** Makes the call on a new thread, and returns when it waits for its turn. */
+    private static void awaitWaiting(Runnable call) {
+        Thread thread = new Thread(call);
+        thread.start();
+        await().until(() -> Stream.of(thread.getStackTrace())
+                .anyMatch(frame -> frame.getMethodName().equals("waitOn")));
+    }
+
+    private ApplicationContextInitializer<ConfigurableApplicationContext> atPhaseZero(Consumer<Jobs> action) {
+        return context -> context.getBeanFactory()
+                .registerSingleton("early", new Component(0, () -> action.accept(context.getBean(Jobs.class))));
     }
 
     @Test
@@ -159,84 +189,12 @@ final class ApplicationStartTest {
         assertThat(run).isCompleted();
     }
 
-    @Test
-    void slowListenerOfTheRefreshLeavesTheBeansTheirTimeBeforeTheScheduler() {
-        PlainJobs jobs = new PlainJobs();
-        ManualApplications.withScheduler(quiet, time)
-                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
-                .withBean(PlainJobs.class, () -> jobs)
-                .withBean(PrimaryLifecycle.class, () -> bean(beanStarted::join))
-                .withBean(
-                        RefreshAction.class,
-                        () -> new RefreshAction(() -> {
-                            time.advance(ContextRefresh.LIMIT.plusSeconds(1));
-                            time.awaitSchedulers();
-                            beanStarted.complete(null);
-                        }))
-                .run(context -> assertThat(jobs.daily).succeedsWithin(PATIENCE).isEqualTo(true));
-    }
-
-    @Test
-    void applicationFindsItsOwnSchedulerInTheRegistrar() {
-        CompletableFuture<ScheduledTaskRegistrar> registrar = new CompletableFuture<>();
-        CompletableFuture<TaskScheduler> found = new CompletableFuture<>();
-        ManualApplications.withScheduler(quiet, time)
-                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
-                .withBean(PlainJobs.class, PlainJobs::new)
-                .withBean("configurer", SchedulingConfigurer.class, () -> registrar::complete)
-                .withBean(
-                        RefreshAction.class,
-                        () -> new RefreshAction(
-                                () -> found.complete(registrar.join().getScheduler())))
-                .run(context -> assertThat(found).succeedsWithin(PATIENCE).isInstanceOf(ConcurrentTaskScheduler.class));
-    }
-
-    /** Spring calls it after it has started its scheduler. */
-    record RefreshAction(Runnable action) {
-
-        @EventListener(ContextRefreshedEvent.class)
-        void refreshed() {
-            action.run();
-        }
-    }
-
     record WaitingListener(CompletableFuture<?> awaited) {
 
         @EventListener(ContextRefreshedEvent.class)
         void refreshed() {
             awaited.join();
         }
-    }
-
-    @Test
-    void applicationStartsAlthoughABeanOfThePrimaryHangs() {
-        CompletableFuture<Void> run = start(primary);
-        ManualApplications.advanceUntil(time, () -> done.contains("started"));
-        beanStarted.complete(null);
-
-        assertThat(run).succeedsWithin(PATIENCE);
-        assertThat(done).doesNotContain("billed");
-    }
-
-    /** Its nodes may be starting too. */
-    @Test
-    void callWaitsForAMissingClusterForALimitedTime() {
-        CompletableFuture<Void> run = start(application.withPropertyValues(missingCluster()));
-        ManualApplications.advanceUntil(time, run::isDone);
-
-        assertThat(run).isCompleted();
-        assertThat(done).containsExactly("started");
-    }
-
-    @Test
-    void neitherStartNorRestartWaitsForAMissingCluster() {
-        quiet.withPropertyValues(missingCluster()).run(context -> {
-            context.stop();
-            context.start();
-            context.getBean(Jobs.class).bill(done);
-        });
-
-        assertThat(done).isEmpty();
     }
 
     @Test
@@ -259,12 +217,10 @@ final class ApplicationStartTest {
                 .withBean(Coordinator.class, () -> ClientTime.standalone(time))
                 .withBean(PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
                 .withInitializer(onRefresh(context -> {
-                    Thread scheduler = new Thread(() -> {
+                    awaitWaiting(() -> {
                         context.getBean(Jobs.class).report(done);
                         called.complete(null);
                     });
-                    scheduler.start();
-                    EarlyCallsTest.awaitIn(scheduler, "awaitPreparation");
                     done.add("refreshed");
                 }))
                 .run(context -> assertThat(called).succeedsWithin(PATIENCE));
@@ -282,65 +238,14 @@ final class ApplicationStartTest {
 
     @ParameterizedTest
     @CsvSource({"bean, true", "bean, false", "helper, true", "grantListener, true"})
-    void listenerOfTheRefreshFollowsTheWorkThatItUses(String dependency, boolean hasCluster) {
+    void orderDoesNotDependOnWhatIsInjected(String dependency, boolean hasCluster) {
         quiet.withPropertyValues("coordinator.enabled=" + hasCluster)
                 .withBean(Coordinator.class, () -> ClientTime.standalone(time))
                 .withBean("bean", PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
                 .withBean("helper", Object.class, Object::new, helper -> helper.setDependsOn("bean"))
                 .withBean("grantListener", GrantAction.class, () -> new GrantAction(() -> done.add("granted")))
                 .withBean(RefreshListener.class, RefreshListener::new, listener -> listener.setDependsOn(dependency))
-                .run(context -> assertThat(done).containsExactly("bean", "granted", "refreshed"));
-    }
-
-    @Test
-    void listenerOfTheRefreshMayBeALambdaExpression() {
-        quiet.withPropertyValues("coordinator.enabled=false")
-                .withBean(PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
-                .withBean(LambdaListener.class, () -> new LambdaListener(done))
-                .run(context -> assertThat(done).containsExactly("bean", "refreshed"));
-    }
-
-    record LambdaListener(List<String> done) {
-
-        @Bean
-        ApplicationListener<ContextRefreshedEvent> listener(PrimaryLifecycle unusedBean) {
-            return event -> done.add("refreshed");
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void jobInAListenerOfTheRefreshFindsTheBeansStartedAndTheRegistriesReady(boolean hasCluster) {
-        StandInListenerEndpointRegistry registry = new StandInListenerEndpointRegistry();
-        quiet.withPropertyValues("coordinator.enabled=" + hasCluster)
-                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
-                .withBean(StandInListenerEndpointRegistry.class, () -> registry)
-                .withBean(PrimaryLifecycle.class, () -> bean(() -> done.add("ready " + registry.startsAllListeners())))
-                .withInitializer(onRefresh(context -> assertThatNoException()
-                        .isThrownBy(() -> context.getBean(Membership.class).runIfPrimary(epoch -> done.add("job")))))
-                .run(context -> assertThat(done).containsExactly("ready true", "job"));
-    }
-
-    /** A listener of the refresh may register a listener without auto-start, which a ready registry would start. */
-    @Test
-    void registryOfAStandbyGetsTheEventOnlyInItsTurn() {
-        StandInListenerEndpointRegistry registry = new StandInListenerEndpointRegistry();
-        quiet.withPropertyValues(missingCluster())
-                .withBean(StandInListenerEndpointRegistry.class, () -> registry)
-                .withBean(PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
-                .withInitializer(onRefresh(context -> done.add("ready " + registry.startsAllListeners())))
-                .run(context -> assertThat(done).containsExactly("ready false"));
-    }
-
-    @Test
-    void listenerOfSpringThatUsesABeanDoesNotWaitForAMissingCluster() {
-        quiet.withPropertyValues(missingCluster())
-                .withBean("bean", PrimaryLifecycle.class, () -> bean(() -> {}))
-                .withBean(
-                        StandInListenerEndpointRegistry.class,
-                        StandInListenerEndpointRegistry::new,
-                        registry -> registry.setDependsOn("bean"))
-                .run(context -> assertThat(context).hasNotFailed());
+                .run(context -> assertThat(done).containsExactly("refreshed", "bean", "granted"));
     }
 
     record GrantAction(Runnable action) {
@@ -380,24 +285,9 @@ final class ApplicationStartTest {
                 })));
         await().until(() -> done.contains("listening"));
         assertThat(beanStarted).isNotDone();
-        time.advance(ContextRefresh.LIMIT);
+        ManualApplications.advanceUntil(time, beanStarted::isDone);
 
         assertThat(run).succeedsWithin(PATIENCE);
-    }
-
-    /** Spring starts the membership before a component that depends on it, whatever their phases are. */
-    @Test
-    void componentOfAnEarlyPhaseCanWaitForTheBeans() {
-        CompletableFuture<Void> run = start(quiet.withPropertyValues("coordinator.enabled=false")
-                .withBean(PrimaryLifecycle.class, () -> bean(() -> beanStarted.complete(null)))
-                .withBean(
-                        "early",
-                        Component.class,
-                        () -> new Component(0, beanStarted::join),
-                        early -> early.setDependsOn("coordinatorApplicationMembership")));
-        ManualApplications.advanceUntil(time, run::isDone);
-
-        assertThat(run).isCompleted();
     }
 
     @ParameterizedTest
@@ -481,7 +371,7 @@ final class ApplicationStartTest {
     }
 
     @Test
-    void onlyARunAfterAnInitialDelayStopsWaitingForAListenerOfTheGrant() {
+    void firstRunsWaitForAListenerOfTheGrantForALimitedTime() {
         ApplicationContextRunner scheduling = ManualApplications.withScheduler(quiet, time)
                 .withBean(Coordinator.class, () -> ClientTime.standalone(time))
                 .withBean(DailyJob.class, () -> new DailyJob(done))
@@ -496,16 +386,16 @@ final class ApplicationStartTest {
                         }));
         long start = time.nanoTime();
         CompletableFuture<Void> run = CompletableFuture.runAsync(
-                () -> scheduling.run(context -> await().until(() -> done.contains("daily"))),
+                () -> scheduling.run(context -> await().until(() -> done.contains("prepared"))),
                 task -> new Thread(task).start());
         await().until(() -> done.contains("preparing"));
-        ManualApplications.advanceUntil(time, () -> done.contains("delayed"));
+        ManualApplications.advanceUntil(time, () -> done.containsAll(List.of("daily", "delayed")));
         time.awaitSchedulers();
         beanStarted.complete(null);
 
-        assertThat(time.since(start)).isGreaterThanOrEqualTo(ApplicationMembership.MAX_LISTENER_WAIT);
+        assertThat(time.since(start)).isGreaterThanOrEqualTo(ApplicationTerm.MAX_LISTENER_WAIT);
         assertThat(run).succeedsWithin(PATIENCE);
-        assertThat(done).containsExactly("preparing", "delayed", "prepared", "daily");
+        assertThat(done).startsWith("preparing").endsWith("prepared").hasSize(4);
     }
 
     @EnableScheduling

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.Epoch;
+import dev.coordinator.client.Membership;
 import dev.coordinator.client.StandbyReason;
 import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
@@ -14,10 +15,10 @@ import java.net.URI;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import kotlin.coroutines.Continuation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,8 +30,6 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.EnableCaching;
@@ -42,8 +41,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.ContextStoppedEvent;
+import org.springframework.context.event.EventListener;
 import org.springframework.http.ResponseEntity;
-import org.springframework.integration.annotation.ServiceActivator;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -103,6 +102,103 @@ final class GuardTest {
                         .hasMessageContaining("@PrimaryOnly can't be used on")
                         .hasMessageContaining(problem));
         assertThat(done).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CallsItself, tick()", "CallsItselfInALambda, start()", "CallsItselfThroughAHelper, order()"})
+    void classThatBypassesItsOwnGuardIsRejected(String bean, String caller) throws ClassNotFoundException {
+        application
+                .withUserConfiguration(nested(bean))
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContaining("Sender.send(")
+                        .hasMessageContaining(caller + " calls it on this"));
+    }
+
+    @Test
+    void classMayCallItsGuardedMethodWithinARunOrThroughItsWrapper() {
+        application
+                .withBean(CallsItselfSafely.class)
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void finalMethodFindsTheDependenciesOfItsBean() {
+        application.withBean(WithFinalMethod.class).run(context -> {
+            context.getBean(WithFinalMethod.class).note();
+            assertThat(done).containsExactly("noted");
+        });
+    }
+
+    static class Sender {
+        @PrimaryOnly
+        void send(String text, long number) {}
+    }
+
+    static class CallsItself extends Sender {
+        @Scheduled(fixedDelay = 1000)
+        void tick() {
+            send("at " + hashCode(), hashCode() + 1L);
+        }
+    }
+
+    static class CallsItselfInALambda extends Sender {
+        void start(Executor executor) {
+            executor.execute(() -> send("a", 1));
+        }
+    }
+
+    static class CallsItselfThroughAHelper extends Sender {
+        @PrimaryOnly
+        void guarded() {
+            help();
+        }
+
+        void order() {
+            help();
+        }
+
+        private void help() {
+            send("a", 1);
+        }
+    }
+
+    static class CallsItselfSafely extends Sender {
+        @PrimaryOnly
+        void guarded(List<String> texts) {
+            texts.forEach(text -> send(text, 1));
+            help();
+        }
+
+        void help() {
+            send("a", 1);
+        }
+
+        void throughWrapper(CallsItselfSafely wrapper) {
+            wrapper.send(toString(), hashCode());
+        }
+
+        boolean asJob(Membership membership) throws Exception {
+            return membership.runIfPrimary(epoch -> send("a", 1));
+        }
+
+        @EventListener(LeaseGrantedEvent.class)
+        void granted() {
+            send("a", 1);
+        }
+    }
+
+    static class WithFinalMethod extends Sender {
+        private final Done done;
+
+        WithFinalMethod(Done done) {
+            this.done = done;
+        }
+
+        final void note() {
+            done.steps().add("noted");
+        }
     }
 
     @Test
@@ -166,21 +262,6 @@ final class GuardTest {
         } finally {
             connection.disconnect();
         }
-    }
-
-    /** With a poller on each instance, discarding is what the application wants. */
-    @Test
-    @ExtendWith(OutputCaptureExtension.class)
-    void handlerOfSpringIntegrationIsGuardedWithAWarning(CapturedOutput output) {
-        application.withUserConfiguration(MessageHandler.class).run(context -> {
-            MessageHandler handler = context.getBean(MessageHandler.class);
-            handler.handle("on the primary");
-            lose(context);
-            handler.handle("on a standby");
-
-            assertThat(done).containsExactly("on the primary");
-            assertThat(output).containsOnlyOnce("a standby discards the messages of the @PrimaryOnly method");
-        });
     }
 
     private static void lose(ApplicationContext context) {
@@ -345,20 +426,6 @@ final class GuardTest {
         @PrimaryOnly
         @Override
         public void onApplicationEvent(ContextStoppedEvent event) {}
-    }
-
-    static class MessageHandler {
-        private final Done done;
-
-        MessageHandler(Done done) {
-            this.done = done;
-        }
-
-        @ServiceActivator
-        @PrimaryOnly
-        void handle(String message) {
-            done.steps().add(message);
-        }
     }
 
     static class EpochFromRequest {

@@ -13,6 +13,8 @@ import dev.coordinator.client.internal.ClientTime;
 import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
@@ -57,6 +59,27 @@ final class JobSettingsTest {
             assertThat(reports.epoch()).isEqualTo(new Epoch(1));
             assertThatThrownBy(() -> reports.within(reports::hang)).isInstanceOf(NotPrimaryException.class);
         });
+    }
+
+    @Test
+    void callWithAnEpochReachesItsPoolAndUnelectableReachesAll() {
+        application
+                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .run(context -> {
+                    Membership membership = context.getBean(Membership.class);
+                    Reports reports = context.getBean(Reports.class);
+                    Membership pool = context.getBean(JobPools.class)
+                            .get(Optional.of("reports"))
+                            .joined()
+                            .orElseThrow();
+                    Epoch epoch = reports.epoch();
+                    reports.within(() -> membership.writeCheckpoints(epoch, Map.of("page", "1")));
+                    assertThat(pool.checkpoints(epoch).get("page")).contains("1");
+
+                    membership.unelectable("no database");
+                    advanceUntil(time, () -> !pool.isPrimary() && !membership.isPrimary());
+                    ManualApplications.close(context, time);
+                });
     }
 
     @Test

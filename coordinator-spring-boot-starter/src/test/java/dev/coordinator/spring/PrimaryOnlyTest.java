@@ -89,10 +89,10 @@ final class PrimaryOnlyTest {
     }
 
     @Test
-    void standbySkipsAMethodWithoutAValueAndRejectsOneWithAValue() {
+    void standbyRejectsACall() {
         run(Jobs.class, context -> {
             lose(context);
-            context.getBean(Jobs.class).write("a");
+            assertThatThrownBy(() -> context.getBean(Jobs.class).write("a")).isInstanceOf(NotPrimaryException.class);
             assertThat(context.getBean(Jobs.class).done()).isEmpty();
             assertThatThrownBy(context.getBean(Jobs.class)::count)
                     .isInstanceOf(NotPrimaryException.class)
@@ -121,10 +121,7 @@ final class PrimaryOnlyTest {
             await().until(() -> jobs.done().contains("begin"));
 
             CompletableFuture<Void> stop = CompletableFuture.runAsync(() -> lose(context), threads);
-            await().until(() -> {
-                jobs.write("late"); // Skipped as soon as the stop has begun.
-                return !jobs.done().remove("late 1");
-            });
+            awaitRejection(jobs);
             assertThat(stop).isNotDone();
             jobs.end();
 
@@ -145,10 +142,7 @@ final class PrimaryOnlyTest {
                     await().until(() -> jobs.done().contains("begin"));
                     CompletableFuture<Void> stop =
                             CompletableFuture.runAsync(context.getSourceApplicationContext()::close, threads);
-                    await().until(() -> {
-                        jobs.write("late");
-                        return !jobs.done().remove("late 1");
-                    });
+                    awaitRejection(jobs);
                     assertThat(stop).isNotDone();
                     jobs.end();
                     await().until(stop::isDone);
@@ -177,7 +171,7 @@ final class PrimaryOnlyTest {
     }
 
     @Test
-    void methodIsInterruptedAfterTheStopTimeout() {
+    void methodIsInterruptedAfterTheTimeoutOfAShutdown() {
         application
                 .withPropertyValues("coordinator.stop-timeout=0s")
                 .withUserConfiguration(Jobs.class)
@@ -191,7 +185,7 @@ final class PrimaryOnlyTest {
                             threads);
                     await().until(() -> jobs.done().contains("begin"));
 
-                    lose(context);
+                    context.stop();
 
                     assertThat(jobs.done()).containsExactly("begin", "end, interrupted: true");
                     assertThat(work.join())
@@ -253,13 +247,22 @@ final class PrimaryOnlyTest {
                     CompletableFuture<String> result = pending.run();
                     await().until(pending::hasBegun);
 
-                    CompletableFuture<Void> stop = CompletableFuture.runAsync(() -> lose(context), threads);
+                    CompletableFuture<Void> stop = CompletableFuture.runAsync(context::stop, threads);
                     assertKeepsWaiting(stop);
                     pending.complete("answer");
 
-                    await().until(stop::isDone);
+                    advanceUntil(time, stop::isDone);
                     assertThat(result.join()).isEqualTo("answer");
                 });
+    }
+
+    @Test
+    void asyncOnTheClassPermitsAFuture() {
+        application
+                .withUserConfiguration(Pending.class, AsyncClass.class)
+                .run(context -> assertThat(context.getBean(AsyncClass.class).run())
+                        .succeedsWithin(PATIENCE)
+                        .isEqualTo("answer"));
     }
 
     @Test
@@ -426,6 +429,11 @@ final class PrimaryOnlyTest {
             assertThat(context).hasNotFailed();
             test.accept(context);
         });
+    }
+
+    /** Calls are rejected as soon as the stop has begun. */
+    private static void awaitRejection(Jobs jobs) {
+        await().untilAsserted(() -> assertThatThrownBy(jobs::count).isInstanceOf(NotPrimaryException.class));
     }
 
     private void assertKeepsWaiting(CompletableFuture<Void> stop) {
@@ -744,6 +752,14 @@ final class PrimaryOnlyTest {
         @PrimaryOnly
         int purge() {
             return 0;
+        }
+    }
+
+    @Async
+    static class AsyncClass {
+        @PrimaryOnly
+        CompletableFuture<String> run() {
+            return CompletableFuture.completedFuture("answer");
         }
     }
 

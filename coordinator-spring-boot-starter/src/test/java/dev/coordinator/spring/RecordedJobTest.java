@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -68,19 +67,15 @@ final class RecordedJobTest {
                 });
     }
 
-    @ParameterizedTest
-    @CsvSource({"coordinator.stop-timeout=10ms, true", "job.limit=10ms, false"})
-    void runThatReturnsAfterAnInterruptIsRepeated(String property, boolean release) {
+    @Test
+    void runThatReturnsAfterAnInterruptIsRepeated() {
         scheduling
                 .withUserConfiguration(Report.class)
-                .withPropertyValues(property)
+                .withPropertyValues("job.limit=10ms")
                 .run(context -> {
                     Report report = context.getBean(Report.class);
                     Instant due = makeDue(context);
                     advanceUntil(time, () -> !report.starts().isEmpty());
-                    if (release) {
-                        context.getBean(Membership.class).release();
-                    }
                     advanceUntil(time, () -> report.starts().contains(due + " in 2"));
                     report.end();
                     ManualApplications.close(context, time);

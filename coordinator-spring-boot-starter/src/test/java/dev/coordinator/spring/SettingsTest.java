@@ -13,8 +13,10 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -39,16 +41,30 @@ final class SettingsTest {
             Member member = context.getBean(Membership.class).member();
             assertThat(member.pool()).isEqualTo("billing");
             assertThat(member.instanceId())
-                    .endsWith("-" + ProcessHandle.current().pid());
+                    .contains("-" + ProcessHandle.current().pid() + "-");
         });
     }
 
     @Test
-    void instanceIsNamedAfterItsWebServer() {
-        local.withPropertyValues("local.server.port=8081").run(context -> {
-            Member member = context.getBean(Membership.class).member();
-            assertThat(member.instanceId()).endsWith(":8081").isEqualTo(member.address());
-        });
+    void replicasWithOneHostNameAndPortHaveDifferentIds() {
+        Set<String> ids = new HashSet<>();
+        for (int replica = 0; replica < 2; replica++) {
+            local.withPropertyValues("local.server.port=8081").run(context -> {
+                Member member = context.getBean(Membership.class).member();
+                assertThat(member.instanceId()).contains(":8081-").startsWith(member.address());
+                ids.add(member.instanceId());
+            });
+        }
+        assertThat(ids).hasSize(2);
+    }
+
+    @Test
+    void instanceWithAStateDirectoryKeepsItsId() {
+        local.withPropertyValues("local.server.port=8081", "coordinator.state-dir=state")
+                .run(context -> {
+                    Member member = context.getBean(Membership.class).member();
+                    assertThat(member.instanceId()).endsWith(":8081").isEqualTo(member.address());
+                });
     }
 
     @Test

@@ -103,6 +103,38 @@ final class SpringGuideTest {
         assertThat(ProcessHandle.current().children()).isEmpty();
     }
 
+    class Invoices {
+
+        @PrimaryOnly
+        void send() {
+            done.add("sent");
+        }
+    }
+
+    @Test
+    void jobOfAnotherSchedulerRunsOnThePrimaryOnly() {
+        ManualApplications.application(new ManualTime())
+                .withPropertyValues("spring.application.name=billing", "coordinator.enabled=false")
+                .withBean(Invoices.class, Invoices::new)
+                .run(context -> {
+                    execute(context.getBean(Invoices.class));
+                    context.stop();
+                    execute(context.getBean(Invoices.class));
+                });
+
+        assertThat(done).containsExactly("sent");
+    }
+
+    private static void execute(Invoices invoices) {
+        // region quartz
+        try {
+            invoices.send();
+        } catch (NotPrimaryException e) {
+            // The primary makes this run.
+        }
+        // endregion
+    }
+
     @Test
     void pageShowsTestedCode() throws IOException {
         Matcher blocks = BLOCK.matcher(Files.readString(PAGE));
@@ -113,7 +145,7 @@ final class SpringGuideTest {
                     .isNotNull();
             assertThat(blocks.group(3)).isEqualTo(region(blocks.group(1), blocks.group(2)));
         }
-        assertThat(count).isEqualTo(6);
+        assertThat(count).isEqualTo(7);
     }
 
     private static String region(String file, String name) throws IOException {

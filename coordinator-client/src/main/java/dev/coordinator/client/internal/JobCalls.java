@@ -85,6 +85,15 @@ public final class JobCalls {
         running().stream().filter(call -> isExiting(call.thread)).forEach(call -> call.end.complete(null));
     }
 
+    /** Returns the calls in progress on this thread, in all pools, the innermost first. */
+    public static List<JobCall> ofThisThread() {
+        List<JobCall> enclosing = new ArrayList<>();
+        for (JobCall call = INNERMOST.get(); call != null; call = call.enclosing.orElse(null)) {
+            enclosing.add(call);
+        }
+        return enclosing;
+    }
+
     /** Records that a wrapper has caught a failure, so that the calls around it on this thread never see it. */
     public static void failureHidden() {
         for (JobCall call = INNERMOST.get(); call != null; call = call.enclosing.orElse(null)) {

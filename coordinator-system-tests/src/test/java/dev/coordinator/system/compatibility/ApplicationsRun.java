@@ -36,7 +36,7 @@ final class ApplicationsRun {
     /** The other libraries contain gRPC and Netty under other names, so a few versions are enough for them. */
     private static List<Project> projects() {
         List<Project> projects = new ArrayList<>();
-        EnumSet.complementOf(EnumSet.of(Versions.SPRING_BOOT_4_TESTS, Versions.SPRING_BOOT_4_BROKERS))
+        EnumSet.complementOf(EnumSet.of(Versions.SPRING_BOOT_4_BROKERS))
                 .forEach(versions -> projects.add(new Project(Library.CLIENT, versions)));
         for (Versions boot : List.of(Versions.SPRING_BOOT_3, Versions.SPRING_BOOT_4_0, Versions.SPRING_BOOT_4)) {
             projects.add(new Project(Library.STARTER, boot));

@@ -42,7 +42,7 @@ enum ProgramLanguage {
     Optional<Project> project() {
         return switch (this) {
             case JAVA -> Optional.of(new Project(Library.SHADED_CLIENT, Versions.UNMANAGED));
-            case SPRING -> Optional.of(new Project(Library.STARTER, Versions.SPRING_BOOT_4_TESTS));
+            case SPRING -> Optional.of(new Project(Library.STARTER, Versions.SPRING_BOOT_4));
             case SPRING_WITH_BROKER -> Optional.of(new Project(Library.STARTER, Versions.SPRING_BOOT_4_BROKERS));
             case PYTHON, NODE, GO -> Optional.empty();
         };
@@ -54,7 +54,7 @@ enum ProgramLanguage {
             case JAVA -> build("Jobs", classPath, folder);
             case NODE -> build("jobs.cjs", classPath, folder);
             case GO -> build("jobs.go", classPath, folder);
-            case SPRING -> compile("shop.Shop", List.of("shop/Shop", "shop/Suite"), classPath, folder);
+            case SPRING -> compile("shop.Shop", List.of("shop/Shop"), classPath, folder);
             case SPRING_WITH_BROKER ->
                 compile(
                         "queues.Queues",

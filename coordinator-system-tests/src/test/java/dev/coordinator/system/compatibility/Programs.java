@@ -129,10 +129,8 @@ final class Programs implements AutoCloseable {
             try (Application program =
                     Application.start(command, launcher.variables(), Files.createDirectory(folder.resolve(pool)))) {
                 CompletableFuture<Process> exit = program.onExit();
-                if (nodeStart != Situation.NodeStart.NEVER) {
-                    await("the first calls of " + pool).until(() -> exit.isDone() || calls(program) >= nodeStart.calls);
-                    relay.forwardTo(usesHttp ? URI.create(node.url()).getAuthority() : node.api());
-                }
+                await("the first calls of " + pool).until(() -> exit.isDone() || calls(program) >= nodeStart.calls);
+                relay.forwardTo(usesHttp ? URI.create(node.url()).getAuthority() : node.api());
                 program.awaitIdle();
                 started.complete(null);
                 exit.get(3, TimeUnit.MINUTES);

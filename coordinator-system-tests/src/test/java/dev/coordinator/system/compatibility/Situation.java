@@ -39,7 +39,7 @@ record Situation(
                     has("listener returned", "ran daily")),
             of(
                     "slow-bean-alone",
-                    "with `coordinator.enabled=false`, the scheduler follows a bean of 12 s",
+                    "with `coordinator.enabled=false`, a scheduled run follows a bean of 12 s",
                     SPRING,
                     has("bean started", "ran daily")),
             of(
@@ -54,30 +54,18 @@ record Situation(
                     "the lease isn't released while its child process works",
                     JAVA,
                     output -> assertThat(output.keepsLease()).isTrue()),
-            of("tests-without-cluster", "no start or restart of a test context waits", SPRING, Situation::noStartWaits)
-                    .with(NodeStart.NEVER),
             of("ready-after-refresh", "a bean starts after the listeners of the refresh", SPRING, has("consumes")),
             of("ready-after-refresh-alone", "the same with `coordinator.enabled=false`", SPRING, has("consumes")),
             of(
                     "first-calls",
-                    "runners and the scheduler follow the beans and listeners",
+                    "runners and guarded runs follow the beans and listeners",
                     SPRING,
                     Situation::firstCallsFollowPreparation),
-            of(
-                    "unguarded-job",
-                    "so does a scheduled method without a guard",
-                    SPRING,
-                    has("bean started", "listener returned", "ran daily")),
             of(
                     "call-in-refresh",
                     "a listener of the refresh can call a guarded method",
                     SPRING,
-                    has("bean started", "listener returned", "ran refresh")),
-            of(
-                    "refresh-uses-bean",
-                    "one that uses a bean of the primary finds it started",
-                    SPRING,
-                    has("bean started", "listener returned", "reported")),
+                    has("ran refresh", "bean started", "listener returned")),
             of("late-node", "a runner's call runs if the node starts a little later", SPRING, has("ran runner"))
                     .with(NodeStart.AFTER_REFUSAL),
             of(
@@ -139,8 +127,7 @@ record Situation(
         AFTER_ONE_CALL(1, false),
         AFTER_TWO_CALLS(2, false),
         AFTER_THREE_CALLS(3, false),
-        AFTER_REFUSAL(1, true),
-        NEVER(Integer.MAX_VALUE, true);
+        AFTER_REFUSAL(1, true);
 
         /** The number of events {@code called} that come first. */
         final int calls;
@@ -180,17 +167,6 @@ record Situation(
         assertThat(output.text().substring(0, output.text().indexOf("loop gave up")))
                 .containsPattern("has had to stop for 10 s, but waits for .*[Dd]rain")
                 .doesNotContain("has stopped after");
-    }
-
-    /** A start that waits in vain needs 10 s. */
-    private static void noStartWaits(ProgramOutput output) {
-        assertThat(output.events()).filteredOn("passed 1"::equals).hasSize(4);
-        List<Long> begins = output.times("starting");
-        List<Long> ends = output.times("started");
-        assertThat(begins).hasSameSizeAs(ends);
-        for (int i = 0; i < begins.size(); i++) {
-            assertThat(ends.get(i) - begins.get(i)).isLessThan(10_000);
-        }
     }
 
     private static void firstCallsFollowPreparation(ProgramOutput output) {

@@ -28,11 +28,6 @@ enum Versions {
             "", dependency("io.grpc:grpc-stub:1.86.0", "") + dependency("io.grpc:grpc-protobuf:1.86.0", "")),
     OWN_GRPC_1_86_SHADED("", dependency("io.grpc:grpc-netty-shaded:1.86.0", "")),
 
-    /** For the programs with Spring's tests. */
-    SPRING_BOOT_4_TESTS(
-            SPRING_BOOT_4.managed,
-            dependency("org.springframework.boot:spring-boot-starter-test", "")
-                    + dependency("org.junit.platform:junit-platform-launcher", "")),
     /** For the programs with a broker. */
     SPRING_BOOT_4_BROKERS(
             SPRING_BOOT_4.managed,

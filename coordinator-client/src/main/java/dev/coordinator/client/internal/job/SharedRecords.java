@@ -1,0 +1,127 @@
+package dev.coordinator.client.internal.job;
+
+import dev.coordinator.client.Checkpoints;
+import dev.coordinator.client.Epoch;
+import dev.coordinator.client.Membership;
+import dev.coordinator.job.internal.JobRecord;
+import dev.coordinator.job.internal.JobRecord.RunResult;
+import java.lang.reflect.Proxy;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Records of the jobs that have no checkpoint of their own, during one term. They are kept in memory. One checkpoint has
+ * what the next primary needs of each; {@code docs/reference/job-records.md} defines its text. Thread-safe.
+ */
+final class SharedRecords {
+
+    static final String CHECKPOINT = "job-times";
+    static final int BYTES_PER_JOB = 14;
+
+    private static final Pattern ENTRY = Pattern.compile("([0-9a-z]{6})([NRE])([0-9a-z]{7})");
+    private static final int RADIX = 36;
+
+    private final Membership membership;
+    private final Epoch epoch;
+    private final boolean isStored;
+    private final Map<JobDefinition, String> records = new LinkedHashMap<>();
+
+    /** @param isStored false if the records end with the term */
+    SharedRecords(Membership membership, Epoch epoch, boolean isStored) {
+        this.membership = membership;
+        this.epoch = epoch;
+        this.isStored = isStored;
+    }
+
+    /** Returns the record of the job in the text of the checkpoint. */
+    static Optional<JobRecord> find(JobDefinition job, String text) {
+        for (Matcher entry = ENTRY.matcher(text); entry.find(); ) {
+            if (entry.group(1).equals(key(job))) {
+                long time = Long.parseLong(entry.group(3), RADIX);
+                RunResult result = entry.group(2).equals("R") ? RunResult.RUNNING : RunResult.OK;
+                return Optional.of(
+                        entry.group(2).equals("N")
+                                ? JobRecord.waitingFor(time)
+                                : JobRecord.waitingFor(job.schedule().after(time))
+                                        .withRun(time, result, 0));
+            }
+        }
+        return Optional.empty();
+    }
+
+    synchronized void put(JobDefinition job, String record) {
+        records.put(job, record);
+    }
+
+    synchronized boolean has(JobDefinition job) {
+        return records.containsKey(job);
+    }
+
+    /** Returns the value of the checkpoint. */
+    synchronized String text() {
+        return records.entrySet().stream()
+                .flatMap(each -> JobRecord.parse(each.getValue()).map(record -> entry(each.getKey(), record)).stream())
+                .collect(Collectors.joining());
+    }
+
+    private static String entry(JobDefinition job, JobRecord record) {
+        JobRecord.LastRun run = record.run();
+        if (run.result() == RunResult.RUNNING) {
+            return key(job) + "R" + digits(run.due(), 7);
+        }
+        boolean followsRun = run.result() != RunResult.NONE && job.schedule().after(run.due()) == record.next();
+        return key(job) + (followsRun ? "E" + digits(run.due(), 7) : "N" + digits(record.next(), 7));
+    }
+
+    private static String key(JobDefinition job) {
+        return digits(job.name().hashCode() & Integer.MAX_VALUE, 6);
+    }
+
+    private static String digits(long number, int length) {
+        String digits = Long.toString(number, RADIX);
+        return "0".repeat(Math.max(0, length - digits.length())) + digits;
+    }
+
+    /** Returns the membership as the {@link JobRunner} of this job sees it: with a checkpoint for its record. */
+    @SuppressWarnings("unchecked")
+    Membership viewOf(JobDefinition job) {
+        return (Membership) Proxy.newProxyInstance(
+                Membership.class.getClassLoader(),
+                new Class<?>[] {Membership.class},
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "checkpoints" -> read(job);
+                    case "writeCheckpointsAsync" -> write(job, (Map<String, String>) arguments[1]);
+                    default -> method.invoke(membership, arguments);
+                });
+    }
+
+    private synchronized Checkpoints read(JobDefinition job) {
+        Map<String, String> values = new HashMap<>(membership.checkpoints(epoch).values());
+        values.compute(job.checkpoint(), (name, stored) -> records.get(job));
+        return new Checkpoints(values, false);
+    }
+
+    /** The lock keeps the writes of all jobs in the order of their texts. */
+    private synchronized CompletableFuture<Void> write(JobDefinition job, Map<String, String> values) {
+        Map<String, String> sent = new HashMap<>(values);
+        String before = records.getOrDefault(job, "");
+        records.put(job, Optional.ofNullable(sent.remove(job.checkpoint())).orElse(before));
+        if (isStored) {
+            sent.put(CHECKPOINT, text());
+        }
+        if (sent.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return membership.writeCheckpointsAsync(epoch, sent).whenComplete((confirmed, failure) -> {
+            if (failure != null) {
+                put(job, before);
+            }
+        });
+    }
+}

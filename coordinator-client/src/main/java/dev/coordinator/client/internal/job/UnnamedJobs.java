@@ -1,0 +1,157 @@
+package dev.coordinator.client.internal.job;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.coordinator.client.Checkpoints;
+import dev.coordinator.client.Epoch;
+import dev.coordinator.client.KnownPrimary;
+import dev.coordinator.client.Membership;
+import dev.coordinator.job.internal.JobLabels;
+import dev.coordinator.job.internal.JobNames;
+import dev.coordinator.job.internal.JobRecord;
+import dev.coordinator.job.internal.PastRuns;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Records of the jobs that are named after their methods, during one term. The user has not asked for these records, so
+ * they need no operator: they use only room that the pool can spare, and the record of a job that is gone is deleted.
+ *
+ * <p>The first jobs get a checkpoint each, and the others are {@link SharedRecords}.
+ */
+public final class UnnamedJobs {
+
+    /** Stands between the class and the method in the name of such a job. */
+    public static final String SEPARATOR = "::";
+
+    /** The number of jobs that can get a checkpoint each. */
+    public static final int MAX_OWN_RECORDS = 12;
+
+    /** The pool is filled up to here. The last quarter is for other checkpoints to grow into. */
+    private static final int USABLE_BYTES = 3072;
+
+    private static final int USABLE_NAMES = 24;
+
+    /** With its name, and without the list of runs, which only borrows room. */
+    private static final int RECORD_BYTES = 200;
+
+    private final Membership membership;
+    private final Epoch epoch;
+    private final Consumer<String> warnings;
+    private final Set<JobDefinition> withOwnRecord = new HashSet<>();
+    private final SharedRecords shared;
+    private final SharedRecords inMemory;
+    private CompletableFuture<?> written = CompletableFuture.completedFuture(null);
+
+    public UnnamedJobs(Membership membership, Epoch epoch, Consumer<String> warnings) {
+        this.membership = membership;
+        this.epoch = epoch;
+        this.warnings = warnings;
+        this.shared = new SharedRecords(membership, epoch, true);
+        this.inMemory = new SharedRecords(membership, epoch, false);
+    }
+
+    /** Whether this primary records the runs of such jobs. One that doesn't may still run their methods. */
+    public static boolean areRecordedBy(KnownPrimary primary) {
+        String jobs = JobLabels.announcement(primary.labels());
+        return jobs.contains(SEPARATOR) || jobs.equals(JobLabels.UNLISTED);
+    }
+
+    /**
+     * Gives each job its record at the start of the term, so that no due time passes while a scheduler is busy.
+     *
+     * @param jobs the most important first
+     * @param unrecorded jobs whose records end with the term
+     * @param mayHaveRunUntil runs that were due until then are not made up
+     */
+    public synchronized void begin(
+            List<JobDefinition> jobs, List<JobDefinition> unrecorded, Instant now, Instant mayHaveRunUntil) {
+        Checkpoints stored = membership.checkpoints(epoch);
+        Map<String, String> changes = new HashMap<>();
+        int freeBytes = USABLE_BYTES - jobs.size() * SharedRecords.BYTES_PER_JOB;
+        int freeNames = USABLE_NAMES - 1;
+        for (Map.Entry<String, String> each : stored.values().entrySet()) {
+            boolean isRecord = each.getKey().startsWith(JobNames.RECORD);
+            if (isRecord && each.getKey().contains(SEPARATOR)) {
+                changes.put(each.getKey(), "");
+            } else if (!each.getKey().equals(SharedRecords.CHECKPOINT)) {
+                int bytes = (each.getKey() + each.getValue()).getBytes(UTF_8).length;
+                freeBytes -= isRecord && JobRecord.parse(each.getValue()).isPresent() ? RECORD_BYTES : bytes;
+                freeNames--;
+            }
+        }
+        boolean hasRoom = freeBytes >= 0 && freeNames >= 0;
+        int ownRecords = Math.min(MAX_OWN_RECORDS, Math.min(freeNames, freeBytes / RECORD_BYTES));
+        for (JobDefinition job : jobs) {
+            JobRecord record = skipUntil(mayHaveRunUntil, job, recordOf(job, stored, now));
+            if (withOwnRecord.size() < ownRecords) {
+                withOwnRecord.add(job);
+                changes.put(job.checkpoint(), text(job, record, stored, now));
+            } else {
+                (hasRoom ? shared : inMemory).put(job, record.toJson());
+            }
+        }
+        unrecorded.forEach(job -> inMemory.put(job, first(job, now).toJson()));
+        if (!hasRoom && !jobs.isEmpty()) {
+            warnings.accept("The checkpoints of the pool " + membership.member().pool() + " have no room to record its"
+                    + " cron methods, so a run that is due in a failover is lost. Give them another pool.");
+        }
+        changes.put(SharedRecords.CHECKPOINT, shared.text());
+        changes.entrySet()
+                .removeIf(change ->
+                        change.getValue().equals(stored.get(change.getKey()).orElse("")));
+        if (!changes.isEmpty()) {
+            written = membership.writeCheckpointsAsync(epoch, changes);
+        }
+    }
+
+    /** A shared record doesn't show whether it is from a backup, so none is used after a restore. */
+    private JobRecord recordOf(JobDefinition job, Checkpoints stored, Instant now) {
+        return stored.get(job.checkpoint())
+                .flatMap(JobRecord::parse)
+                .or(() -> stored.get(SharedRecords.CHECKPOINT)
+                        .filter(text -> !stored.mayBeOld())
+                        .flatMap(text -> SharedRecords.find(job, text))
+                        .map(record -> record.withEpoch(epoch.number())))
+                .orElseGet(() -> first(job, now));
+    }
+
+    private JobRecord first(JobDefinition job, Instant now) {
+        return JobRecord.waitingFor(job.schedule().after(now.getEpochSecond())).withEpoch(epoch.number());
+    }
+
+    private JobRecord skipUntil(Instant end, JobDefinition job, JobRecord record) {
+        if (record.next() > end.getEpochSecond()) {
+            return record;
+        }
+        warnings.accept("Job " + job.name() + ": the runs from " + Instant.ofEpochSecond(record.next()) + " to " + end
+                + " are not made up, because a primary that keeps no record may have made them.");
+        return record.withNext(job.schedule().after(end.getEpochSecond()));
+    }
+
+    private static String text(JobDefinition job, JobRecord record, Checkpoints stored, Instant now) {
+        String before = stored.get(job.checkpoint()).orElse("");
+        return JobRecord.parse(before).equals(Optional.of(record))
+                ? before
+                : PastRuns.parse(before).addTo(record, job.checkpoint(), stored.values(), now.getEpochSecond());
+    }
+
+    /**
+     * Returns the membership that the {@link JobRunner} of this job must use; empty until the cluster has responded to the
+     * write of {@link #begin}. A job that has come later has its record in memory.
+     */
+    public synchronized Optional<Membership> membershipFor(JobDefinition job) {
+        if (!written.isDone()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                withOwnRecord.contains(job) ? membership : (shared.has(job) ? shared : inMemory).viewOf(job));
+    }
+}

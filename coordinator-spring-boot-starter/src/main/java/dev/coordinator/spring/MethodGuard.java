@@ -1,0 +1,175 @@
+package dev.coordinator.spring;
+
+import dev.coordinator.client.Epoch;
+import dev.coordinator.client.internal.JobCalls;
+import dev.coordinator.client.internal.JobCalls.JobCall;
+import dev.coordinator.client.internal.StartQueue;
+import dev.coordinator.time.Time;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.aopalliance.intercept.MethodInvocation;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.core.MethodClassKey;
+import org.springframework.core.env.Environment;
+
+/** Guard of the {@link PrimaryOnly} methods: decides whether a call waits, runs, is skipped or throws. Thread-safe. */
+final class MethodGuard {
+
+    private static final Log LOG = LogFactory.getLog(MethodGuard.class);
+
+    private final JobPools pools;
+    private final CallOrigins origins;
+    private final Environment environment;
+    private final Time time;
+    private final Map<MethodClassKey, MethodSettings> settings = new ConcurrentHashMap<>();
+
+    /** Not static, because another application context in this process has pools of its own. */
+    @SuppressWarnings("ThreadLocalUsage")
+    private final ThreadLocal<@Nullable ApplicationMembership> innermost = new ThreadLocal<>();
+
+    MethodGuard(JobPools pools, CallOrigins origins, Environment environment, Time time) {
+        this.pools = pools;
+        this.origins = origins;
+        this.environment = environment;
+        this.time = time;
+    }
+
+    /** Returns the epoch of the innermost method that runs in this thread. */
+    Epoch currentEpoch() {
+        return currentPool().runs().get();
+    }
+
+    /** Returns the pool of the innermost method that runs in this thread, or else that of the application. */
+    ApplicationMembership currentPool() {
+        return Objects.requireNonNullElse(innermost.get(), pools.application());
+    }
+
+    @Nullable
+    Object invoke(MethodInvocation call) throws Throwable {
+        Class<?> type = AopUtils.getTargetClass(Objects.requireNonNull(call.getThis()));
+        MethodSettings method = settings.computeIfAbsent(
+                new MethodClassKey(call.getMethod(), type),
+                key -> MethodSettings.of(AopUtils.getMostSpecificMethod(call.getMethod(), type), type, environment));
+        ApplicationMembership pool = pools.get(method.pool());
+        ApplicationStart start = pools.latestStart();
+        boolean isNested = !JobCalls.ofThisThread().isEmpty();
+        Optional<StartQueue.Place> place = Optional.empty();
+        try {
+            if (!isNested) {
+                // A listener of the grant may wait for the call of another thread, so only ticks wait for it.
+                place = start.awaitTurn(
+                        call.getMethod(),
+                        () -> pools.isBefore(
+                                origins.isTick(method)
+                                        ? ApplicationTerm.Stage.PREPARED
+                                        : ApplicationTerm.Stage.ADMITTED,
+                                pool));
+            }
+            boolean isPartOfRun = pool.runs().currentEpoch().isPresent();
+            Optional<JobCall> run = pool.runs().begin(method.name(), start.isCallerBeforeBeans());
+            if (run.isEmpty()) {
+                skip(call, method, pool, isNested);
+                return null;
+            }
+            if (!isNested && start.isCallerBeforeBeans() && pools.hasBeans()) {
+                LOG.warn(method.name() + " runs before the PrimaryLifecycle beans have started, because a listener of"
+                        + " ContextRefreshedEvent calls it. If it needs them, listen to LeaseGrantedEvent instead");
+            }
+            return run(call, method, pool, run.get(), isPartOfRun);
+        } catch (NotPrimaryException e) {
+            throw method.handlesRequests() && !origins.isTick(method)
+                    ? WebRequests.unavailable(e, call.getMethod())
+                    : e;
+        } finally {
+            place.ifPresent(StartQueue.Place::close);
+        }
+    }
+
+    private void skip(MethodInvocation call, MethodSettings method, ApplicationMembership pool, boolean isNested) {
+        String text = method.name() + " was not run: "
+                + pool.runs()
+                        .currentEpoch()
+                        .map(epoch -> "the lease of epoch " + epoch + " has ended")
+                        .orElse("this instance doesn't work as the primary of " + pool.name());
+        if (isNested || call.getMethod().getReturnType() != void.class) {
+            throw new NotPrimaryException(text);
+        } else if (origins.isStart() || pools.latestStart().isCallerBeforeBeans()) {
+            LOG.info(text);
+        } else if (origins.isTick(method) || origins.isEvent(method)) {
+            LOG.debug(text);
+        } else {
+            throw new NotPrimaryException(text);
+        }
+    }
+
+    private @Nullable Object run(
+            MethodInvocation call, MethodSettings method, ApplicationMembership pool, JobCall run, boolean isPartOfRun)
+            throws Throwable {
+        ApplicationMembership outer = innermost.get();
+        boolean isJob = method.isScheduled() && (method.isAsync() || origins.isTick(method));
+        Optional<DurationLimit> limit = Optional.empty();
+        try {
+            innermost.set(pool);
+            limit = method.maxDuration().map(duration -> DurationLimit.start(method.name(), duration, pool, time));
+            passEpoch(run.epoch(), call);
+            Object result = call.proceed();
+            if (!isPartOfRun && result instanceof Future<?> future) {
+                awaitAsync(future);
+            }
+            if (isJob) {
+                pool.failingJobs().succeeded(method.jobName());
+            }
+            return result;
+        } catch (Throwable e) {
+            if (isJob && pool.runs().holds(run.epoch())) {
+                pool.failingJobs().failed(method.jobName(), run.epoch(), e);
+            }
+            throw e;
+        } finally {
+            innermost.set(outer);
+            boolean isExceeded = limit.isPresent() && limit.get().end();
+            pool.runs().end(run);
+            if (isExceeded && !JobCalls.ofThisThread().isEmpty()) {
+                Thread.currentThread().interrupt(); // The enclosing run must end too.
+            }
+        }
+    }
+
+    /** Replaces null, which Spring's scheduler and other callers pass for the epoch. */
+    private static void passEpoch(Epoch epoch, MethodInvocation call) {
+        Class<?>[] types = call.getMethod().getParameterTypes();
+        for (int i = 0; i < types.length; i++) {
+            if (types[i] == Epoch.class && call.getArguments()[i] == null) {
+                call.getArguments()[i] = epoch;
+            }
+        }
+    }
+
+    /**
+     * Only {@code @Async} methods return futures. Spring waits for them too, but only after the run. Isn't interruptible,
+     * because the lease is released at the end of the run.
+     */
+    private static void awaitAsync(Future<?> future) {
+        boolean interrupted = false;
+        while (!future.isDone()) {
+            try {
+                future.get();
+            } catch (InterruptedException e) {
+                interrupted = true;
+            } catch (ExecutionException | CancellationException e) {
+                LOG.debug("the caller receives this exception", e);
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package dev.coordinator.spring;
+
+import dev.coordinator.client.CheckpointException;
+import dev.coordinator.client.Checkpoints;
+import dev.coordinator.client.Epoch;
+import dev.coordinator.client.KnownPrimary;
+import dev.coordinator.client.Member;
+import dev.coordinator.client.Membership;
+import dev.coordinator.client.internal.job.JobAnnouncement;
+import dev.coordinator.client.internal.job.JobDefinition;
+import dev.coordinator.client.internal.job.PrimaryLookup;
+import dev.coordinator.client.internal.job.UnnamedJobs;
+import dev.coordinator.spring.MethodSettings.Recording;
+import dev.coordinator.time.Time;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+
+/** {@link RecordedJob}s of one pool: announces them, and provides their records in each term. Thread-safe. */
+final class PoolRecords {
+
+    private static final Log LOG = LogFactory.getLog(RecordedJob.class);
+
+    /** Each job asks every second, and one check is enough for all. */
+    private static final Duration ANNOUNCEMENT_INTERVAL = Duration.ofMillis(500);
+
+    private final Supplier<List<RecordedJob>> jobs;
+    private final Time time;
+
+    private Optional<Epoch> term = Optional.empty();
+    private Optional<UnnamedJobs> unnamed = Optional.empty();
+    private OptionalLong announcedNanos = OptionalLong.empty();
+    private volatile boolean wasRestored;
+
+    /** Whether the last primary that was seen may run the methods without recording that, as release 1.6.0 does. */
+    private boolean keepsNoRecords;
+
+    private Instant unrecordedUntil = Instant.EPOCH;
+    private long lookedUpFor;
+
+    PoolRecords(Supplier<List<RecordedJob>> jobs, Time time) {
+        this.jobs = jobs;
+        this.time = time;
+    }
+
+    /** Returns the member with labels for its jobs. */
+    Member announcedBy(Member member) {
+        List<RecordedJob> all = jobs.get();
+        List<JobDefinition> listed = Stream.concat(
+                        definitions(all, Recording.NAMED).stream(),
+                        definitions(all, Recording.UNNAMED).stream().limit(UnnamedJobs.MAX_OWN_RECORDS))
+                .toList();
+        return listed.isEmpty() ? member : JobAnnouncement.addTo(member, listed);
+    }
+
+    /** Lazy beans add jobs, and the application can replace the labels. */
+    synchronized void announce(Membership membership) {
+        if (announcedNanos.isEmpty() || time.since(announcedNanos.getAsLong()).compareTo(ANNOUNCEMENT_INTERVAL) >= 0) {
+            announcedNanos = OptionalLong.of(time.nanoTime());
+            Member current = membership.member();
+            Member announced = announcedBy(current);
+            if (!announced.equals(current)) {
+                membership.update(announced);
+            }
+        }
+    }
+
+    /** Returns the rarest job first, because each of its runs matters most. */
+    private static List<JobDefinition> definitions(List<RecordedJob> all, Recording recording) {
+        return all.stream()
+                .filter(job -> job.recording() == recording)
+                .sorted(Comparator.comparingLong(RecordedJob::rarity)
+                        .reversed()
+                        .thenComparing(job -> job.definition().name()))
+                .map(RecordedJob::definition)
+                .toList();
+    }
+
+    /** Lets a standby see who is primary at a due time, and so may make the run. */
+    synchronized void lookUpPrimary(Membership membership, long due) {
+        if (due != lookedUpFor && !membership.isPrimary() && membership instanceof PrimaryLookup lookup) {
+            lookedUpFor = due;
+            lookup.lookUpPrimary();
+        }
+    }
+
+    /** @param other empty if no other instance is primary */
+    synchronized void primaryChanged(Optional<KnownPrimary> other) {
+        if (keepsNoRecords) {
+            unrecordedUntil = time.instant();
+        }
+        keepsNoRecords =
+                other.filter(primary -> !UnnamedJobs.areRecordedBy(primary)).isPresent();
+    }
+
+    /** After a handover that was cancelled, the term continues with its records. */
+    synchronized void beginTerm(Membership membership, Epoch epoch) {
+        if (term.equals(Optional.of(epoch)) && unnamed.isPresent()) {
+            return;
+        }
+        primaryChanged(Optional.empty());
+        List<RecordedJob> all = jobs.get();
+        UnnamedJobs records = new UnnamedJobs(membership, epoch, LOG::warn);
+        term = Optional.of(epoch);
+        unnamed = Optional.of(records);
+        try {
+            wasRestored = membership.checkpoints(epoch).mayBeOld();
+            records.begin(
+                    definitions(all, Recording.UNNAMED),
+                    definitions(all, Recording.NONE),
+                    time.instant(),
+                    unrecordedUntil);
+        } catch (CheckpointException e) {
+            LOG.debug("the term has already ended", e);
+        }
+    }
+
+    /** A context that starts again has a new membership, which may begin with the same epoch. */
+    synchronized void forgetTerm() {
+        term = Optional.empty();
+    }
+
+    /** Returns the membership that has the record of a job without a given name; empty if the job must wait. */
+    synchronized Optional<Membership> recordsOf(JobDefinition job, Epoch epoch) {
+        return unnamed.filter(any -> term.equals(Optional.of(epoch))).flatMap(records -> records.membershipFor(job));
+    }
+
+    /** The first write of a record clears {@link Checkpoints#mayBeOld}, which the application must still see. */
+    Checkpoints asSeenByApplication(Checkpoints checkpoints) {
+        return wasRestored ? new Checkpoints(checkpoints.values(), true) : checkpoints;
+    }
+
+    void applicationWrote() {
+        wasRestored = false;
+    }
+}

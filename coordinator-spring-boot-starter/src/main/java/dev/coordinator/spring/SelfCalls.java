@@ -1,0 +1,135 @@
+package dev.coordinator.spring;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.asm.ClassReader;
+import org.springframework.asm.ClassVisitor;
+import org.springframework.asm.MethodVisitor;
+import org.springframework.asm.Opcodes;
+import org.springframework.asm.SpringAsmInfo;
+import org.springframework.asm.Type;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Calls of a class to its own {@link PrimaryOnly} methods, which bypass the guard. They are read from the class files. What
+ * these don't show for certain isn't reported.
+ */
+final class SelfCalls {
+
+    /** The methods that each method calls on {@code this}, or turns into a lambda. A key is a name and a descriptor. */
+    private final Map<String, Set<String>> callees = new LinkedHashMap<>();
+
+    private final Map<String, Method> methods = new HashMap<>();
+    private final Class<?> type;
+
+    private SelfCalls(Class<?> type) {
+        this.type = type;
+        for (Class<?> each = type; each != null && each != Object.class; each = each.getSuperclass()) {
+            for (Method method : each.getDeclaredMethods()) {
+                methods.putIfAbsent(method.getName() + Type.getMethodDescriptor(method), method);
+            }
+            read(each);
+        }
+    }
+
+    /** Passes each guarded method that would run on a standby to the action, with the name of its unguarded caller. */
+    static void forEachUnguarded(Class<?> type, BiConsumer<Method, String> action) {
+        SelfCalls calls = new SelfCalls(type);
+        for (String caller : calls.callees.keySet()) {
+            if (calls.isEntry(caller)) {
+                calls.findGuarded(caller, new HashSet<>())
+                        .ifPresent(guarded -> action.accept(
+                                guarded,
+                                caller.startsWith("<init>")
+                                        ? "the constructor"
+                                        : caller.substring(0, caller.indexOf('(')) + "()"));
+            }
+        }
+    }
+
+    /** Whether Spring or another class calls it on any instance. A method that the class calls itself may be a mere helper. */
+    private boolean isEntry(String key) {
+        Method method = methods.get(key);
+        if (method == null) {
+            return key.startsWith("<init>");
+        }
+        if (method.isSynthetic() || isGuarded(key) || isCalledOnPrimary(method)) {
+            return false;
+        }
+        MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
+        return annotations.isPresent(Scheduled.class)
+                || annotations.isPresent(EventListener.class)
+                || annotations.isPresent("jakarta.annotation.PostConstruct")
+                || WebRequests.areHandledBy(method)
+                || (!Modifier.isPrivate(method.getModifiers()) && !isHelper(key));
+    }
+
+    private boolean isHelper(String key) {
+        return callees.entrySet().stream()
+                .filter(caller -> !caller.getKey().equals(key))
+                .filter(caller -> Optional.ofNullable(methods.get(caller.getKey()))
+                        .filter(Method::isBridge)
+                        .isEmpty())
+                .anyMatch(caller -> caller.getValue().contains(key));
+    }
+
+    private boolean isCalledOnPrimary(Method method) {
+        return LeaseListeners.includes(method)
+                || (PrimaryLifecycle.class.isAssignableFrom(type)
+                        && ClassUtils.hasMethod(PrimaryLifecycle.class, method.getName(), method.getParameterTypes()));
+    }
+
+    private boolean isGuarded(String key) {
+        Method method = methods.get(key);
+        return method != null && AnnotatedElementUtils.hasAnnotation(method, PrimaryOnly.class);
+    }
+
+    private Optional<Method> findGuarded(String caller, Set<String> seen) {
+        return callees.getOrDefault(caller, Set.of()).stream()
+                .filter(seen::add)
+                .flatMap(callee -> (isGuarded(callee)
+                                ? Optional.ofNullable(methods.get(callee))
+                                : findGuarded(callee, seen))
+                        .stream())
+                .findFirst();
+    }
+
+    /** Skips the methods that a subclass has overridden. */
+    private void read(Class<?> declaring) {
+        try (InputStream file = declaring.getResourceAsStream(ClassUtils.getClassFileName(declaring))) {
+            if (file == null) {
+                return; // A generated class, or a native image.
+            }
+            ClassVisitor visitor = new ClassVisitor(SpringAsmInfo.ASM_VERSION) {
+                @Override
+                public @Nullable MethodVisitor visitMethod(
+                        int access, String name, String descriptor, String signature, String[] exceptions) {
+                    Set<String> called = new LinkedHashSet<>();
+                    return (access & Opcodes.ACC_STATIC) == 0 && callees.putIfAbsent(name + descriptor, called) == null
+                            ? new CallsOnThis(called::add)
+                            : null;
+                }
+            };
+            new ClassReader(file).accept(visitor, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+        } catch (IOException | IllegalArgumentException e) {
+            LogFactory.getLog(SelfCalls.class).debug("can't look for unguarded calls in " + declaring, e);
+        }
+    }
+}

@@ -1,0 +1,193 @@
+package dev.coordinator.spring;
+
+import static dev.coordinator.spring.ManualApplications.advanceUntil;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.client.Coordinator;
+import dev.coordinator.client.Epoch;
+import dev.coordinator.client.KnownPrimary;
+import dev.coordinator.client.Membership;
+import dev.coordinator.client.internal.ClientTime;
+import dev.coordinator.testing.ManualTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+
+/** {@code cron} methods without a job name. The time begins at a full hour. */
+@Timeout(180)
+final class CronMethodsTest {
+
+    private static final Instant FIRST_DUE = ManualTime.START.plus(Duration.ofMinutes(30));
+
+    private final ManualTime time = new ManualTime();
+    private final List<Instant> runs = new CopyOnWriteArrayList<>();
+    private final ApplicationContextRunner application = ManualApplications.withScheduler(
+                    ManualApplications.application(time), time)
+            .withPropertyValues("spring.application.name=billing", "cron=0 30 10 * * *")
+            .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+            .withBean(Scheduling.class);
+
+    @EnableScheduling
+    static class Scheduling {}
+
+    static class Invoices {
+        private final List<Instant> runs;
+
+        Invoices(List<Instant> runs) {
+            this.runs = runs;
+        }
+
+        @Scheduled(cron = "${cron}", zone = "UTC")
+        @PrimaryOnly
+        void send(Instant due) {
+            runs.add(due);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100})
+    void runThatFallsIntoAFailoverIsMadeUpOnce(int jobs) {
+        withJobs(jobs).run(context -> {
+            assertThat(awaitRecords(context)).containsKey("job/Invoices::send");
+
+            failOver(context, () -> jumpTo(FIRST_DUE.plus(Duration.ofMinutes(10))));
+            advanceUntil(time, () -> runs.size() >= jobs);
+            failOver(context, () -> {});
+            passTicks();
+
+            assertThat(runs).hasSize(jobs).containsOnly(FIRST_DUE);
+            write(context, Map.of("own", "x".repeat(1000)));
+            ManualApplications.close(context, time);
+        });
+    }
+
+    @Test
+    void runIsReportedInsteadAfterAnHour() {
+        withJobs(1).run(context -> {
+            awaitRecords(context);
+
+            failOver(context, () -> jumpTo(FIRST_DUE.plus(Duration.ofMinutes(61))));
+
+            advanceUntil(time, () -> checkpoints(context).toString().contains("\"missed\":1"));
+            assertThat(runs).isEmpty();
+            ManualApplications.close(context, time);
+        });
+    }
+
+    /** A primary of release 1.6.0 runs the method, and neither announces nor records it. */
+    @ParameterizedTest
+    @CsvSource({"'', 0", "Invoices::send, 1"})
+    void runIsNotRepeatedAfterAPrimaryThatKeepsNoRecord(String announcement, int madeUp) {
+        withJobs(1).run(context -> {
+            awaitRecords(context);
+            KnownPrimary other = new KnownPrimary(
+                    "other", new Epoch(1), time.instant(), "", Map.of("coordinator/jobs", announcement), true);
+
+            failOver(context, () -> {
+                jumpTo(FIRST_DUE.plusSeconds(60));
+                context.getBean(ApplicationMembership.class).jobs().primaryChanged(Optional.of(other));
+            });
+
+            String tomorrow = "\"next\":" + FIRST_DUE.plus(Duration.ofDays(1)).getEpochSecond();
+            advanceUntil(time, () -> checkpoints(context).toString().contains(tomorrow));
+            passTicks();
+            assertThat(runs).hasSize(madeUp);
+            ManualApplications.close(context, time);
+        });
+    }
+
+    @Test
+    void recordOfARenamedMethodIsDeletedButNotThatOfANamedJob() {
+        withJobs(1).run(context -> {
+            awaitRecords(context);
+            write(context, Map.of("job/Invoices::old", "{\"next\":1}", "job/backup", "{\"next\":1}"));
+
+            failOver(context, () -> {});
+
+            advanceUntil(time, () -> checkpoints(context).keySet().equals(Set.of("job/Invoices::send", "job/backup")));
+            ManualApplications.close(context, time);
+        });
+    }
+
+    @Test
+    void methodRunsAlthoughTheApplicationHasFilledThePool() {
+        withJobs(1).run(context -> {
+            awaitRecords(context);
+            write(context, Map.of("job/Invoices::send", "", "own", "x".repeat(4090)));
+            failOver(context, () -> {});
+            passTicks();
+
+            jumpTo(FIRST_DUE);
+
+            advanceUntil(time, () -> runs.equals(List.of(FIRST_DUE)));
+            ManualApplications.close(context, time);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-", "0 0 0 30 2 *"})
+    void methodCanBeTurnedOff(String cron) {
+        withJobs(1)
+                .withPropertyValues("cron=" + cron)
+                .run(context -> assertThat(checkpoints(context)).isEmpty());
+    }
+
+    private ApplicationContextRunner withJobs(int count) {
+        return application.withInitializer(context -> IntStream.range(0, count)
+                .forEach(number -> ((GenericApplicationContext) context)
+                        .registerBean("invoices" + number, Invoices.class, () -> new Invoices(runs))));
+    }
+
+    private Map<String, String> awaitRecords(ApplicationContext context) {
+        advanceUntil(time, () -> !checkpoints(context).isEmpty());
+        return checkpoints(context);
+    }
+
+    private void failOver(ApplicationContext context, Runnable withoutPrimary) {
+        Membership membership = context.getBean(Membership.class);
+        membership.unelectable("for a moment");
+        advanceUntil(time, () -> !membership.isPrimary());
+        withoutPrimary.run();
+        membership.electable();
+        advanceUntil(time, membership::isPrimary);
+    }
+
+    private void jumpTo(Instant now) {
+        time.setWallClock(now);
+    }
+
+    /** A tick may wait for the client, so time must pass meanwhile. */
+    private void passTicks() {
+        Instant end = time.instant().plusSeconds(10);
+        advanceUntil(time, () -> time.instant().isAfter(end));
+    }
+
+    private void write(ApplicationContext context, Map<String, String> values) {
+        Membership membership = context.getBean(Membership.class);
+        CompletableFuture<Void> write = membership.writeCheckpointsAsync(
+                membership.lease().orElseThrow().epoch(), values);
+        advanceUntil(time, write::isDone);
+        write.join();
+    }
+
+    private static Map<String, String> checkpoints(ApplicationContext context) {
+        Membership membership = context.getBean(Membership.class);
+        return membership.checkpoints(membership.lease().orElseThrow().epoch()).values();
+    }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package org.springframework.standin;
-
-import org.jspecify.annotations.NullMarked;
