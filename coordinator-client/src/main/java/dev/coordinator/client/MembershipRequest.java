@@ -37,7 +37,7 @@ sealed interface MembershipRequest {
         }
     }
 
-    /** @param failure present if the term that this request ends has failed */
+    /** Ends the incarnation. It has a failure if the term that it ends has failed. */
     record LeaveMessage(long seq, Optional<WorkFailure> failure) implements MembershipRequest {}
 
     /** What a check-in reports about the lease. */

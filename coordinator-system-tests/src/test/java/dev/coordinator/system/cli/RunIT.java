@@ -162,7 +162,7 @@ class RunIT {
 
         assertThat(coordctl.waitFor()).isEqualTo(137);
         assertThat(cluster.awaitProgram(pool, 1).instance()).isEqualTo("b");
-        assertThat(causeOfEnd(before)).isEqualTo("CHANGE_CAUSE_LEFT");
+        assertThat(causeOfEnd(before)).isEqualTo("CHANGE_CAUSE_WORK_FAILED");
         stop(rival, 3);
     }
 

@@ -26,7 +26,8 @@ final class ProcessChecks {
     static final String SUPERSEDED = "CHANGE_CAUSE_SUPERSEDED";
 
     /** Causes that declare a run as ended. No client of a fault run leaves. */
-    private static final Set<String> DEATHS = Set.of(REPORTED, SUPERSEDED, "CHANGE_CAUSE_LEFT");
+    private static final Set<String> DEATHS =
+            Set.of(REPORTED, SUPERSEDED, "CHANGE_CAUSE_LEFT", "CHANGE_CAUSE_WORK_FAILED");
 
     private static final long NEVER = Long.MAX_VALUE;
 
