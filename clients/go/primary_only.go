@@ -1,6 +1,7 @@
 package coordinator
 
 import (
+	"container/list"
 	"context"
 	"errors"
 	"fmt"
@@ -30,21 +31,19 @@ func (j Job) Run() { _ = j() }
 // PrimaryOnly wraps work for a scheduler. Each call runs the work if this instance is primary, and holds the lease until
 // it has returned: a handover or a shutdown ends its context, and waits. Start the member without work if it has only jobs.
 //
-// Call WaitForRole before the scheduler starts. Otherwise the first calls wait for the role. They keep their distance, so
-// the next calls of this Job can be late too.
+// Call WaitForRole before the scheduler starts. Otherwise the first calls wait for the role, and then run one at a time, in
+// their order. New calls of this Job queue behind them, until 20 seconds after Start.
 //
 // A call from another job, in the same goroutine, is part of that run. It is still admitted after a request to stop, so a
 // loop of such calls must watch its context.
 func (m *Membership) PrimaryOnly(work Work) Job {
-	late := &lateCalls{offset: never}
+	name := runtime.FuncForPC(reflect.ValueOf(work).Pointer()).Name()
+	queue := list.New() // guarded by the mutex of the run
 	return func() error {
 		goroutine := goroutineID()
-		mayBegin, leave := m.run.awaitTurn(late, goroutine)
+		leave := m.run.awaitTurn(queue, goroutine)
 		defer leave()
-		if !mayBegin {
-			return ErrNotPrimary
-		}
-		lease, end := m.run.beginJob(goroutine, work)
+		lease, end := m.run.beginJob(goroutine, name)
 		if lease == nil {
 			return ErrNotPrimary
 		}
@@ -84,7 +83,7 @@ func (r *run) awaitsRoleLocked() bool {
 }
 
 // beginJob returns a nil lease if no job may begin.
-func (r *run) beginJob(goroutine uint64, work Work) (lease *leaseContext, end func()) {
+func (r *run) beginJob(goroutine uint64, name string) (lease *leaseContext, end func()) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	if outer := r.outerJob(goroutine); outer != nil {
@@ -95,10 +94,11 @@ func (r *run) beginJob(goroutine uint64, work Work) (lease *leaseContext, end fu
 		return outer, func() {}
 	}
 	if lease = r.admittingLease(); lease == nil {
+		r.machine.skippedJobs.add(r.clock.now(), name)
 		return nil, nil
 	}
 	lease.grant.jobs.Add(1)
-	r.jobs[goroutine] = runningJob{lease, work}
+	r.jobs[goroutine] = runningJob{lease, name}
 	return lease, func() {
 		r.mutex.Lock()
 		defer r.mutex.Unlock()
@@ -110,7 +110,7 @@ func (r *run) beginJob(goroutine uint64, work Work) (lease *leaseContext, end fu
 // runningJob is the outermost call of a Job in a goroutine.
 type runningJob struct {
 	lease *leaseContext
-	work  Work
+	name  string
 }
 
 // outerJob returns the lease of the job that runs in this goroutine, or nil.
@@ -143,7 +143,7 @@ func (r *run) warnOfLongStop(now time.Duration, g *grant) {
 		names["the work"] = true
 	}
 	for _, job := range r.jobs {
-		names["the job "+runtime.FuncForPC(reflect.ValueOf(job.work).Pointer()).Name()] = true
+		names["the job "+job.name] = true
 	}
 	var unfinished []string
 	for name := range names {

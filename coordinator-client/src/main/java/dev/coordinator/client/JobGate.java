@@ -1,23 +1,21 @@
 package dev.coordinator.client;
 
 import com.google.common.collect.Lists;
-import dev.coordinator.client.internal.EventLoop;
 import dev.coordinator.client.internal.JobCalls;
 import dev.coordinator.client.internal.JobCalls.JobCall;
-import dev.coordinator.client.internal.LateCalls;
-import dev.coordinator.client.internal.LateCalls.LateCall;
-import java.io.UncheckedIOException;
+import dev.coordinator.client.internal.StartQueue;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Gate for the wrapped jobs of one membership: decides whether a call runs, waits or is skipped. Thread-safe. */
 final class JobGate {
@@ -28,12 +26,9 @@ final class JobGate {
     private final JobCalls calls;
     private final RoleWait roleWait;
     private final Supplier<Optional<Epoch>> admitted;
-    private final LeaseClock clock;
-    private final EventLoop eventLoop;
-    /** Only for the wrappers that were called before the role was known. */
-    private final Map<Object, LateCalls> lateCalls = new ConcurrentHashMap<>();
-
-    private volatile CompletableFuture<Void> nextChange = new CompletableFuture<>();
+    private final StartQueue startQueue = new StartQueue();
+    private final SkippedJobs skipped;
+    private final Map<Object, CompletableFuture<Void>> futures = new ConcurrentHashMap<>();
 
     /** @param admitted the epoch that is held, unless its work must stop */
     JobGate(
@@ -41,91 +36,81 @@ final class JobGate {
             JobCalls calls,
             RoleWait roleWait,
             Supplier<Optional<Epoch>> admitted,
-            LeaseClock clock,
-            EventLoop eventLoop) {
+            SkippedJobs skipped) {
+        this.skipped = skipped;
         this.instance = instance;
         this.calls = calls;
         this.roleWait = roleWait;
         this.admitted = admitted;
-        this.clock = clock;
-        this.eventLoop = eventLoop;
     }
 
     /**
      * Returns whether the job has run.
      *
      * @param wrapper the same for all calls of this job
+     * @param jobClass names the job
      */
-    boolean call(Object wrapper, PrimaryTask job) throws Exception {
+    boolean call(Object wrapper, Class<?> jobClass, PrimaryTask job) throws Exception {
         if (calls.currentEpoch().isPresent()) {
             return callInner(job);
         }
-        Optional<LateCall> queued = queueIfLate(wrapper);
+        boolean hasRun = runInTurn(wrapper, job);
+        if (!hasRun) {
+            skipped.add(jobClass);
+        }
+        return hasRun;
+    }
+
+    /** Returns the future of a job that has begun. A stop waits for it. */
+    <T> Optional<CompletionStage<T>> start(AsyncPrimaryJob<T> job) throws Exception {
+        AtomicReference<@Nullable CompletionStage<T>> started = new AtomicReference<>();
+        call(job.getClass(), job.getClass(), epoch -> {
+            CompletionStage<T> stage = job.start(epoch);
+            CompletableFuture<Void> end = new CompletableFuture<>();
+            CompletionStage<?> unused = stage.whenComplete((result, failure) -> end.complete(null));
+            Object key = new Object();
+            futures.put(key, end);
+            unused = end.thenRun(() -> futures.remove(key));
+            started.set(stage);
+        });
+        return Optional.ofNullable(started.get());
+    }
+
+    /** Completes when the runs that are in progress now have ended, with the futures that they return. */
+    CompletableFuture<Void> allEnded() {
+        return calls.allEnded()
+                .thenCompose(ended -> CompletableFuture.allOf(futures.values().toArray(CompletableFuture<?>[]::new)));
+    }
+
+    /** Names what {@link #allEnded} waits for. */
+    List<String> unfinished() {
+        return Stream.concat(
+                        calls.running().stream().map(JobGate::describe),
+                        futures.isEmpty() ? Stream.empty() : Stream.of("the future of a job"))
+                .toList();
+    }
+
+    private boolean runInTurn(Object wrapper, PrimaryTask job) throws Exception {
+        Optional<StartQueue.Place> queued = startQueue.enter(wrapper, !roleWait.hasEnded());
         if (queued.isEmpty()) {
             return run(job);
         }
-        try (LateCall late = queued.get()) {
+        try (StartQueue.Place place = queued.get()) {
             roleWait.await();
-            return awaitTurn(late) && run(job);
-        } finally {
-            wakeLateCalls();
-        }
-    }
-
-    private Optional<LateCall> queueIfLate(Object wrapper) {
-        try {
-            if (!roleWait.hasEnded()) {
-                return Optional.of(lateCalls
-                        .computeIfAbsent(wrapper, key -> new LateCalls())
-                        .add(nowNanos()));
+            if (admitted.get().isPresent()) {
+                roleWait.awaitUntil(StartQueue.LIMIT, place.turn(), startQueue::dissolve);
             }
-            return Optional.ofNullable(lateCalls.get(wrapper))
-                    .filter(queue -> queue.delays(nowNanos()))
-                    .map(queue -> queue.add(nowNanos()));
-        } catch (UncheckedIOException e) {
-            return Optional.empty(); // Without a clock there is no lease, so the call is skipped.
+            return place.turn().isDone() && run(job);
         }
     }
 
-    /** Returns false as soon as no job may begin, or the thread is interrupted while it waits. */
-    private boolean awaitTurn(LateCall late) {
-        try {
-            for (CompletableFuture<Void> change = nextChange; admitted.get().isPresent(); change = nextChange) {
-                Duration wait = late.remainingWait(nowNanos());
-                if (wait.isZero()) {
-                    if (late.isOldest()) {
-                        wakeLateCalls(); // The next ones may be due with it.
-                    }
-                    return true;
-                }
-                eventLoop.awaitInJob(change, wait);
-                if (!change.isDone()) {
-                    return false; // A frozen process of the test kit can't wait.
-                }
-            }
-        } catch (TimeoutException e) {
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | UncheckedIOException e) {
-            LOG.log(Level.WARNING, instance + " skips a job that has waited for its turn", e);
-        }
-        return false;
-    }
-
-    /** Lets the calls that wait for their turn check again whether they may begin. */
-    synchronized void wakeLateCalls() {
-        CompletableFuture<Void> change = nextChange;
-        nextChange = new CompletableFuture<>();
-        change.complete(null);
-    }
-
-    private long nowNanos() {
-        return clock.read().earliestNanos();
+    /** Ends the waits of all calls, which are then skipped. */
+    void workMustStop() {
+        startQueue.dissolve();
     }
 
     /** Names a run by the outermost method that a gate has called, and by its thread. */
-    static String describe(JobCall call) {
+    private static String describe(JobCall call) {
         List<StackTraceElement> frames = Lists.reverse(List.of(call.thread().getStackTrace())); // The outermost first.
         Predicate<StackTraceElement> isGate = frame -> frame.getClassName().equals(JobGate.class.getName());
         String job = frames.stream()

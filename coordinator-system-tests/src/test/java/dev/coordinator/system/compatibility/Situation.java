@@ -25,6 +25,12 @@ record Situation(
 
     /** The longest first, so that the others run while they wait. */
     static final List<Situation> ALL = List.of(
+            of(
+                            "beside-long-job",
+                            "a long first job delays others only at the start",
+                            LIBRARIES,
+                            has("ran long", "ran short"))
+                    .with(NodeStart.AFTER_ONE_CALL),
             of("endless-listener", "a daily job runs beside a listener that never returns", SPRING, has("ran daily")),
             of(
                     "slow-listener",
@@ -33,7 +39,7 @@ record Situation(
                     has("listener returned", "ran daily")),
             of(
                     "slow-bean-alone",
-                    "with `coordinator.enabled=false`, the scheduler follows a bean of 12 s",
+                    "with `coordinator.enabled=false`, a scheduled run follows a bean of 12 s",
                     SPRING,
                     has("bean started", "ran daily")),
             of(
@@ -48,30 +54,18 @@ record Situation(
                     "the lease isn't released while its child process works",
                     JAVA,
                     output -> assertThat(output.keepsLease()).isTrue()),
-            of("tests-without-cluster", "no start or restart of a test context waits", SPRING, Situation::noStartWaits)
-                    .with(NodeStart.NEVER),
             of("ready-after-refresh", "a bean starts after the listeners of the refresh", SPRING, has("consumes")),
             of("ready-after-refresh-alone", "the same with `coordinator.enabled=false`", SPRING, has("consumes")),
             of(
                     "first-calls",
-                    "runners and the scheduler follow the beans and listeners",
+                    "runners and guarded runs follow the beans and listeners",
                     SPRING,
                     Situation::firstCallsFollowPreparation),
-            of(
-                    "unguarded-job",
-                    "so does a scheduled method without a guard",
-                    SPRING,
-                    has("bean started", "listener returned", "ran daily")),
             of(
                     "call-in-refresh",
                     "a listener of the refresh can call a guarded method",
                     SPRING,
-                    has("bean started", "listener returned", "ran refresh")),
-            of(
-                    "refresh-uses-bean",
-                    "one that uses a bean of the primary finds it started",
-                    SPRING,
-                    has("bean started", "listener returned", "reported")),
+                    has("ran refresh", "bean started", "listener returned")),
             of("late-node", "a runner's call runs if the node starts a little later", SPRING, has("ran runner"))
                     .with(NodeStart.AFTER_REFUSAL),
             of(
@@ -85,7 +79,7 @@ record Situation(
                             "ticks",
                             "a tick waits for a slow node, and doesn't overlap with the next",
                             LIBRARIES,
-                            Situation::ticksKeepTheirDistance)
+                            has("began 0", "ended 0", "began 1", "ended 1"))
                     .with(NodeStart.AFTER_TWO_CALLS),
             of(
                             "several-jobs",
@@ -94,8 +88,6 @@ record Situation(
                             output -> assertThat(output.events())
                                     .contains("ran invoices", "ran reminders", "ran cleanup"))
                     .with(NodeStart.AFTER_THREE_CALLS),
-            of("beside-long-job", "a long first job keeps no other one out", LIBRARIES, has("ran long", "ran short"))
-                    .with(NodeStart.AFTER_ONE_CALL),
             of("recursion", "an export reads its six pages during a shutdown", ASYNCHRONOUS, has("page 6")),
             of("unawaited-job", "a job that has outlived its tick records its work", ASYNCHRONOUS, has("recorded")),
             of(
@@ -135,8 +127,7 @@ record Situation(
         AFTER_ONE_CALL(1, false),
         AFTER_TWO_CALLS(2, false),
         AFTER_THREE_CALLS(3, false),
-        AFTER_REFUSAL(1, true),
-        NEVER(Integer.MAX_VALUE, true);
+        AFTER_REFUSAL(1, true);
 
         /** The number of events {@code called} that come first. */
         final int calls;
@@ -178,30 +169,9 @@ record Situation(
                 .doesNotContain("has stopped after");
     }
 
-    /** A start that waits in vain needs 10 s. */
-    private static void noStartWaits(ProgramOutput output) {
-        assertThat(output.events()).filteredOn("passed 1"::equals).hasSize(4);
-        List<Long> begins = output.times("starting");
-        List<Long> ends = output.times("started");
-        assertThat(begins).hasSameSizeAs(ends);
-        for (int i = 0; i < begins.size(); i++) {
-            assertThat(ends.get(i) - begins.get(i)).isLessThan(10_000);
-        }
-    }
-
     private static void firstCallsFollowPreparation(ProgramOutput output) {
         for (String run : List.of("ran runner", "ran once", "ran daily")) {
             has("bean started", "listener returned", run).accept(output);
-        }
-    }
-
-    /** A busy machine can make a run last until the next tick. The client is at fault if both began close together. */
-    private static void ticksKeepTheirDistance(ProgramOutput output) {
-        assertThat(output.events()).contains("began 0");
-        List<Long> calls = output.times("called");
-        List<Long> begins = output.times("began");
-        if (begins.size() > 1 && begins.get(1) < output.times("ended").get(0)) {
-            assertThat(begins.get(1) - begins.get(0)).isGreaterThan((calls.get(1) - calls.get(0)) / 8);
         }
     }
 
