@@ -47,6 +47,15 @@ final class RestoreTest {
     private final RestoreOptions plain = options();
 
     @Test
+    void onlyEpochsAheadOfTheClockGetAWarning() {
+        long now = 1_800_000_000_000L;
+
+        assertThat(RestoreChecks.epochWarning(1000 * now, now)).isEmpty();
+        assertThat(RestoreChecks.epochWarning(1000 * (now + 86_400_000), now).orElseThrow())
+                .contains("until 2027-01-16T08:00:00Z", "--epoch-floor");
+    }
+
+    @Test
     void everyNodeDerivesTheSameStateFromTheId() throws IOException {
         Restore created = Restore.begin(stored, plain, ID_CREATED);
         String id = created.id().text();
