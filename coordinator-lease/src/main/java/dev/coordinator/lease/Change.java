@@ -386,7 +386,9 @@ public record Change(
             /** One of its terms has failed. The chosen instance has had no such term, or only an earlier one. */
             TERM_FAILED,
             /** It has joined while terms failed, and the chosen instance has waited longer. */
-            JOINED_LATER
+            QUEUED,
+            /** It has given way for a part that kept failing, and the chosen instance has not. */
+            GAVE_WAY
         }
     }
 }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * <p>First a filter: live, electable and not cordoned; in a paused pool only the last primary and the instance that an
  * operator selected. Then the order: the instance selected by an operator or by failback; instances that have just
  * released the lease last, the latest release at the end; fresh before stale; after repeated failures, the
- * {@linkplain InstanceTurns place in their queue}; in the preferred site; higher priority; fewer recent losses;
+ * {@linkplain InstanceTurns place in their queue}; has not given way; in the preferred site; higher priority; fewer recent losses;
  * longest continuously live; id. Failures and losses only affect the order, so a pool with candidates always gets a primary. Only a
  * fresh candidate is chosen.
  *
@@ -44,6 +44,9 @@ final class Ranking implements Comparator<Instance> {
         }
         if (by == 0) {
             by = Long.compare(place(one), place(other));
+        }
+        if (by == 0) {
+            by = Boolean.compare(one.turns().hasGivenWay(), other.turns().hasGivenWay());
         }
         if (by == 0) {
             by = Boolean.compare(other.isInPreferredSite(), one.isInPreferredSite());
@@ -237,8 +240,11 @@ final class Ranking implements Comparator<Instance> {
         }
         if (place(other) > place(chosen)) {
             return other.turns().failedEpoch() == 0
-                    ? RankedCandidate.Verdict.JOINED_LATER
+                    ? RankedCandidate.Verdict.QUEUED
                     : RankedCandidate.Verdict.TERM_FAILED;
+        }
+        if (other.turns().hasGivenWay() && !chosen.turns().hasGivenWay()) {
+            return RankedCandidate.Verdict.GAVE_WAY;
         }
         if (chosen.isInPreferredSite() && !other.isInPreferredSite()) {
             return RankedCandidate.Verdict.OTHER_SITE;

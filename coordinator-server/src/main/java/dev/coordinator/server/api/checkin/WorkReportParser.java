@@ -35,6 +35,7 @@ final class WorkReportParser {
                 report.getFailingPartsList().stream()
                         .map(WorkReportParser::part)
                         .filter(part -> !part.name().isEmpty())
+                        .distinct()
                         .limit(MAX_PARTS)
                         .toList());
     }

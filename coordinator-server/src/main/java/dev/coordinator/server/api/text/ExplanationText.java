@@ -96,7 +96,8 @@ public final class ExplanationText {
             case YIELDED -> "released the lease recently";
             case STALE -> "is overdue with its check-in";
             case TERM_FAILED -> "has failed as primary recently";
-            case JOINED_LATER -> "has joined while terms were failing, and waits for its turn";
+            case QUEUED -> "has joined while terms were failing, and waits for its turn";
+            case GAVE_WAY -> "has given way for a part that kept failing";
             case OTHER_SITE -> "is not in the preferred site";
             case LOWER_PRIORITY -> "has a lower priority";
             case MORE_LOSSES -> "was lost more often recently";

@@ -7,6 +7,8 @@ import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.LeaseState;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.WorkFacts.BrokenPart;
+import dev.coordinator.server.api.jobstatus.JobStatus;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /** The findings of a pool about parts that keep failing, and about the primaries that have given way for them. */
@@ -14,9 +16,11 @@ final class GiveWayFindings {
 
     private final PoolView pool;
     private final GiveWayView view;
+    private final List<JobStatus> jobs;
     private final FindingList found;
 
-    GiveWayFindings(PoolView pool, FindingList found) {
+    GiveWayFindings(PoolView pool, List<JobStatus> jobs, FindingList found) {
+        this.jobs = jobs;
         this.pool = pool;
         this.view = pool.givingWay();
         this.found = found;
@@ -33,7 +37,8 @@ final class GiveWayFindings {
     private void reportFailingParts(InstanceId primary) {
         String parts = view.failingParts().stream().map(BrokenPart::describe).collect(Collectors.joining("; "));
         String pauseJob = view.failingParts().stream()
-                .filter(BrokenPart::isJob)
+                .filter(part -> part.isJob()
+                        && jobs.stream().anyMatch(known -> known.job().getName().equals(part.name())))
                 .findFirst()
                 .map(job -> "; to pause the job: coordctl jobs pause " + pool.name() + " " + job.name())
                 .orElse("");

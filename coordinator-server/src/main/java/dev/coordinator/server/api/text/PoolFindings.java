@@ -80,13 +80,14 @@ public final class PoolFindings {
         PoolFindings findings = new PoolFindings(pool, isRequired, wallMillis);
         findings.checkPrimary();
         findings.checkFailing();
-        new GiveWayFindings(pool, findings.found).check();
+        List<JobStatus> jobs = JobStatus.allOf(pool, wallMillis);
+        new GiveWayFindings(pool, jobs, findings.found).check();
         pool.failbackWait().ifPresent(findings::reportFailbackWait);
         findings.checkIdentities();
         findings.checkInstances();
         findings.checkOperations();
         findings.checkSettings();
-        findings.checkJobs(JobStatus.allOf(pool, wallMillis), false);
+        findings.checkJobs(jobs, false);
         HostFindings hosts = new HostFindings(pool, findings.found);
         hosts.checkHosts();
         hosts.checkGroup(wallMillis);

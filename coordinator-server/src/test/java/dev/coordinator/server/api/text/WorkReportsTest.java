@@ -157,6 +157,10 @@ final class WorkReportsTest {
         assertThat(finding("part-failing").getText())
                 .isEqualTo("on a, job backup keeps failing (SQLException); it stays primary, because no other instance"
                         + " can take over");
+        assertThat(finding("part-failing").getRemedy())
+                .as("an unknown job can't be paused")
+                .doesNotContain("pause");
+        send(request("a").setPriority(1).setWork(FAILING_JOB).putLabels("coordinator/jobs", "backup"));
         assertThat(finding("part-failing").getRemedy()).endsWith("coordctl jobs pause orders backup");
 
         send(request("b"));
