@@ -53,16 +53,6 @@ public final class RestoreChecks {
                 : Optional.empty();
     }
 
-    /** Returns a warning if the epochs of a restored cluster are ahead of the clock, on which a later restore relies. */
-    public static Optional<String> epochWarning(long lastEpoch, long nowMillis) {
-        return lastEpoch / 1000 - nowMillis > USUAL_CLOCK_DIFFERENCE.toMillis()
-                ? Optional.of("Warning: the epochs of this cluster are ahead of the clock until "
-                        + wholeSeconds(lastEpoch / 1000)
-                        + ". If you restore a backup of another cluster before then, name the highest epoch of this"
-                        + " one with --epoch-floor.")
-                : Optional.empty();
-    }
-
     private static Instant wholeSeconds(long wallMillis) {
         return Instant.ofEpochMilli(wallMillis).truncatedTo(ChronoUnit.SECONDS);
     }

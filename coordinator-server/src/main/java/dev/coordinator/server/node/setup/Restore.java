@@ -91,6 +91,16 @@ public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClust
         return RestoredJobs.mark(((Recovery.RecoveryResult.Recovered) outcome).snapshot());
     }
 
+    /** Present if the epochs of a restored cluster are minutes ahead of the clock, on which a later restore relies. */
+    static Optional<String> epochWarning(long lastEpoch, long nowMillis) {
+        Instant reached = Instant.ofEpochSecond(lastEpoch / 1_000_000);
+        return reached.isAfter(Instant.ofEpochMilli(nowMillis).plus(Duration.ofMinutes(5)))
+                ? Optional.of("Warning: the epochs of this cluster are ahead of the clock until " + reached
+                        + ". If you restore a backup of another cluster before then, name the highest epoch of this"
+                        + " one with --epoch-floor.")
+                : Optional.empty();
+    }
+
     /** Present if the clock that created the id may be wrong. */
     public Optional<String> clockWarning() {
         return stored.clockWarning(id.createdMillis());

@@ -21,7 +21,6 @@ import dev.coordinator.server.raft.InitialSnapshot;
 import dev.coordinator.server.replication.codec.SnapshotCodec;
 import dev.coordinator.server.revision.RevocationStore;
 import dev.coordinator.time.Time;
-import dev.coordinator.v1.internal.RestoreChecks;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -97,7 +96,7 @@ public final class RestoreCommand implements Callable<Integer> {
         Restore restore = Restore.resume(clusterId, BackupFile.read(file), options, time.millis());
         StateSnapshot state = restore.state();
         restore.clockWarning().ifPresent(out::println);
-        RestoreChecks.epochWarning(state.lastEpoch(), time.millis()).ifPresent(out::println);
+        Restore.epochWarning(state.lastEpoch(), time.millis()).ifPresent(out::println);
         if (options.unsafeNow()) {
             out.println("With --unsafe-now, leases are granted as soon as the new cluster runs. If an");
             out.println("instance of the old cluster still holds a lease, two instances act as primary.");

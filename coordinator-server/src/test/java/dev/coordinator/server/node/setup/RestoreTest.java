@@ -50,8 +50,8 @@ final class RestoreTest {
     void onlyEpochsAheadOfTheClockGetAWarning() {
         long now = 1_800_000_000_000L;
 
-        assertThat(RestoreChecks.epochWarning(1000 * now, now)).isEmpty();
-        assertThat(RestoreChecks.epochWarning(1000 * (now + 86_400_000), now).orElseThrow())
+        assertThat(Restore.epochWarning(1000 * now, now)).isEmpty();
+        assertThat(Restore.epochWarning(1000 * (now + 86_400_000), now).orElseThrow())
                 .contains("until 2027-01-16T08:00:00Z", "--epoch-floor");
     }
 
