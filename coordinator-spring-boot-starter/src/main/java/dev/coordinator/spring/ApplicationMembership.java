@@ -139,7 +139,7 @@ final class ApplicationMembership implements PrimaryListener, NamedWork {
      * shuts its executors down. The lease is then renewed until that work has ended, or until {@link #finishLeave}.
      */
     void leave() {
-        runs.finish(() -> false);
+        runs.finish(() -> false, false);
         Optional<ApplicationTerm> interrupted = term.filter(any -> runs.hasInterrupted());
         if (interrupted.isEmpty()) {
             close();

@@ -90,15 +90,16 @@ final class ApplicationStart {
     /**
      * Delays a guarded call until it is its turn.
      *
+     * @param isOrdered whether it also waits for the earlier calls of its method
      * @param isEarly whether the primary has yet to start what the call may need
      * @return the place of a call that has waited. Close it after the call
      * @throws NotPrimaryException if the application has not joined, and the call can't wait for that
      */
-    Optional<StartQueue.Place> awaitTurn(Method method, BooleanSupplier isEarly) {
+    Optional<StartQueue.Place> awaitTurn(Method method, boolean isOrdered, BooleanSupplier isEarly) {
         if (isOver() || (knowsRole && isCallerBeforeBeans())) {
             return Optional.empty();
         }
-        Optional<StartQueue.Place> place = queue.enter(method, delays(isEarly));
+        Optional<StartQueue.Place> place = queue.enter(isOrdered ? method : new Object(), delays(isEarly));
         if (place.isEmpty()) {
             return place;
         }

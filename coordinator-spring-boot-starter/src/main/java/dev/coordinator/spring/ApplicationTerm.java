@@ -133,7 +133,7 @@ final class ApplicationTerm {
             }
         }
         reach(Stage.PREPARED);
-        if (areBeansStopping) {
+        if (areBeansStopping && !isAnnounced) {
             stopBeans().forEach(this::await); // The last bean started when others already stopped.
         }
     }
@@ -184,11 +184,15 @@ final class ApplicationTerm {
     }
 
     private void stopParts(StandbyReason reason, BooleanSupplier isCancelled) {
-        if (starting.filter(thread -> !runs.isClosing(thread)).isPresent()) {
-            startCall.ifPresent(JobCall::markInterrupted);
-            starting.get().interrupt();
+        // A listener of the grant works as long as the runs do, because the move may be cancelled meanwhile.
+        boolean hasAdmittedRuns = isAnnounced;
+        if (!hasAdmittedRuns) {
+            interruptStart();
         }
-        runs.finish(isCancelled);
+        runs.finish(isCancelled, reason == StandbyReason.RELEASED);
+        if (hasAdmittedRuns) {
+            interruptStart();
+        }
         areBeansStopping = true;
         List<Thread> stops = stopBeans();
         starting.ifPresent(this::awaitWithinLease);
@@ -198,11 +202,19 @@ final class ApplicationTerm {
         }
         starting.ifPresent(this::await);
         stops.forEach(this::await);
-        runs.awaitEnd(epoch, () -> isAbandoned);
+        runs.awaitEnd(epoch, () -> isAbandoned, isCancelled);
         if (isAbandoned) {
             stopFailure = Optional.of(new IllegalStateException("not ended: " + String.join(", ", unfinished())));
         }
-        runs.endTerm();
+        runs.endTerm(isCancelled.getAsBoolean());
+    }
+
+    private void interruptStart() {
+        starting.filter(thread -> !runs.isClosing(thread)).ifPresent(thread -> {
+            startCall.ifPresent(JobCall::markInterrupted);
+            runs.noteInterrupt(thread);
+            thread.interrupt();
+        });
     }
 
     /** Ends the wait of {@link #stop}, which then fails. */

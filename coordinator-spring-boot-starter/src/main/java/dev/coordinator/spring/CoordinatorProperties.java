@@ -19,7 +19,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param address Where other programs reach this instance. Default: host and port of the web server.
  * @param priority Instances with a higher priority are preferred as primary, -1000000 to 1000000.
  * @param labels Labels that other programs see, at most 16.
- * @param stopTimeout How long a method may continue at a shutdown. Then its thread is interrupted.
+ * @param stopTimeout How long a method may continue at a shutdown or a release. Then its thread is interrupted.
  * @param attemptTimeout How long to wait for a response before trying another node, 100 ms to 1 h.
  * @param tokenFile File with the token that authenticates this client.
  * @param tls Encryption of the connection.

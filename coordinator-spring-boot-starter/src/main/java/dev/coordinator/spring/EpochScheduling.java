@@ -204,7 +204,7 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
                     qualifier,
                     registrar,
                     SingletonSupplier.of(() -> beans.getBean(JobPools.class))::obtain,
-                    settings.pool(),
+                    settings,
                     isPeriodic.get(),
                     CoordinatorAutoConfiguration.timeOf(beans));
         }

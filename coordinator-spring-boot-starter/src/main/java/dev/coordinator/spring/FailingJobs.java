@@ -4,6 +4,7 @@ import dev.coordinator.client.Epoch;
 import dev.coordinator.client.internal.job.FailingJob;
 import dev.coordinator.time.Time;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -22,6 +23,7 @@ final class FailingJobs {
     private final Consumer<List<FailingJob>> cluster;
     private final Time time;
     private final Map<String, Failures> failures = new ConcurrentSkipListMap<>();
+    private final Map<String, Integer> pendingTicks = new HashMap<>();
     private List<FailingJob> reported = List.of();
 
     /** Failed runs in a row. The message of the error stays on the host, because it may have a password. */
@@ -30,6 +32,18 @@ final class FailingJobs {
     FailingJobs(Consumer<List<FailingJob>> cluster, Time time) {
         this.cluster = cluster;
         this.time = time;
+    }
+
+    /** Notes that the scheduler passes a run of an {@code @Async} method to its executor, whose thread can't tell that. */
+    synchronized void addTick(String job) {
+        pendingTicks.merge(job, 1, Integer::sum);
+    }
+
+    /** Returns whether a run of {@link #addTick} had yet to begin. Each one is taken once. */
+    synchronized boolean takeTick(String job) {
+        int pending = pendingTicks.getOrDefault(job, 0);
+        pendingTicks.put(job, Math.max(0, pending - 1));
+        return pending > 0;
     }
 
     synchronized void failed(String job, Epoch epoch, Throwable error) {

@@ -42,7 +42,7 @@ final class MembershipBean implements MethodInterceptor {
         if (method.endsWith("IfPrimary") && JobCalls.ofThisThread().isEmpty()) {
             // The client queues such calls itself.
             pools.latestStart()
-                    .awaitTurn(call.getMethod(), () -> pool.isBefore(ApplicationTerm.Stage.ADMITTED))
+                    .awaitTurn(call.getMethod(), true, () -> pool.isBefore(ApplicationTerm.Stage.ADMITTED))
                     .ifPresent(StartQueue.Place::close);
         }
         Membership joined = pool.joined()

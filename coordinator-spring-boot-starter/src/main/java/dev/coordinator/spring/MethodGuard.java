@@ -61,12 +61,15 @@ final class MethodGuard {
         ApplicationMembership pool = pools.get(method.pool());
         ApplicationStart start = pools.latestStart();
         boolean isNested = !JobCalls.ofThisThread().isEmpty();
+        boolean isJob = method.isScheduled()
+                && (method.isAsync() ? pool.failingJobs().takeTick(method.jobName()) : origins.isTick(method));
         Optional<StartQueue.Place> place = Optional.empty();
         try {
             if (!isNested) {
                 // A listener of the grant may wait for the call of another thread, so only ticks wait for it.
                 place = start.awaitTurn(
                         call.getMethod(),
+                        !isRequest(method),
                         () -> pools.isBefore(
                                 origins.isTick(method)
                                         ? ApplicationTerm.Stage.PREPARED
@@ -83,14 +86,16 @@ final class MethodGuard {
                 LOG.warn(method.name() + " runs before the PrimaryLifecycle beans have started, because a listener of"
                         + " ContextRefreshedEvent calls it. If it needs them, listen to LeaseGrantedEvent instead");
             }
-            return run(call, method, pool, run.get(), isPartOfRun);
+            return run(call, method, pool, run.get(), isPartOfRun, isJob);
         } catch (NotPrimaryException e) {
-            throw method.handlesRequests() && !origins.isTick(method)
-                    ? WebRequests.unavailable(e, call.getMethod())
-                    : e;
+            throw isRequest(method) ? WebRequests.unavailable(e, call.getMethod()) : e;
         } finally {
             place.ifPresent(StartQueue.Place::close);
         }
+    }
+
+    private boolean isRequest(MethodSettings method) {
+        return method.handlesRequests() && !origins.isTick(method);
     }
 
     private void skip(MethodInvocation call, MethodSettings method, ApplicationMembership pool, boolean isNested) {
@@ -111,10 +116,14 @@ final class MethodGuard {
     }
 
     private @Nullable Object run(
-            MethodInvocation call, MethodSettings method, ApplicationMembership pool, JobCall run, boolean isPartOfRun)
+            MethodInvocation call,
+            MethodSettings method,
+            ApplicationMembership pool,
+            JobCall run,
+            boolean isPartOfRun,
+            boolean isJob)
             throws Throwable {
         ApplicationMembership outer = innermost.get();
-        boolean isJob = method.isScheduled() && (method.isAsync() || origins.isTick(method));
         Optional<DurationLimit> limit = Optional.empty();
         try {
             innermost.set(pool);

@@ -115,6 +115,7 @@ final class PoolRecords {
             records.begin(
                     definitions(all, Recording.UNNAMED),
                     definitions(all, Recording.NONE),
+                    definitions(all, Recording.NAMED),
                     time.instant(),
                     unrecordedUntil);
         } catch (CheckpointException e) {

@@ -25,7 +25,7 @@ import java.lang.annotation.Target;
  * void} method is skipped instead if a scheduler, an event or a runner has led to the call.
  *
  * <p>The lease is released only after the method has returned. Its thread is interrupted when the lease has ended, and at
- * a shutdown after {@code coordinator.stop-timeout}. None of its transactions commits after that.
+ * a shutdown or a release after {@code coordinator.stop-timeout}. None of its transactions commits after that.
  *
  * <p>As with {@code @Transactional}, Spring doesn't intercept {@code this.sendInvoices()}. So the application doesn't start
  * if an unguarded method makes such a call.

@@ -6,6 +6,7 @@ import dev.coordinator.client.internal.JobCalls.JobCall;
 import dev.coordinator.time.Time;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,6 +43,8 @@ final class PrimaryRuns implements CurrentEpoch {
     /** The same, once its beans have started. */
     private volatile Optional<Epoch> admitted = Optional.empty();
 
+    private volatile Instant admittedAt = Instant.EPOCH;
+    private volatile long admittedNanos;
     private volatile Optional<Closing> closing = Optional.empty();
     private Optional<Epoch> prepared = Optional.empty();
 
@@ -102,8 +105,21 @@ final class PrimaryRuns implements CurrentEpoch {
 
     /** Begins runs from now on, unless a stop has come first. */
     synchronized boolean admit(Epoch epoch, BooleanSupplier mayStart) {
-        admitted = Optional.of(epoch).filter(any -> mayStart.getAsBoolean());
+        setAdmitted(Optional.of(epoch).filter(any -> mayStart.getAsBoolean()));
         return admitted.isPresent();
+    }
+
+    private void setAdmitted(Optional<Epoch> epoch) {
+        if (epoch.isPresent() && !epoch.equals(admitted)) {
+            admittedAt = time.instant();
+            admittedNanos = time.nanoTime();
+        }
+        admitted = epoch;
+    }
+
+    /** Whether runs have been admitted without a break since that time. If the clock was set meanwhile, either reading counts. */
+    boolean admitsSince(Instant due) {
+        return !due.isBefore(admittedAt) || !due.isBefore(time.instant().minus(time.since(admittedNanos)));
     }
 
     /** The listeners of the grant have prepared what the first runs need. Returns the actions of {@link #defer}. */
@@ -151,16 +167,19 @@ final class PrimaryRuns implements CurrentEpoch {
 
     /**
      * Begins no more runs, and lets those in progress finish. Interrupts them only when the lease has ended, or after the
-     * timeout of a shutdown. They may then still run when this method returns.
+     * timeout of a shutdown or a release. They may then still run when this method returns.
      *
      * @param isCancelled whether new runs may begin meanwhile
+     * @param isRelease whether the application gives the lease up. Unlike a planned move, that is never cancelled
      */
-    synchronized void finish(BooleanSupplier isCancelled) {
+    synchronized void finish(BooleanSupplier isCancelled, boolean isRelease) {
+        long sinceNanos = time.nanoTime();
         Optional<Epoch> before = admitted;
         begun = Optional.empty();
         awaitWhile(() -> {
-            admitted = before.filter(epoch -> isCancelled.getAsBoolean() && mayFinish());
-            return admitted.isPresent() || mayFinish();
+            boolean isOverdue = isRelease && time.since(sinceNanos).compareTo(stopTimeout) >= 0;
+            setAdmitted(before.filter(epoch -> !isOverdue && isCancelled.getAsBoolean() && mayFinish()));
+            return admitted.isPresent() || (!isOverdue && mayFinish());
         });
         for (JobCall run : runsToAwait()) {
             if (interrupted.add(run)) {
@@ -187,21 +206,31 @@ final class PrimaryRuns implements CurrentEpoch {
         leftovers.add(time.instant().minus(time.since(beginNanos.getOrDefault(call, time.nanoTime()))));
     }
 
+    /** Notes the guarded calls in progress on a thread that starts the term. Call it before the interrupt. */
+    void noteInterrupt(Thread thread) {
+        beginNanos.keySet().stream()
+                .filter(call -> call.thread().equals(thread) && holds(call.epoch()))
+                .forEach(this::noteInterrupt);
+    }
+
     /** Whether a run of this term was interrupted while the lease was held. */
     boolean hasInterrupted() {
         return leftovers.mayExist();
     }
 
-    /** Waits for the runs, and while the lease is held also for what interrupted ones may have left behind. */
-    synchronized void awaitEnd(Epoch epoch, BooleanSupplier isAbandoned) {
+    /** Waits for the runs, and while the lease is to be released also for what interrupted ones may have left behind. */
+    synchronized void awaitEnd(Epoch epoch, BooleanSupplier isAbandoned, BooleanSupplier isCancelled) {
         awaitWhile(() -> !isAbandoned.getAsBoolean()
                 && (!runsToAwait().isEmpty()
-                        || (holds(epoch) && !leftovers.find().isEmpty())));
+                        || (holds(epoch) && !leftovers.find().isEmpty() && !isCancelled.getAsBoolean())));
     }
 
-    synchronized void endTerm() {
+    /** Forgets the interrupts. If the instance stays primary, the next stop waits for what they have left behind. */
+    synchronized void endTerm(boolean staysPrimary) {
         interrupted.clear();
-        leftovers.clear();
+        if (!staysPrimary || leftovers.latest().isEmpty()) {
+            leftovers.clear();
+        }
     }
 
     /** Returns the names of the methods, executors and processes that a stop waits for. */

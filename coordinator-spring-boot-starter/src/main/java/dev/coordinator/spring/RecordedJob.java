@@ -38,6 +38,8 @@ final class RecordedJob extends ScheduledMethodRunnable {
     private final Lock turn = new ReentrantLock();
 
     private long nextDue;
+    /** The latest call that came too early in the start, until the next one that reads the record. */
+    private Instant delayedAt = Instant.MIN;
 
     RecordedJob(ScheduledJob method, MethodSettings settings, JobDefinition definition, Time time) {
         super(method.getTarget(), method.getMethod(), method.getQualifier(), () -> ObservationRegistry.NOOP);
@@ -98,6 +100,7 @@ final class RecordedJob extends ScheduledMethodRunnable {
         }
         JobPools pools = method.pools();
         if (pools.latestStart().delays(() -> pools.isBefore(ApplicationTerm.Stage.PREPARED, pool))) {
+            delayedAt = time.instant();
             return;
         }
         pool.runs().begin(settings.name(), false).ifPresent(run -> {
@@ -105,7 +108,7 @@ final class RecordedJob extends ScheduledMethodRunnable {
                 Optional<Membership> records = recording() == Recording.NAMED
                         ? Optional.of(membership)
                         : pool.jobs().recordsOf(definition, run.epoch());
-                records.ifPresent(store -> runIfDue(run, store));
+                records.ifPresentOrElse(store -> runIfDue(pool.runs(), run, store), () -> delayedAt = time.instant());
             } finally {
                 pool.runs().end(run);
             }
@@ -113,11 +116,20 @@ final class RecordedJob extends ScheduledMethodRunnable {
     }
 
     /** Both commits are part of the run, so the lease is released only after them. */
-    private void runIfDue(JobCall run, Membership membership) {
+    private void runIfDue(PrimaryRuns runs, JobCall run, Membership membership) {
         Epoch epoch = run.epoch();
         runner.advance(membership, epoch).join();
         Optional<Instant> due = runner.settle();
+        Instant delayedUntil = delayedAt;
+        delayedAt = Instant.MIN;
         if (due.isEmpty()) {
+            return;
+        }
+        if (recording() == Recording.NONE && !(due.get().isAfter(delayedUntil) && runs.admitsSince(due.get()))) {
+            LOG.warn("Job " + definition.name() + ": the run for " + due.get()
+                    + " is not made up, because an instance that only uses ShedLock may have made it.");
+            runner.finish(membership, epoch, true).join();
+            runner.settle();
             return;
         }
         if (run.wasInterrupted()) {

@@ -31,7 +31,7 @@ final class ScheduledJob extends ScheduledMethodRunnable {
 
     private final ScheduledTaskRegistrar registrar;
     private final Supplier<JobPools> pools;
-    private final Optional<String> pool;
+    private final MethodSettings settings;
     private final boolean catchesUp;
     private final Time time;
     private final Runnable onPrimary = this::scheduleCatchUp;
@@ -47,12 +47,12 @@ final class ScheduledJob extends ScheduledMethodRunnable {
             @Nullable String qualifier,
             ScheduledTaskRegistrar registrar,
             Supplier<JobPools> pools,
-            Optional<String> pool,
+            MethodSettings settings,
             boolean catchesUp,
             Time time) {
         super(bean, method, qualifier, () -> ObservationRegistry.NOOP);
         this.registrar = registrar;
-        this.pool = pool;
+        this.settings = settings;
         this.catchesUp = catchesUp;
         this.pools = pools;
         this.time = time;
@@ -75,7 +75,7 @@ final class ScheduledJob extends ScheduledMethodRunnable {
     }
 
     ApplicationMembership pool() {
-        return pools().get(pool);
+        return pools().get(settings.pool());
     }
 
     JobPools pools() {
@@ -94,9 +94,19 @@ final class ScheduledJob extends ScheduledMethodRunnable {
                         () -> new ScheduledTaskObservationContext(getTarget(), getMethod()),
                         Objects.requireNonNullElse(registrar.getObservationRegistry(), ObservationRegistry.NOOP))
                 // The wrapper of the bean replaces a null argument by the epoch.
-                .observe(() -> {
-                    CallOrigins.runAsTick(() -> ReflectionUtils.invokeMethod(getMethod(), getTarget(), arguments));
-                });
+                .observe(() -> tick(arguments));
+    }
+
+    private void tick(Object[] arguments) {
+        if (settings.isAsync()) {
+            pool().failingJobs().addTick(settings.jobName());
+        }
+        try {
+            CallOrigins.runAsTick(() -> ReflectionUtils.invokeMethod(getMethod(), getTarget(), arguments));
+        } catch (RejectedExecutionException e) {
+            pool().failingJobs().takeTick(settings.jobName());
+            throw e;
+        }
     }
 
     private void scheduleCatchUp() {

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.context.ApplicationListener;
@@ -45,6 +47,7 @@ final class ApplicationMembershipTest {
     private static final Epoch EPOCH = new Epoch(7);
 
     private final List<String> done = new CopyOnWriteArrayList<>();
+    private final List<String> busyExecutors = new CopyOnWriteArrayList<>();
     private final ManualTime time = new ManualTime();
     private final CountDownLatch mayReturn = new CountDownLatch(1);
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -59,7 +62,7 @@ final class ApplicationMembershipTest {
                             .toList(),
                     context::publishEvent),
             new PoolRecords(List::of, time),
-            new InterruptedWork(List::of),
+            new InterruptedWork(() -> List.copyOf(busyExecutors)),
             Duration.ofSeconds(10),
             time);
 
@@ -262,12 +265,13 @@ final class ApplicationMembershipTest {
     }
 
     @Test
-    void beansOutlastARunAlthoughAListenerOfTheGrantEndsSooner() {
+    void beansAndAListenerOfTheGrantOutlastARun() {
         bean("bean", () -> {});
         context.addApplicationListener(ApplicationListener.forPayload(payload -> {
             while (payload instanceof LeaseGrantedEvent && !Thread.interrupted()) {
                 LockSupport.park();
             }
+            done.add("listener returned");
         }));
         CompletableFuture<Void> start = CompletableFuture.runAsync(() -> application.onPrimary(EPOCH), threads);
         await().until(() -> done.contains("LeaseGrantedEvent"));
@@ -277,13 +281,79 @@ final class ApplicationMembershipTest {
 
         CompletableFuture<Void> stop =
                 CompletableFuture.runAsync(() -> application.onStandby(StandbyReason.STEP_DOWN), threads);
-        await().until(() -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().equals("coordinator-start-" + EPOCH)));
+        passTime(Duration.ofSeconds(5));
 
-        assertThat(done).doesNotContain("stop bean");
+        assertThat(done).doesNotContain("stop bean", "listener returned");
         mayReturn.countDown();
         await().until(stop::isDone);
-        assertThat(done).contains("stop bean");
+        assertThat(done).contains("stop bean", "listener returned");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void leaseIsHeldForTheTasksOfAGuardedCallInAnInterruptedStart(boolean isCancelled) {
+        CompletableFuture<Void> stop = stopDuringAStart(intercepted(this::awaitInterrupt));
+        passTime(Duration.ofSeconds(5));
+        assertThat(stop).isNotDone();
+        assertThat(application.unfinishedWork()).containsExactly("the executor parts");
+
+        if (isCancelled) {
+            role = MemberRole.PRIMARY;
+        } else {
+            busyExecutors.clear();
+        }
+
+        advanceUntil(time, stop::isDone);
+        assertThat(application.runs().hasInterrupted()).isEqualTo(isCancelled);
+    }
+
+    @Test
+    void busyExecutorDelaysNoHandoverWithoutAnInterruptedCall() {
+        CompletableFuture<Void> stop = stopDuringAStart(this::awaitInterrupt);
+
+        advanceUntil(time, stop::isDone);
+    }
+
+    private CompletableFuture<Void> stopDuringAStart(Runnable work) {
+        busyExecutors.add("parts");
+        bean("slow", work);
+        CompletableFuture<Void> start = CompletableFuture.runAsync(() -> application.onPrimary(EPOCH), threads);
+        await().until(() -> done.contains("waiting"));
+        role = MemberRole.DRAINING;
+        advanceUntil(time, start::isDone);
+        CompletableFuture<Void> stop =
+                CompletableFuture.runAsync(() -> application.onStandby(StandbyReason.STEP_DOWN), threads);
+        await().until(() -> done.contains("stop slow"));
+        return stop;
+    }
+
+    private void awaitInterrupt() {
+        done.add("waiting");
+        while (!Thread.interrupted()) {
+            LockSupport.park();
+        }
+    }
+
+    private void passTime(Duration duration) {
+        long begin = time.nanoTime();
+        advanceUntil(time, () -> time.since(begin).compareTo(duration) >= 0);
+    }
+
+    @Test
+    void releaseInterruptsARunAfterTheStopTimeout() {
+        application.onPrimary(EPOCH);
+        beginRun();
+        role = MemberRole.DRAINING;
+        CompletableFuture<Void> stop =
+                CompletableFuture.runAsync(() -> application.onStandby(StandbyReason.RELEASED), threads);
+        passTime(Duration.ofSeconds(9));
+        assertThat(done).doesNotContain("interrupted");
+
+        advanceUntil(time, () -> done.contains("interrupted"));
+
+        assertThat(stop).isNotDone();
+        mayReturn.countDown();
+        await().until(stop::isDone);
     }
 
     @Test

@@ -36,6 +36,7 @@ import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.web.bind.annotation.GetMapping;
 
 /** The order of a start: the role, the listeners of the refresh, the beans and listeners of the primary, the first calls. */
 @Timeout(180)
@@ -62,6 +63,12 @@ final class ApplicationStartTest {
 
         @PrimaryOnly
         void run(Runnable work) {
+            work.run();
+        }
+
+        @GetMapping("/orders")
+        @PrimaryOnly
+        void respond(Runnable work) {
             work.run();
         }
 
@@ -160,6 +167,24 @@ final class ApplicationStartTest {
 
                     time.advance(StartQueue.LIMIT);
                     ManualApplications.advanceUntil(time, () -> done.contains("last"));
+                    beanStarted.complete(null);
+                });
+    }
+
+    @Test
+    void requestWaitsForTheBeansButNotForAnEarlierRequest() {
+        quiet.withPropertyValues("coordinator.enabled=false")
+                .withBean(PrimaryLifecycle.class, () -> bean(() -> done.add("bean")))
+                .withInitializer(atPhaseZero(jobs -> awaitWaiting(() -> jobs.respond(() -> {
+                    done.add("long");
+                    beanStarted.join();
+                }))))
+                .run(context -> {
+                    await().until(() -> done.contains("long"));
+
+                    context.getBean(Jobs.class).respond(() -> done.add("short"));
+
+                    assertThat(done).containsExactly("bean", "long", "short");
                     beanStarted.complete(null);
                 });
     }

@@ -17,7 +17,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,6 +125,91 @@ final class CronMethodsTest {
             advanceUntil(time, () -> checkpoints(context).keySet().equals(Set.of("job/Invoices::send", "job/backup")));
             ManualApplications.close(context, time);
         });
+    }
+
+    static class Nightly {
+        @Scheduled(cron = "${cron}", zone = "UTC")
+        @PrimaryOnly(job = "billing::nightly")
+        void run() {}
+    }
+
+    @Test
+    void namedJobKeepsItsRecordAlthoughItsNameLooksLikeThatOfAMethod() {
+        application.withBean(Nightly.class).run(context -> {
+            awaitRecords(context);
+
+            failOver(context, () -> jumpTo(FIRST_DUE.plusSeconds(60)));
+
+            advanceUntil(time, () -> checkpoints(context).toString().contains("\"due\":" + FIRST_DUE.getEpochSecond()));
+            ManualApplications.close(context, time);
+        });
+    }
+
+    /** With 20 jobs, the last name has a shared record. */
+    @ParameterizedTest
+    @CsvSource({"1, 0", "20, 8"})
+    void beanThatIsCreatedAgainKeepsItsRecord(int jobs, int number) {
+        withJobs(jobs).run(context -> {
+            awaitRecords(context);
+            GenericApplicationContext beans = (GenericApplicationContext) context.getSourceApplicationContext();
+            Object old = beans.getBean("invoices" + number);
+            beans.removeBeanDefinition("invoices" + number);
+            // Spring knows the tasks by the wrapper, but destroys the bare bean.
+            beans.getBean(EpochScheduling.Processor.class).postProcessBeforeDestruction(old, "invoices" + number);
+            beans.registerBean("again", Invoices.class, () -> new Invoices(runs));
+            beans.getBean("again");
+            passTicks();
+
+            jumpTo(FIRST_DUE);
+            advanceUntil(time, () -> runs.size() >= jobs);
+            failOver(context, () -> {});
+            passTicks();
+
+            assertThat(runs).hasSize(jobs);
+            ManualApplications.close(context, time);
+        });
+    }
+
+    static class LockedInvoices extends Invoices {
+        LockedInvoices(List<Instant> runs) {
+            super(runs);
+        }
+
+        @Scheduled(cron = "${cron}", zone = "UTC")
+        @SchedulerLock
+        @PrimaryOnly
+        @Override
+        void send(Instant due) {
+            super.send(due);
+        }
+    }
+
+    @Test
+    void runWithShedLockIsNotMadeUpIfItWasDueBeforeRunsWereAdmitted() {
+        AtomicReference<Runnable> onStart = new AtomicReference<>(() -> {});
+        application
+                .withBean(LockedInvoices.class, () -> new LockedInvoices(runs))
+                .withBean(PrimaryLifecycle.class, () -> new PrimaryLifecycle() {
+                    @Override
+                    public void start(Epoch epoch) {
+                        onStart.get().run();
+                    }
+
+                    @Override
+                    public void stop() {}
+                })
+                .run(context -> {
+                    failOver(context, () -> onStart.set(() -> jumpTo(FIRST_DUE.plusSeconds(60))));
+                    advanceUntil(time, () -> time.instant().isAfter(FIRST_DUE));
+                    passTicks();
+                    assertThat(runs).isEmpty();
+
+                    Instant tomorrow = FIRST_DUE.plus(Duration.ofDays(1));
+                    jumpTo(tomorrow);
+
+                    advanceUntil(time, () -> runs.equals(List.of(tomorrow)));
+                    ManualApplications.close(context, time);
+                });
     }
 
     @Test

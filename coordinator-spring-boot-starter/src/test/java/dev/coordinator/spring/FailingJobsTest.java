@@ -1,5 +1,6 @@
 package dev.coordinator.spring;
 
+import static org.assertj.core.api.Assertions.as;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.client.Epoch;
@@ -8,10 +9,19 @@ import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.core.task.SyncTaskExecutor;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 
 /** When a scheduled method counts as failing. {@code WorkContractIT} shows the move that follows. */
 final class FailingJobsTest {
@@ -52,6 +62,53 @@ final class FailingJobsTest {
         jobs.keepOnly(epoch -> false);
 
         assertThat(reported).hasValue(List.of());
+    }
+
+    @EnableAsync
+    @EnableScheduling
+    static class Features {}
+
+    static class Relay {
+        private final AtomicInteger calls;
+
+        Relay(AtomicInteger calls) {
+            this.calls = calls;
+        }
+
+        @Async
+        @Scheduled(initialDelayString = "${delay}", fixedDelay = 15_000)
+        @PrimaryOnly
+        void send() {
+            calls.incrementAndGet();
+            throw new IllegalStateException("no connection");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void asyncMethodCountsOnlyIfItsSchedulerCallsIt(boolean isTick) {
+        AtomicInteger calls = new AtomicInteger();
+        ManualApplications.withScheduler(ManualApplications.application(time), time)
+                .withPropertyValues(
+                        "spring.application.name=billing",
+                        "coordinator.enabled=false",
+                        "delay=" + (isTick ? 0 : 86_400_000))
+                .withBean("taskExecutor", Executor.class, SyncTaskExecutor::new)
+                .withUserConfiguration(Features.class)
+                .withBean(Relay.class, () -> new Relay(calls))
+                .run(context -> {
+                    ManualApplications.advanceUntil(time, () -> {
+                        time.advance(Duration.ofSeconds(4));
+                        if (!isTick) {
+                            context.getBean(Relay.class).send();
+                        }
+                        return calls.get() > (isTick ? 4 : 8);
+                    });
+
+                    assertThat(context.getBean(ApplicationMembership.class).failingJobs())
+                            .extracting("reported", as(InstanceOfAssertFactories.LIST))
+                            .hasSize(isTick ? 1 : 0);
+                });
     }
 
     private void fail(int runs, int secondsApart) {

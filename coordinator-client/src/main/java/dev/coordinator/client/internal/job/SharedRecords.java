@@ -30,7 +30,10 @@ final class SharedRecords {
     private final Membership membership;
     private final Epoch epoch;
     private final boolean isStored;
-    private final Map<JobDefinition, String> records = new LinkedHashMap<>();
+    /** By name, because a bean that is created again has a new definition. */
+    private final Map<String, KeptRecord> records = new LinkedHashMap<>();
+
+    private record KeptRecord(JobDefinition job, String text) {}
 
     /** @param isStored false if the records end with the term */
     SharedRecords(Membership membership, Epoch epoch, boolean isStored) {
@@ -56,17 +59,21 @@ final class SharedRecords {
     }
 
     synchronized void put(JobDefinition job, String record) {
-        records.put(job, record);
+        records.put(job.name(), new KeptRecord(job, record));
     }
 
     synchronized boolean has(JobDefinition job) {
-        return records.containsKey(job);
+        return records.containsKey(job.name());
+    }
+
+    private Optional<String> recordOf(JobDefinition job) {
+        return Optional.ofNullable(records.get(job.name())).map(KeptRecord::text);
     }
 
     /** Returns the value of the checkpoint. */
     synchronized String text() {
-        return records.entrySet().stream()
-                .flatMap(each -> JobRecord.parse(each.getValue()).map(record -> entry(each.getKey(), record)).stream())
+        return records.values().stream()
+                .flatMap(each -> JobRecord.parse(each.text()).map(record -> entry(each.job(), record)).stream())
                 .collect(Collectors.joining());
     }
 
@@ -103,15 +110,15 @@ final class SharedRecords {
 
     private synchronized Checkpoints read(JobDefinition job) {
         Map<String, String> values = new HashMap<>(membership.checkpoints(epoch).values());
-        values.compute(job.checkpoint(), (name, stored) -> records.get(job));
+        values.compute(job.checkpoint(), (name, stored) -> recordOf(job).orElse(null));
         return new Checkpoints(values, false);
     }
 
     /** The lock keeps the writes of all jobs in the order of their texts. */
     private synchronized CompletableFuture<Void> write(JobDefinition job, Map<String, String> values) {
         Map<String, String> sent = new HashMap<>(values);
-        String before = records.getOrDefault(job, "");
-        records.put(job, Optional.ofNullable(sent.remove(job.checkpoint())).orElse(before));
+        String before = recordOf(job).orElse("");
+        put(job, Optional.ofNullable(sent.remove(job.checkpoint())).orElse(before));
         if (isStored) {
             sent.put(CHECKPOINT, text());
         }

@@ -45,7 +45,7 @@ public final class UnnamedJobs {
     private final Membership membership;
     private final Epoch epoch;
     private final Consumer<String> warnings;
-    private final Set<JobDefinition> withOwnRecord = new HashSet<>();
+    private final Set<String> withOwnRecord = new HashSet<>();
     private final SharedRecords shared;
     private final SharedRecords inMemory;
     private CompletableFuture<?> written = CompletableFuture.completedFuture(null);
@@ -69,17 +69,24 @@ public final class UnnamedJobs {
      *
      * @param jobs the most important first
      * @param unrecorded jobs whose records end with the term
+     * @param named jobs with a given name, whose records stay even if that has the separator
      * @param mayHaveRunUntil runs that were due until then are not made up
      */
     public synchronized void begin(
-            List<JobDefinition> jobs, List<JobDefinition> unrecorded, Instant now, Instant mayHaveRunUntil) {
+            List<JobDefinition> jobs,
+            List<JobDefinition> unrecorded,
+            List<JobDefinition> named,
+            Instant now,
+            Instant mayHaveRunUntil) {
         Checkpoints stored = membership.checkpoints(epoch);
         Map<String, String> changes = new HashMap<>();
         int freeBytes = USABLE_BYTES - jobs.size() * SharedRecords.BYTES_PER_JOB;
         int freeNames = USABLE_NAMES - 1;
         for (Map.Entry<String, String> each : stored.values().entrySet()) {
             boolean isRecord = each.getKey().startsWith(JobNames.RECORD);
-            if (isRecord && each.getKey().contains(SEPARATOR)) {
+            if (isRecord
+                    && each.getKey().contains(SEPARATOR)
+                    && named.stream().noneMatch(job -> job.checkpoint().equals(each.getKey()))) {
                 changes.put(each.getKey(), "");
             } else if (!each.getKey().equals(SharedRecords.CHECKPOINT)) {
                 int bytes = (each.getKey() + each.getValue()).getBytes(UTF_8).length;
@@ -92,7 +99,7 @@ public final class UnnamedJobs {
         for (JobDefinition job : jobs) {
             JobRecord record = skipUntil(mayHaveRunUntil, job, recordOf(job, stored, now));
             if (withOwnRecord.size() < ownRecords) {
-                withOwnRecord.add(job);
+                withOwnRecord.add(job.name());
                 changes.put(job.checkpoint(), text(job, record, stored, now));
             } else {
                 (hasRoom ? shared : inMemory).put(job, record.toJson());
@@ -152,6 +159,6 @@ public final class UnnamedJobs {
             return Optional.empty();
         }
         return Optional.of(
-                withOwnRecord.contains(job) ? membership : (shared.has(job) ? shared : inMemory).viewOf(job));
+                withOwnRecord.contains(job.name()) ? membership : (shared.has(job) ? shared : inMemory).viewOf(job));
     }
 }
