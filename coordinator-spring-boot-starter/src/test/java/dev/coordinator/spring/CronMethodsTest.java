@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -192,7 +193,7 @@ final class CronMethodsTest {
                 .withBean(PrimaryLifecycle.class, () -> new PrimaryLifecycle() {
                     @Override
                     public void start(Epoch epoch) {
-                        onStart.get().run();
+                        Objects.requireNonNull(onStart.get()).run();
                     }
 
                     @Override
