@@ -17,6 +17,7 @@ import dev.coordinator.client.internal.SimulatedClient.MaybeSimulated;
 import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.client.internal.job.JobChannel;
 import dev.coordinator.client.internal.job.PrimaryLookup;
+import dev.coordinator.client.internal.job.SkippedRuns;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.Role;
 import java.io.UncheckedIOException;
@@ -53,6 +54,7 @@ final class DefaultMembership
                 ResponseHandler,
                 JobChannel.Provider,
                 PrimaryLookup,
+                SkippedRuns,
                 ElectionVeto.VetoProvider,
                 WorkReporter.ReporterProvider,
                 LeaseTerms.TermsProvider,
@@ -202,6 +204,11 @@ final class DefaultMembership
     @Override
     public void lookUpPrimary() {
         eventLoop.execute(this::handleNudge);
+    }
+
+    @Override
+    public void runSkipped(String job) {
+        skippedJobs.add(job);
     }
 
     @Override

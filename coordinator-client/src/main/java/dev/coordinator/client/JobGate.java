@@ -56,7 +56,7 @@ final class JobGate {
         }
         boolean hasRun = runInTurn(wrapper, job);
         if (!hasRun) {
-            skipped.add(jobClass);
+            skipped.add(jobClass.getName());
         }
         return hasRun;
     }

@@ -18,21 +18,22 @@ final class SkippedJobs {
     private static final int MAX_JOBS = 100;
 
     /** Skipped since the last response. A call doesn't read the clock, so it has the time of the next one. */
-    private final Set<Class<?>> recent = ConcurrentHashMap.newKeySet();
+    private final Set<String> recent = ConcurrentHashMap.newKeySet();
 
     private final Map<String, Long> latestSkipNanos = new TreeMap<>();
     private OptionalLong primarySeenNanos = OptionalLong.empty();
 
-    void add(Class<?> job) {
+    /** @param job its name, or that of its class */
+    void add(String job) {
         if (!recent.contains(job) && recent.size() < MAX_JOBS) {
             recent.add(job);
         }
     }
 
     void responseReceived(LeaseTime now, boolean namesOtherPrimary) {
-        for (Class<?> job : List.copyOf(recent)) {
+        for (String job : List.copyOf(recent)) {
             recent.remove(job);
-            String name = job.getName().replaceFirst("(.*)\\$\\$Lambda.*", "a lambda in $1");
+            String name = job.replaceFirst("(.*)\\$\\$Lambda.*", "a lambda in $1");
             if (latestSkipNanos.size() < MAX_JOBS || latestSkipNanos.containsKey(name)) {
                 latestSkipNanos.put(name, now.earliestNanos());
             }

@@ -16,9 +16,9 @@ final class SkippedJobsTest {
 
     @Test
     void jobIsNamedOnceUnlessAPrimaryHasRenewedItsLeaseSince() {
-        jobs.add(Integer.class);
+        jobs.add("java.lang.Integer");
         respondAndPass(true, Duration.ofMinutes(10));
-        jobs.add(String.class);
+        jobs.add("java.lang.String");
         respondAndPass(true, Duration.ofMinutes(2));
         respondAndPass(true, Duration.ZERO);
 
@@ -29,7 +29,7 @@ final class SkippedJobsTest {
     @Test
     void jobIsNamedHoweverLongThePoolHasHadNoPrimary() {
         respondAndPass(true, Duration.ofMinutes(1));
-        jobs.add(String.class);
+        jobs.add("java.lang.String");
         respondAndPass(false, Duration.ofHours(3));
         respondAndPass(false, Duration.ZERO);
 

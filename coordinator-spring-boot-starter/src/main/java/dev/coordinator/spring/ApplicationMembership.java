@@ -121,12 +121,17 @@ final class ApplicationMembership implements PrimaryListener, NamedWork {
     /** Returns when everything has stopped. Then the client releases the lease; after an exception, it doesn't. */
     @Override
     public void onStandby(StandbyReason reason) {
-        term.ifPresent(ending -> ending.stop(
-                reason,
-                () -> !isLocal()
-                        && joined().filter(membership ->
-                                        membership.stopReason(ending.epoch()).isEmpty())
-                                .isPresent()));
+        try {
+            term.ifPresent(ending -> ending.stop(reason, () -> staysPrimary(ending.epoch())));
+        } finally {
+            jobs.endTerm();
+        }
+    }
+
+    private boolean staysPrimary(Epoch epoch) {
+        return !isLocal()
+                && joined().filter(membership -> membership.stopReason(epoch).isEmpty())
+                        .isPresent();
     }
 
     @Override

@@ -7,8 +7,11 @@ import dev.coordinator.time.Time;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
 import java.time.ZoneId;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -64,6 +67,9 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
         private final ThreadLocal<Boolean> isPeriodic = ThreadLocal.withInitial(() -> false);
 
         private final Map<String, JobTask> recordedJobs = new ConcurrentHashMap<>();
+        /** Spring knows the tasks of a bean by its wrapper, but destroys the bare bean. */
+        private final Map<Object, Object> wrappers = Collections.synchronizedMap(new IdentityHashMap<>());
+
         private Optional<BeanFactory> factory = Optional.empty();
         private StringValueResolver resolver = text -> text;
 
@@ -91,7 +97,18 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
         }
 
         @Override
+        public boolean requiresDestruction(Object bean) {
+            return super.requiresDestruction(wrappers.getOrDefault(bean, bean));
+        }
+
+        @Override
+        public void postProcessBeforeDestruction(Object bean, String name) {
+            super.postProcessBeforeDestruction(Objects.requireNonNullElse(wrappers.remove(bean), bean), name);
+        }
+
+        @Override
         protected void processScheduled(Scheduled scheduled, Method method, Object bean) {
+            wrappers.put(PrimaryOnlyPostProcessor.target(bean), bean);
             Optional<MethodSettings> recorded = settingsOf(method, bean)
                     .filter(settings -> settings.recording() == Recording.NAMED
                             || !scheduled.cron().isEmpty());

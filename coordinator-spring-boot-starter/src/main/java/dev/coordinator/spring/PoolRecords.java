@@ -16,8 +16,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
@@ -33,6 +36,7 @@ final class PoolRecords {
 
     private final Supplier<List<RecordedJob>> jobs;
     private final Time time;
+    private final Map<RecordedJob, CompletableFuture<?>> lateWrites = new ConcurrentHashMap<>();
 
     private Optional<Epoch> term = Optional.empty();
     private Optional<UnnamedJobs> unnamed = Optional.empty();
@@ -121,6 +125,22 @@ final class PoolRecords {
         } catch (CheckpointException e) {
             LOG.debug("the term has already ended", e);
         }
+    }
+
+    /** Notes that a job has stopped waiting for the response to a write. */
+    void addLateWrite(RecordedJob job, CompletableFuture<?> response) {
+        lateWrites.put(job, response);
+    }
+
+    /** Whether the cluster has yet to respond to a late write. Then no other job needs to wait for it. */
+    boolean hasLateWrite() {
+        return lateWrites.values().stream().anyMatch(response -> !response.isDone());
+    }
+
+    /** Call it before the lease is released, when no run begins any more. */
+    void endTerm() {
+        lateWrites.keySet().forEach(RecordedJob::endTerm);
+        lateWrites.clear();
     }
 
     /** A context that starts again has a new membership, which may begin with the same epoch. */

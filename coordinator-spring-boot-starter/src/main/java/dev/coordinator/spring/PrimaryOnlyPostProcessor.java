@@ -202,7 +202,8 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
                 .findFirst();
     }
 
-    private static Object target(Object bean) {
+    /** Returns the bean without its wrappers. */
+    static Object target(Object bean) {
         Object inner = AopProxyUtils.getSingletonTarget(bean);
         return inner == null ? bean : target(inner);
     }

@@ -5,12 +5,16 @@ import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.JobCalls.JobCall;
 import dev.coordinator.client.internal.job.JobDefinition;
 import dev.coordinator.client.internal.job.JobRunner;
+import dev.coordinator.client.internal.job.SkippedRuns;
 import dev.coordinator.spring.MethodSettings.Recording;
 import dev.coordinator.time.Time;
 import io.micrometer.observation.ObservationRegistry;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.LongStream;
@@ -27,6 +31,7 @@ final class RecordedJob extends ScheduledMethodRunnable {
 
     private static final Log LOG = LogFactory.getLog(RecordedJob.class);
     private static final int RUNS_FOR_RARITY = 8;
+    private static final Duration MAX_RESPONSE_WAIT = Duration.ofSeconds(1);
 
     private final ScheduledJob method;
     private final MethodSettings settings;
@@ -40,6 +45,15 @@ final class RecordedJob extends ScheduledMethodRunnable {
     private long nextDue;
     /** The latest call that came too early in the start, until the next one that reads the record. */
     private Instant delayedAt = Instant.MIN;
+
+    private volatile Optional<LateWrite> late = Optional.empty();
+
+    private interface RecordWrite {
+        CompletableFuture<?> send(Membership records, Epoch epoch);
+    }
+
+    /** Write that the runner has yet to settle. */
+    private record LateWrite(Membership records, Epoch epoch, CompletableFuture<?> response) {}
 
     RecordedJob(ScheduledJob method, MethodSettings settings, JobDefinition definition, Time time) {
         super(method.getTarget(), method.getMethod(), method.getQualifier(), () -> ObservationRegistry.NOOP);
@@ -94,8 +108,12 @@ final class RecordedJob extends ScheduledMethodRunnable {
     private void tick(ApplicationMembership pool, Membership membership) {
         pool.jobs().announce(membership);
         long now = time.instant().getEpochSecond();
-        if (recording() == Recording.UNNAMED && now >= nextDue) {
-            pool.jobs().lookUpPrimary(membership, nextDue);
+        if (now >= nextDue) {
+            if (recording() == Recording.UNNAMED) {
+                pool.jobs().lookUpPrimary(membership, nextDue);
+            } else if (recording() == Recording.NONE && !membership.isPrimary()) {
+                SkippedRuns.report(membership, definition.name());
+            }
             nextDue = definition.schedule().after(now);
         }
         JobPools pools = method.pools();
@@ -108,33 +126,36 @@ final class RecordedJob extends ScheduledMethodRunnable {
                 Optional<Membership> records = recording() == Recording.NAMED
                         ? Optional.of(membership)
                         : pool.jobs().recordsOf(definition, run.epoch());
-                records.ifPresentOrElse(store -> runIfDue(pool.runs(), run, store), () -> delayedAt = time.instant());
+                records.ifPresentOrElse(store -> runIfDue(pool, run, store), () -> delayedAt = time.instant());
             } finally {
                 pool.runs().end(run);
             }
         });
     }
 
-    /** Both commits are part of the run, so the lease is released only after them. */
-    private void runIfDue(PrimaryRuns runs, JobCall run, Membership membership) {
+    /** The client releases the lease only after the writes of the record. */
+    private void runIfDue(ApplicationMembership pool, JobCall run, Membership records) {
         Epoch epoch = run.epoch();
-        runner.advance(membership, epoch).join();
+        boolean hasResponse =
+                late.isPresent() ? takeLateResponse() : awaitResponse(pool, records, epoch, runner::advance);
+        if (!hasResponse) {
+            return;
+        }
         Optional<Instant> due = runner.settle();
         Instant delayedUntil = delayedAt;
         delayedAt = Instant.MIN;
         if (due.isEmpty()) {
             return;
         }
-        if (recording() == Recording.NONE && !(due.get().isAfter(delayedUntil) && runs.admitsSince(due.get()))) {
+        if (recording() == Recording.NONE
+                && !(due.get().isAfter(delayedUntil) && pool.runs().admitsSince(due.get()))) {
             LOG.warn("Job " + definition.name() + ": the run for " + due.get()
                     + " is not made up, because an instance that only uses ShedLock may have made it.");
-            runner.finish(membership, epoch, true).join();
-            runner.settle();
+            endRun(pool, records, epoch, finish(true));
             return;
         }
         if (run.wasInterrupted()) {
-            runner.cancel(membership, epoch).join();
-            runner.settle();
+            endRun(pool, records, epoch, runner::cancel);
             return;
         }
         boolean succeeded = false;
@@ -143,10 +164,49 @@ final class RecordedJob extends ScheduledMethodRunnable {
             succeeded = true;
         } finally {
             // A method that returns after an interrupt may have left its work half done.
-            if (!run.wasInterrupted() && (succeeded || membership.isPrimary())) {
-                runner.finish(membership, epoch, succeeded).join();
-                runner.settle();
+            if (!run.wasInterrupted() && (succeeded || records.isPrimary())) {
+                endRun(pool, records, epoch, finish(succeeded));
             }
         }
+    }
+
+    private RecordWrite finish(boolean succeeded) {
+        return (records, epoch) -> runner.finish(records, epoch, succeeded);
+    }
+
+    private void endRun(ApplicationMembership pool, Membership records, Epoch epoch, RecordWrite write) {
+        if (awaitResponse(pool, records, epoch, write)) {
+            runner.settle();
+        }
+    }
+
+    /**
+     * Sends a write, and returns whether the cluster has responded soon. If not, a later tick continues, because other
+     * methods need the scheduler's thread also while the cluster is unreachable.
+     */
+    private boolean awaitResponse(ApplicationMembership pool, Membership records, Epoch epoch, RecordWrite write) {
+        CompletableFuture<?> response = write.send(records, epoch);
+        if (!response.isDone() && !pool.jobs().hasLateWrite()) {
+            CountDownLatch responded = new CountDownLatch(1);
+            CompletableFuture<?> unused = response.thenRun(responded::countDown);
+            time.awaitUninterruptibly(MAX_RESPONSE_WAIT, responded::await);
+        }
+        if (response.isDone()) {
+            return true;
+        }
+        late = Optional.of(new LateWrite(records, epoch, response));
+        pool.jobs().addLateWrite(this, response);
+        return false;
+    }
+
+    private synchronized boolean takeLateResponse() {
+        late = late.filter(write -> !write.response().isDone());
+        return late.isEmpty();
+    }
+
+    /** Takes back a start that no tick has continued, so that the next term makes the run. Call it when no run begins. */
+    synchronized void endTerm() {
+        late = late.map(write ->
+                new LateWrite(write.records(), write.epoch(), runner.withdraw(write.records(), write.epoch())));
     }
 }

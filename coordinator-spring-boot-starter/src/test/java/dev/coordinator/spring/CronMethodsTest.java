@@ -153,10 +153,7 @@ final class CronMethodsTest {
         withJobs(jobs).run(context -> {
             awaitRecords(context);
             GenericApplicationContext beans = (GenericApplicationContext) context.getSourceApplicationContext();
-            Object old = beans.getBean("invoices" + number);
             beans.removeBeanDefinition("invoices" + number);
-            // Spring knows the tasks by the wrapper, but destroys the bare bean.
-            beans.getBean(EpochScheduling.Processor.class).postProcessBeforeDestruction(old, "invoices" + number);
             beans.registerBean("again", Invoices.class, () -> new Invoices(runs));
             beans.getBean("again");
             passTicks();

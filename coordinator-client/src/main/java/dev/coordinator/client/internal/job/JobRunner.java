@@ -357,6 +357,18 @@ public final class JobRunner {
         return commit(membership, epoch, started.orElseThrow().undo());
     }
 
+    /** Takes back a start that has not been settled, if there is one. Its write may still be open. The future never fails. */
+    public CompletableFuture<?> withdraw(Membership membership, Epoch epoch) {
+        Optional<RunStart> start = starting;
+        if (start.isEmpty()) {
+            return write.orElse(NO_WRITE).exceptionally(reportedLater -> null);
+        }
+        starting = Optional.empty();
+        reports = List.of();
+        incidents = List.of();
+        return commit(membership, epoch, start.get().undo());
+    }
+
     /** Deletes the record and the requests of a job that no longer exists. The future never fails. */
     public CompletableFuture<?> remove(Membership membership, Epoch epoch) {
         Map<String, String> values = new HashMap<>();
