@@ -1,10 +1,12 @@
 package dev.coordinator.example;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.spring.CoordinatorAutoConfiguration;
+import dev.coordinator.spring.NotPrimaryException;
 import dev.coordinator.spring.PrimaryOnly;
 import dev.coordinator.test.TestCluster;
 import dev.coordinator.test.TestClusterExtension;
@@ -83,6 +85,9 @@ final class CronOutageIT {
         @PrimaryOnly
         @SchedulerLock(name = "invoices")
         void send() {}
+
+        @PrimaryOnly
+        void remind() {}
     }
 
     @AfterEach
@@ -114,7 +119,7 @@ final class CronOutageIT {
     }
 
     @Test
-    void nextPrimaryNamesAMethodWithShedLockWhoseRunFellIntoTheFailover() {
+    void nextPrimaryNamesTheMethodsWithoutARecordWhoseRunsFellIntoTheFailover() {
         start("a", LockedInvoices.class);
         Heartbeat b = start("b", LockedInvoices.class);
         List<String> messages = new CopyOnWriteArrayList<>();
@@ -123,12 +128,16 @@ final class CronOutageIT {
         try {
             cluster.loseConnection("a");
             reachDueTime(b);
+            assertThatThrownBy(applications.get(1).getBean(LockedInvoices.class)::remind)
+                    .as("the call of a job of Quartz")
+                    .isInstanceOf(NotPrimaryException.class);
 
             cluster.advance(Duration.ofMinutes(3));
 
             await("the warning")
                     .untilAsserted(() -> assertThat(messages)
-                            .anyMatch(text -> text.matches(".*runs may be lost.*: LockedInvoices::send")));
+                            .anyMatch(text -> text.contains("runs may be lost")
+                                    && text.endsWith(": LockedInvoices.remind(), LockedInvoices::send")));
         } finally {
             log.setFilter(null);
         }

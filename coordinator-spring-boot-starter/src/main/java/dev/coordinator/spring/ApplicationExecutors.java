@@ -3,7 +3,6 @@ package dev.coordinator.spring;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -18,19 +17,16 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.core.task.TaskDecorator;
-import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
-import org.springframework.util.CustomizableThreadCreator;
 
-/** Executors and schedulers among the beans of the application. Thread-safe. */
+/** Executors among the beans of the application. Thread-safe. */
 final class ApplicationExecutors implements BeanPostProcessor, PriorityOrdered {
 
     private static final String DECORATOR_FIELD = "taskDecorator";
 
     private final ConfigurableListableBeanFactory beans;
     private final Map<String, BooleanSupplier> isBusy = new ConcurrentHashMap<>();
-    private final Set<CustomizableThreadCreator> schedulers = ConcurrentHashMap.newKeySet();
 
     ApplicationExecutors(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
@@ -47,9 +43,6 @@ final class ApplicationExecutors implements BeanPostProcessor, PriorityOrdered {
                 && beans.containsBeanDefinition(name)
                 && beans.getMergedBeanDefinition(name).isSingleton()) {
             watch(executor).ifPresent(check -> isBusy.put(name, check));
-            if (bean instanceof TaskScheduler && bean instanceof CustomizableThreadCreator scheduler) {
-                schedulers.add(scheduler);
-            }
         }
         return bean;
     }
@@ -108,12 +101,5 @@ final class ApplicationExecutors implements BeanPostProcessor, PriorityOrdered {
     /** Makes Spring shut them down before it destroys that bean. */
     void endBefore(String bean) {
         isBusy.keySet().forEach(executor -> beans.registerDependentBean(bean, executor));
-    }
-
-    boolean isSchedulerThread() {
-        String thread = Thread.currentThread().getName();
-        return schedulers.stream()
-                .map(CustomizableThreadCreator::getThreadNamePrefix)
-                .anyMatch(prefix -> !prefix.isEmpty() && thread.startsWith(prefix));
     }
 }

@@ -235,6 +235,12 @@ final class ApplicationMembership implements PrimaryListener, NamedWork {
                 .isPresent();
     }
 
+    /** Whether the role is known, and this instance doesn't hold the lease. */
+    boolean isStandby() {
+        return joined().filter(membership -> membership.isRegistered() && !membership.isPrimary())
+                .isPresent();
+    }
+
     private boolean isPrimary() {
         return joined().filter(membership -> membership.status().role() == MemberRole.PRIMARY)
                 .isPresent();

@@ -1,6 +1,5 @@
 package dev.coordinator.spring;
 
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -12,8 +11,6 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import org.springframework.context.event.SmartApplicationListener;
 import org.springframework.context.support.AbstractApplicationContext;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
  * What has led to the call of a {@link PrimaryOnly} method. A standby skips the call only if each instance gets it: a tick
@@ -21,16 +18,9 @@ import org.springframework.util.function.SingletonSupplier;
  */
 final class CallOrigins implements BeanFactoryPostProcessor, SmartApplicationListener {
 
-    /** Its pollers use Spring's scheduler, and may take messages from a queue that the instances share. */
-    private static final boolean HAS_INTEGRATION = ClassUtils.isPresent(
-            "org.springframework.integration.endpoint.AbstractPollingEndpoint", CallOrigins.class.getClassLoader());
-
     private static final ThreadLocal<@Nullable CallCause> CURRENT = new ThreadLocal<>();
 
     private final Thread startingThread = Thread.currentThread();
-    private Supplier<ApplicationExecutors> executors = () -> {
-        throw new IllegalStateException("the context has not been refreshed");
-    };
     private volatile boolean callsRunners;
 
     private enum CallCause {
@@ -60,13 +50,17 @@ final class CallOrigins implements BeanFactoryPostProcessor, SmartApplicationLis
         }
     }
 
-    /** A task that the application has passed to a scheduler is known by its thread, unless that serves {@code @Async}. */
+    /** Whether this thread runs a {@code @Scheduled} method, or a task of a {@code SchedulingConfigurer}. */
+    static boolean isTick() {
+        return CURRENT.get() == CallCause.TICK;
+    }
+
+    /** The thread of an {@code @Async} method doesn't show its caller. */
     boolean isTick(MethodSettings method) {
         if (method.isAsync()) {
             return method.isScheduled() && !method.hasCron(); // The runs of a cron method reach only the primary.
         }
-        return CURRENT.get() == CallCause.TICK
-                || (!HAS_INTEGRATION && executors.get().isSchedulerThread());
+        return isTick();
     }
 
     /** A listener may be called on another thread, or after a commit. */
@@ -82,7 +76,6 @@ final class CallOrigins implements BeanFactoryPostProcessor, SmartApplicationLis
     /** Adds the multicaster that Spring would create, and marks its listeners. The application's own one is kept. */
     @Override
     public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
-        executors = SingletonSupplier.of(() -> beans.getBean(ApplicationExecutors.class))::obtain;
         String name = AbstractApplicationContext.APPLICATION_EVENT_MULTICASTER_BEAN_NAME;
         if (!beans.containsLocalBean(name)) {
             beans.registerSingleton(name, new SimpleApplicationEventMulticaster(beans) {

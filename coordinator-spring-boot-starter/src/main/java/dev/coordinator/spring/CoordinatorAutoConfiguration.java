@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.DisposableBean;
@@ -128,21 +129,30 @@ public class CoordinatorAutoConfiguration {
         return new ApplicationExecutors(beans);
     }
 
-    /** The guard is looked up without a lock, because the thread that creates the beans may call a method too. */
     @Bean
     static PrimaryOnlyPostProcessor primaryOnlyPostProcessor(
             ObjectProvider<MethodGuard> guards, Environment environment) {
+        Supplier<MethodGuard> guard = lazily(guards);
+        return new PrimaryOnlyPostProcessor(call -> guard.get().invoke(call), environment);
+    }
+
+    @Bean
+    static AsyncCallers coordinatorAsyncCallers(ObjectProvider<MethodGuard> guards, PrimaryOnlyPostProcessor wrappers) {
+        Supplier<MethodGuard> guard = lazily(guards);
+        return new AsyncCallers(call -> guard.get().invokeAsync(call), wrappers);
+    }
+
+    /** The guard is looked up without a lock, because the thread that creates the beans may call a method too. */
+    private static Supplier<MethodGuard> lazily(ObjectProvider<MethodGuard> guards) {
         AtomicReference<@Nullable MethodGuard> found = new AtomicReference<>();
-        return new PrimaryOnlyPostProcessor(
-                call -> {
-                    MethodGuard guard = found.get();
-                    if (guard == null) {
-                        guard = guards.getObject();
-                        found.set(guard);
-                    }
-                    return guard.invoke(call);
-                },
-                environment);
+        return () -> {
+            MethodGuard guard = found.get();
+            if (guard == null) {
+                guard = guards.getObject();
+                found.set(guard);
+            }
+            return guard;
+        };
     }
 
     @Configuration(proxyBeanMethods = false)

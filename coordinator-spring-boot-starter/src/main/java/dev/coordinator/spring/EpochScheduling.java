@@ -4,7 +4,6 @@ import dev.coordinator.client.Epoch;
 import dev.coordinator.client.internal.job.JobDefinition;
 import dev.coordinator.spring.MethodSettings.Recording;
 import dev.coordinator.time.Time;
-import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
 import java.time.ZoneId;
 import java.util.Collections;
@@ -30,7 +29,6 @@ import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProc
 import org.springframework.scheduling.annotation.SchedulingConfiguration;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.TriggerTask;
-import org.springframework.scheduling.support.ScheduledMethodRunnable;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 import org.springframework.util.StringValueResolver;
@@ -38,7 +36,7 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Lets {@code @Scheduled} methods with {@link PrimaryOnly} have their epoch as parameter, which Spring rejects, and
- * make up for skipped runs. It also marks the ticks of all other methods.
+ * make up for skipped runs.
  *
  * <p>It replaces Spring's processor of {@code @Scheduled}, unless another library has replaced that already.
  */
@@ -193,18 +191,9 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
 
         @Override
         protected Runnable createRunnable(Object bean, Method method, @Nullable String qualifier) {
-            Optional<MethodSettings> settings = settingsOf(method, bean);
-            if (settings.isPresent()) {
-                return scheduledJob(bean, method, qualifier, settings.get());
-            }
-            Runnable task = super.createRunnable(bean, method, qualifier);
-            Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
-            return new ScheduledMethodRunnable(bean, invocable, qualifier, () -> ObservationRegistry.NOOP) {
-                @Override
-                public void run() {
-                    CallOrigins.runAsTick(task);
-                }
-            };
+            return settingsOf(method, bean)
+                    .<Runnable>map(settings -> scheduledJob(bean, method, qualifier, settings))
+                    .orElseGet(() -> super.createRunnable(bean, method, qualifier));
         }
 
         private ScheduledJob scheduledJob(

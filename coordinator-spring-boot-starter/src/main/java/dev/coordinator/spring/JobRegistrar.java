@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.config.CronTask;
@@ -38,6 +39,13 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
         } finally {
             diversion.remove();
         }
+    }
+
+    /** Spring calls this when the scheduler is known, before it passes the tasks on. */
+    @Override
+    public void afterPropertiesSet() {
+        Optional.ofNullable(getScheduler()).map(TickScheduler::new).ifPresent(this::setTaskScheduler);
+        super.afterPropertiesSet();
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.coordinator.client.Epoch;
 import dev.coordinator.client.internal.JobCalls;
 import dev.coordinator.client.internal.JobCalls.JobCall;
 import dev.coordinator.client.internal.StartQueue;
+import dev.coordinator.client.internal.job.SkippedRuns;
 import dev.coordinator.time.Time;
 import java.util.Map;
 import java.util.Objects;
@@ -54,10 +55,7 @@ final class MethodGuard {
 
     @Nullable
     Object invoke(MethodInvocation call) throws Throwable {
-        Class<?> type = AopUtils.getTargetClass(Objects.requireNonNull(call.getThis()));
-        MethodSettings method = settings.computeIfAbsent(
-                new MethodClassKey(call.getMethod(), type),
-                key -> MethodSettings.of(AopUtils.getMostSpecificMethod(call.getMethod(), type), type, environment));
+        MethodSettings method = settingsOf(call);
         ApplicationMembership pool = pools.get(method.pool());
         ApplicationStart start = pools.latestStart();
         boolean isNested = !JobCalls.ofThisThread().isEmpty();
@@ -79,7 +77,7 @@ final class MethodGuard {
             boolean isPartOfRun = pool.runs().currentEpoch().isPresent();
             Optional<JobCall> run = pool.runs().begin(method.name(), start.isCallerBeforeBeans());
             if (run.isEmpty()) {
-                skip(call, method, pool, isNested);
+                skip(call, method, pool, origins.isTick(method));
                 return null;
             }
             if (!isNested && start.isCallerBeforeBeans() && pools.hasBeans()) {
@@ -98,20 +96,51 @@ final class MethodGuard {
         return method.handlesRequests() && !origins.isTick(method);
     }
 
-    private void skip(MethodInvocation call, MethodSettings method, ApplicationMembership pool, boolean isNested) {
+    /** Runs on the caller's thread, because a {@code void} method can't throw to its caller from that of an executor. */
+    @Nullable
+    Object invokeAsync(MethodInvocation call) throws Throwable {
+        MethodSettings method = settingsOf(call);
+        ApplicationMembership pool = pools.get(method.pool());
+        boolean isOwnTick = method.isScheduled() && CallOrigins.isTick();
+        if (isOwnTick || !pool.isStandby()) {
+            return call.proceed();
+        }
+        try {
+            skip(call, method, pool, CallOrigins.isTick());
+            return null;
+        } catch (NotPrimaryException e) {
+            throw method.handlesRequests() ? WebRequests.unavailable(e, call.getMethod()) : e;
+        }
+    }
+
+    private MethodSettings settingsOf(MethodInvocation call) {
+        Class<?> type = AopUtils.getTargetClass(Objects.requireNonNull(call.getThis()));
+        return settings.computeIfAbsent(
+                new MethodClassKey(call.getMethod(), type),
+                key -> MethodSettings.of(AopUtils.getMostSpecificMethod(call.getMethod(), type), type, environment));
+    }
+
+    private void skip(MethodInvocation call, MethodSettings method, ApplicationMembership pool, boolean isTick) {
         String text = method.name() + " was not run: "
                 + pool.runs()
                         .currentEpoch()
                         .map(epoch -> "the lease of epoch " + epoch + " has ended")
                         .orElse("this instance doesn't work as the primary of " + pool.name());
-        if (isNested || call.getMethod().getReturnType() != void.class) {
+        if (!JobCalls.ofThisThread().isEmpty()) {
             throw new NotPrimaryException(text);
-        } else if (origins.isStart() || pools.latestStart().isCallerBeforeBeans()) {
+        }
+        boolean isStart = origins.isStart() || pools.latestStart().isCallerBeforeBeans();
+        boolean isEvent = origins.isEvent(method);
+        // Any other caller may be a scheduler, such as Quartz, whose run no instance makes in a failover.
+        if (!isStart && !isEvent && !method.isScheduled() && !method.handlesRequests()) {
+            pool.joined().ifPresent(membership -> SkippedRuns.report(membership, method.name()));
+        }
+        if (call.getMethod().getReturnType() != void.class || !(isStart || isEvent || isTick)) {
+            throw new NotPrimaryException(text);
+        } else if (isStart) {
             LOG.info(text);
-        } else if (origins.isTick(method) || origins.isEvent(method)) {
-            LOG.debug(text);
         } else {
-            throw new NotPrimaryException(text);
+            LOG.debug(text);
         }
     }
 

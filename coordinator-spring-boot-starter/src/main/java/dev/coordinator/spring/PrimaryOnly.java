@@ -22,7 +22,7 @@ import java.lang.annotation.Target;
  * beans can read it from {@link CurrentEpoch}.
  *
  * <p>On a standby, the call throws {@link NotPrimaryException}, and a method of a controller responds with 503. A {@code
- * void} method is skipped instead if a scheduler, an event or a runner has led to the call.
+ * void} method is skipped instead if a {@code Scheduled} method, an event or a runner has led to the call.
  *
  * <p>The lease is released only after the method has returned. Its thread is interrupted when the lease has ended, and at
  * a shutdown or a release after {@code coordinator.stop-timeout}. None of its transactions commits after that.

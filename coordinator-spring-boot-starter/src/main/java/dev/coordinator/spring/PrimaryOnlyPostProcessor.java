@@ -174,7 +174,7 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
     @Override
     public Object getEarlyBeanReference(Object bean, String name) {
         Object result = wrap(bean, name);
-        if (result instanceof Advised advised && advised.indexOf(primaryOnly) >= 0) {
+        if (result instanceof Advised advised && isIn(advised)) {
             forEachPrimaryOnly(AopUtils.getTargetClass(bean), this::checkIsGuardedInCircle);
             earlyWrappers.add(result);
         }
@@ -194,6 +194,11 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
                     "Spring would call it on standbys too, because its bean is part of a circular reference. Break"
                             + " the circle, for example with @Lazy");
         }
+    }
+
+    /** Whether the wrapper has the guard. */
+    boolean isIn(Advised wrapper) {
+        return wrapper.indexOf(primaryOnly) >= 0;
     }
 
     Optional<Object> earlyWrapperOf(Object bean) {
@@ -221,7 +226,7 @@ final class PrimaryOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPos
 
     private Object wrap(Object bean, String name) {
         Object result = super.postProcessAfterInitialization(bean, name);
-        if (result instanceof Advised advised && advised.indexOf(primaryOnly) >= 0) {
+        if (result instanceof Advised advised && isIn(advised)) {
             checkAsyncIsOutside(advised, AopUtils.getTargetClass(bean));
             wrapped.add(name);
             copyDependencies(target(bean), result);

@@ -1,5 +1,8 @@
 package dev.coordinator.spring;
 
+import dev.coordinator.client.AsyncPrimaryJob;
+import dev.coordinator.client.PrimaryListener;
+import dev.coordinator.client.PrimaryTask;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Method;
@@ -8,10 +11,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.asm.ClassReader;
@@ -32,6 +37,10 @@ import org.springframework.util.ClassUtils;
  * these don't show for certain isn't reported.
  */
 final class SelfCalls {
+
+    /** Coordinator calls their methods only with the lease. */
+    static final List<Class<?>> CALLED_ON_PRIMARY =
+            List.of(PrimaryTask.class, AsyncPrimaryJob.class, PrimaryListener.class, PrimaryLifecycle.class);
 
     /** The methods that each method calls on {@code this}, or turns into a lambda. A key is a name and a descriptor. */
     private final Map<String, Set<String>> callees = new LinkedHashMap<>();
@@ -113,6 +122,26 @@ final class SelfCalls {
 
     /** Skips the methods that a subclass has overridden. */
     private void read(Class<?> declaring) {
+        visitMethods(declaring, key -> {
+            Set<String> called = new LinkedHashSet<>();
+            return callees.putIfAbsent(key, called) == null
+                    ? new CallsOnThis(false, called::add, created -> readInner(declaring, created, called))
+                    : null;
+        });
+    }
+
+    /** An inner class counts like a lambda of the method that creates it. */
+    private static void readInner(Class<?> outer, String internalName, Set<String> called) {
+        if (internalName.startsWith(Type.getInternalName(outer) + "$")) {
+            Class<?> inner = ClassUtils.resolveClassName(internalName.replace('/', '.'), outer.getClassLoader());
+            if (CALLED_ON_PRIMARY.stream().noneMatch(each -> each.isAssignableFrom(inner))) {
+                visitMethods(inner, key -> new CallsOnThis(true, called::add, created -> {}));
+            }
+        }
+    }
+
+    /** @param readers receives the name and the descriptor of each instance method */
+    private static void visitMethods(Class<?> declaring, Function<String, @Nullable MethodVisitor> readers) {
         try (InputStream file = declaring.getResourceAsStream(ClassUtils.getClassFileName(declaring))) {
             if (file == null) {
                 return; // A generated class, or a native image.
@@ -121,10 +150,7 @@ final class SelfCalls {
                 @Override
                 public @Nullable MethodVisitor visitMethod(
                         int access, String name, String descriptor, String signature, String[] exceptions) {
-                    Set<String> called = new LinkedHashSet<>();
-                    return (access & Opcodes.ACC_STATIC) == 0 && callees.putIfAbsent(name + descriptor, called) == null
-                            ? new CallsOnThis(called::add)
-                            : null;
+                    return (access & Opcodes.ACC_STATIC) == 0 ? readers.apply(name + descriptor) : null;
                 }
             };
             new ClassReader(file).accept(visitor, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);

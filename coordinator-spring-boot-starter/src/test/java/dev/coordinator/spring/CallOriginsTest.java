@@ -3,12 +3,20 @@ package dev.coordinator.spring;
 import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import dev.coordinator.client.Coordinator;
+import dev.coordinator.client.Membership;
 import dev.coordinator.client.StandbyReason;
+import dev.coordinator.client.internal.ClientTime;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.time.Time;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,8 +35,10 @@ import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.config.FixedDelayTask;
 
 /** A standby skips only a call that each instance gets. And the listeners of the lease run while it is held. */
 @Timeout(180)
@@ -64,20 +74,69 @@ final class CallOriginsTest {
         });
     }
 
+    /** Only this instance has such a task. A scheduler's threads may also serve {@code @Async}. */
     @Test
-    void taskOfASchedulerIsSkippedButNotThatOfAnExecutor() {
-        application
-                .withBean("scheduler", ThreadPoolTaskScheduler.class)
-                .withBean("executor", ThreadPoolTaskExecutor.class)
-                .run(context -> {
-                    Runnable task = onStandby(context)::book;
+    void taskThatTheApplicationPassesToASchedulerThrows() {
+        application.withBean(ThreadPoolTaskScheduler.class).run(context -> {
+            Runnable task = onStandby(context)::book;
 
-                    assertThat(context.getBean(ThreadPoolTaskScheduler.class).submitCompletable(task))
-                            .succeedsWithin(PATIENCE);
-                    assertThat(context.getBean(ThreadPoolTaskExecutor.class).submitCompletable(task))
-                            .failsWithin(PATIENCE)
-                            .withThrowableThat()
-                            .withCauseInstanceOf(NotPrimaryException.class);
+            Future<?> run = context.getBean(ThreadPoolTaskScheduler.class).schedule(task, Instant.EPOCH);
+
+            assertThat(run).failsWithin(PATIENCE).withThrowableThat().withCauseInstanceOf(NotPrimaryException.class);
+        });
+    }
+
+    @EnableScheduling
+    static class Scheduling {}
+
+    @Test
+    void taskOfASchedulingConfigurerIsSkipped() {
+        CompletableFuture<Ledger> ledger = new CompletableFuture<>();
+        SchedulingConfigurer configurer = tasks -> tasks.addFixedDelayTask(new FixedDelayTask(
+                () -> {
+                    ledger.join().book();
+                    done.add("skipped");
+                },
+                Duration.ofDays(1),
+                Duration.ZERO));
+        application
+                .withBean(Scheduling.class)
+                .withBean(SchedulingConfigurer.class, () -> configurer)
+                .run(context -> {
+                    ledger.complete(onStandby(context));
+
+                    await("the tick").until(() -> done.contains("skipped"));
+                });
+    }
+
+    @EnableAsync
+    static class Mailer {
+        @Async
+        @PrimaryOnly
+        void send(CompletableFuture<Thread> sent) {
+            sent.complete(Thread.currentThread());
+        }
+    }
+
+    @Test
+    void asyncMethodThrowsToItsCallerOnAStandbyUnlessThatIsATick() {
+        ManualApplications.application(time)
+                .withPropertyValues("spring.application.name=billing")
+                .withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(Mailer.class)
+                .run(context -> {
+                    Mailer mailer = context.getBean(Mailer.class);
+                    Membership membership = context.getBean(Membership.class);
+                    CompletableFuture<Thread> sent = new CompletableFuture<>();
+                    mailer.send(sent);
+                    assertThat(sent).succeedsWithin(PATIENCE).isNotEqualTo(Thread.currentThread());
+
+                    membership.unelectable("for the test");
+                    ManualApplications.advanceUntil(time, () -> !membership.isPrimary());
+
+                    assertThatThrownBy(() -> mailer.send(sent)).isInstanceOf(NotPrimaryException.class);
+                    CallOrigins.runAsTick(() -> mailer.send(sent));
+                    ManualApplications.close(context, time);
                 });
     }
 

@@ -23,10 +23,13 @@ import java.util.stream.IntStream;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -116,14 +119,28 @@ final class CronMethodsTest {
     }
 
     @Test
-    void recordOfARenamedMethodIsDeletedButNotThatOfANamedJob() {
+    @ExtendWith(OutputCaptureExtension.class)
+    void recordOfARenamedMethodIsDeletedButNotThatOfANamedJob(CapturedOutput log) {
         withJobs(1).run(context -> {
             awaitRecords(context);
-            write(context, Map.of("job/Invoices::old", "{\"next\":1}", "job/backup", "{\"next\":1}"));
+            write(
+                    context,
+                    Map.of(
+                            "job/Invoices::due",
+                            "{\"next\":1}",
+                            "job/Invoices::later",
+                            "{\"next\":4000000000}",
+                            "job/backup",
+                            "{\"next\":1}",
+                            "job-times",
+                            "000001N0000001"));
 
             failOver(context, () -> {});
 
             advanceUntil(time, () -> checkpoints(context).keySet().equals(Set.of("job/Invoices::send", "job/backup")));
+            assertThat(log)
+                    .contains("Job Invoices::due: the run for 1970-01-01T00:00:01Z is lost", "or removed: 1.")
+                    .doesNotContain("Invoices::later", "Invoices::send");
             ManualApplications.close(context, time);
         });
     }

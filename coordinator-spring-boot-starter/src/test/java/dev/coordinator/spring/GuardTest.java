@@ -13,6 +13,8 @@ import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
 import java.util.List;
+import java.util.Timer;
+import java.util.TimerTask;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -105,7 +107,14 @@ final class GuardTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"CallsItself, tick()", "CallsItselfInALambda, start()", "CallsItselfThroughAHelper, order()"})
+    @CsvSource({
+        "CallsItself, tick()",
+        "CallsItselfWithBranches, order()",
+        "CallsItselfWithArithmetic, order()",
+        "CallsItselfInAnInnerClass, start()",
+        "CallsItselfInALambda, start()",
+        "CallsItselfThroughAHelper, order()"
+    })
     void classThatBypassesItsOwnGuardIsRejected(String bean, String caller) throws ClassNotFoundException {
         application
                 .withUserConfiguration(nested(bean))
@@ -143,6 +152,40 @@ final class GuardTest {
         }
     }
 
+    static class CallsItselfWithBranches extends Sender {
+        void order(boolean rush, String text, int kind) {
+            send(
+                    rush && text != null ? text : "b",
+                    switch (kind) {
+                        case 1 -> 10L;
+                        case 2 -> throw new IllegalArgumentException();
+                        default -> kind > 7 ? 20L : 30L;
+                    });
+        }
+    }
+
+    static class CallsItselfWithArithmetic extends Sender {
+        private long sent;
+        private int orders;
+
+        void order(long[] cents, double rate, float tax) {
+            send("no. " + orders++ + (int) (cents[0] * rate) + -tax + (cents.length << 2), (sent++ ^ cents[1]++) >> 1);
+        }
+    }
+
+    static class CallsItselfInAnInnerClass extends Sender {
+        void start(Timer timer) {
+            timer.schedule(
+                    new TimerTask() {
+                        @Override
+                        public void run() {
+                            send("a", 1);
+                        }
+                    },
+                    1000);
+        }
+    }
+
     static class CallsItselfInALambda extends Sender {
         void start(Executor executor) {
             executor.execute(() -> send("a", 1));
@@ -177,6 +220,30 @@ final class GuardTest {
 
         void throughWrapper(CallsItselfSafely wrapper) {
             wrapper.send(toString(), hashCode());
+        }
+
+        void throughWrapperWithBranches(CallsItselfSafely wrapper, boolean rush, long[] cents) {
+            compare(this, () -> wrapper.send(rush ? toString() : "b", cents[0]++ * (long) Math.PI));
+            (rush ? wrapper : this).send("a", 1);
+            wrapper.send(equals(this) ? "a" : toString(), hashCode());
+        }
+
+        private static void compare(Object bean, Runnable action) {
+            if (bean.hashCode() > 0) {
+                action.run();
+            }
+        }
+
+        PrimaryLifecycle asBean() {
+            return new PrimaryLifecycle() {
+                @Override
+                public void start(Epoch epoch) {
+                    send("a", 1);
+                }
+
+                @Override
+                public void stop() {}
+            };
         }
 
         boolean asJob(Membership membership) throws Exception {

@@ -8,8 +8,10 @@ import dev.coordinator.job.internal.JobRecord.RunResult;
 import java.lang.reflect.Proxy;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -56,6 +58,15 @@ final class SharedRecords {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns how many records in the text of the checkpoint belong to none of the jobs. */
+    static long countOthers(List<JobDefinition> jobs, String text) {
+        Set<String> keys = jobs.stream().map(SharedRecords::key).collect(Collectors.toSet());
+        return ENTRY.matcher(text)
+                .results()
+                .filter(entry -> !keys.contains(entry.group(1)))
+                .count();
     }
 
     synchronized void put(JobDefinition job, String record) {

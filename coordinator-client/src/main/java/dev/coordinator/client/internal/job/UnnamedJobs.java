@@ -9,6 +9,7 @@ import dev.coordinator.client.Membership;
 import dev.coordinator.job.internal.JobLabels;
 import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.job.internal.JobRecord;
+import dev.coordinator.job.internal.JobRecord.RunResult;
 import dev.coordinator.job.internal.PastRuns;
 import java.time.Instant;
 import java.util.HashMap;
@@ -110,12 +111,36 @@ public final class UnnamedJobs {
             warnings.accept("The checkpoints of the pool " + membership.member().pool() + " have no room to record its"
                     + " cron methods, so a run that is due in a failover is lost. Give them another pool.");
         }
+        reportRemovedJobs(jobs, stored, changes.keySet(), now);
         changes.put(SharedRecords.CHECKPOINT, shared.text());
         changes.entrySet()
                 .removeIf(change ->
                         change.getValue().equals(stored.get(change.getKey()).orElse("")));
         if (!changes.isEmpty()) {
             written = membership.writeCheckpointsAsync(epoch, changes);
+        }
+    }
+
+    /** The deployment that renames a method may have cut its run off, or fallen on its due time. */
+    private void reportRemovedJobs(List<JobDefinition> jobs, Checkpoints stored, Set<String> records, Instant now) {
+        for (String name : records) {
+            stored.get(name)
+                    .filter(text ->
+                            jobs.stream().noneMatch(job -> job.checkpoint().equals(name)))
+                    .flatMap(JobRecord::parse)
+                    .map(record -> record.run().result() == RunResult.RUNNING
+                            ? record.run().due()
+                            : record.next())
+                    .filter(due -> due <= now.getEpochSecond())
+                    .ifPresent(due -> warnings.accept("Job " + name.substring(JobNames.RECORD.length())
+                            + ": the run for " + Instant.ofEpochSecond(due) + " is lost, because its method was"
+                            + " renamed or removed. Give a job a name to keep its record."));
+        }
+        long others = SharedRecords.countOthers(
+                jobs, stored.get(SharedRecords.CHECKPOINT).orElse(""));
+        if (others > 0) {
+            warnings.accept("Cron methods with a shared record were renamed or removed: " + others
+                    + ". A run of them that was due during the change is lost.");
         }
     }
 
