@@ -13,6 +13,7 @@ from typing import Any, Awaitable, Callable, Coroutine, Dict, Iterator, List, Ma
 
 from ._changes import Changes
 from ._checkpoints import Checkpoints, Write, not_primary
+from ._child_processes import CHILDREN, Children, end_of, watch_child_processes
 from ._clock import LeaseClock
 from ._connection_file import connection_file_of, refuse_secrets
 from ._endpoints import endpoints
@@ -40,6 +41,7 @@ _UNATTENDED = 10.0  # seconds between a loop that is left and the warning that t
 _LONG_STOP = 10.0  # seconds after which a stop causes a warning
 _LINGER = 0.25  # seconds between a loop that is left and the release of its lease; usually the instance leaves first
 _EXECUTOR_CALLS = Wrapper(asyncio.AbstractEventLoop.run_in_executor)  # names them in the warning of a long stop
+_CHILD_PROCESSES = Wrapper(asyncio.create_subprocess_exec)
 
 
 class Superseded(Exception):
@@ -788,20 +790,24 @@ class Member:
             await self._cancel(task, lease._grant)
         return task
 
-    def _start_task(self, work: Coroutine[Any, Any, Any], grant: Grant) -> "asyncio.Future[Any]":
+    def _start_task(self, work: Coroutine[Any, Any, Any], grant: Grant) -> "_WorkTask":
         """Holds the lease for each function that the task passes to an executor, as for a job."""
         def hold(end: "Future[Any]") -> None:
             if not task.done():  # a task that the work has left behind inherits its watchers
-                self._hold_until(end, grant)
+                self._hold_until(end, grant, _EXECUTOR_CALLS)
 
         watch_executor_calls(asyncio.get_running_loop())
-        token = WATCHERS.set((hold, *WATCHERS.get()))
+        watch_child_processes(asyncio.get_running_loop())
+        children: Children = []
+        token, children_token = WATCHERS.set((hold, *WATCHERS.get())), CHILDREN.set((children, *CHILDREN.get()))
         task = _WorkTask(work)
+        task.children = children
+        CHILDREN.reset(children_token)
         WATCHERS.reset(token)
         return task
 
-    def _hold_until(self, end: "Future[Any]", grant: Grant) -> None:
-        call = Call(_EXECUTOR_CALLS)
+    def _hold_until(self, end: "Future[Any]", grant: Grant, name: Wrapper) -> None:
+        call = Call(name)
         call.grant = grant
         with self._lock:
             self._calls.append(call)
@@ -813,9 +819,12 @@ class Member:
 
         end.add_done_callback(release)
 
-    async def _cancel(self, task: "asyncio.Future[Any]", grant: Grant) -> None:
-        """Returns only when the task has ended, also if this one is cancelled meanwhile."""
-        task.cancel()
+    async def _cancel(self, task: "_WorkTask", grant: Grant) -> None:
+        """Returns only when the task has ended, also if this one is cancelled meanwhile.
+
+        If that cuts the task off for a stop, the lease is held for the processes that it may have waited for.
+        """
+        is_cut_off = task.cancel()
         started = self._clock()
         cancelled = None
         while not task.done():
@@ -825,6 +834,9 @@ class Member:
                     task.cancel()  # again, because asyncio.wait_for swallows some cancellations before Python 3.12
             except asyncio.CancelledError as again:
                 cancelled = again
+        end = end_of(task.children) if is_cut_off and grant.must_stop(self._clock()) else None
+        if end:
+            self._hold_until(end, grant, _CHILD_PROCESSES)
         if cancelled:
             raise cancelled
 
@@ -912,6 +924,8 @@ class _WorkTask(asyncio.Task):  # type: ignore[type-arg]
     That cancels all tasks while the loop stands still. Member.run passes its own cancellation on, and a second one would
     cut the cleanup off.
     """
+
+    children: Children
 
     def cancel(self, *args: Any, **options: Any) -> bool:
         return self.get_loop().is_running() and super().cancel(*args, **options)
