@@ -12,6 +12,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
@@ -73,7 +76,42 @@ final class OutboxIT {
         relay(primary);
         relay(primary);
 
-        assertThat(sent).containsExactly("late", "early");
+        assertThat(sent).containsExactly("early", "late");
+    }
+
+    @Test
+    void messageOfAnOlderTransactionFollowsOneThatItHasSeen() throws Exception {
+        ConfigurableApplicationContext primary = start("first");
+        try (Connection older = DriverManager.getConnection(postgres.url());
+                Statement statement = older.createStatement()) {
+            older.setAutoCommit(false);
+            statement.execute("SELECT pg_current_xact_id()");
+            add("paid");
+            statement.execute("INSERT INTO outbox (payload) VALUES ('shipped')");
+            older.commit();
+        }
+
+        relay(primary);
+
+        assertThat(sent).containsExactly("paid", "shipped");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 250})
+    void rowThatCommitsDuringABacklogIsSentAfterIt(int backlog) throws Exception {
+        ConfigurableApplicationContext primary = start("first");
+        try (Connection slow = DriverManager.getConnection(postgres.url());
+                Statement insert = slow.createStatement()) {
+            slow.setAutoCommit(false);
+            insert.execute("INSERT INTO outbox (payload) VALUES ('late')");
+            postgres.sql("INSERT INTO outbox (payload) SELECT generate_series(1, " + backlog + ")");
+            relay(primary);
+            slow.commit();
+        }
+
+        IntStream.range(0, 4).forEach(tick -> relay(primary));
+
+        assertThat(sent).hasSize(backlog + 1).doesNotHaveDuplicates().endsWith("" + backlog, "late");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.coordinator.recipes;
 
+import dev.coordinator.client.Checkpoints;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.spring.PrimaryOnly;
@@ -26,29 +27,40 @@ class OutboxRelay {
         this.broker = broker;
     }
 
-    record Message(String tx, long id, String payload) {}
+    record Message(long id, String payload) {}
 
     @Scheduled(fixedDelay = 200)
     @PrimaryOnly
     @Transactional
     public void relay(Epoch epoch) {
         fence.pass(epoch); // waits for a batch of the last primary
-        String position = membership.checkpoints(epoch).get("outbox").orElse("0:0");
+        Checkpoints position = membership.checkpoints(epoch);
+        String from = position.get("from").orElse("1:1:");
+        String to = position.get("to").orElseGet(this::snapshot);
         List<Message> batch = jdbc.sql("""
-                SELECT tx::text, id, payload FROM outbox
-                WHERE (tx, id) > (?::xid8, ?::bigint) AND tx < pg_snapshot_xmin(pg_current_snapshot())
-                ORDER BY outbox.tx, id LIMIT 100
+                SELECT id, payload FROM outbox
+                WHERE tx >= pg_snapshot_xmin(:from::pg_snapshot) AND NOT pg_visible_in_snapshot(tx, :from::pg_snapshot)
+                  AND pg_visible_in_snapshot(tx, :to::pg_snapshot) AND id > :id::bigint
+                ORDER BY id LIMIT 100
                 """)
-                .params(List.of(position.split(":", 2)))
+                .params(Map.of("from", from, "to", to, "id", position.get("id").orElse("0")))
                 .query(Message.class)
                 .list();
         for (Message message : batch) {
             broker.send(message.id(), message.payload()); // returns when the broker has confirmed it
         }
-        if (!batch.isEmpty()) {
-            Message last = batch.get(batch.size() - 1);
-            membership.writeCheckpoints(epoch, Map.of("outbox", last.tx() + ":" + last.id()));
+        if (batch.size() == 100) {
+            membership.writeCheckpoints(
+                    epoch, Map.of("to", to, "id", "" + batch.get(99).id()));
+        } else if (!batch.isEmpty() || position.get("to").isPresent()) {
+            membership.writeCheckpoints(epoch, Map.of("from", to, "to", "", "id", ""));
         }
+    }
+
+    private String snapshot() {
+        return jdbc.sql("SELECT pg_current_snapshot()::text")
+                .query(String.class)
+                .single();
     }
 
     interface Broker {
