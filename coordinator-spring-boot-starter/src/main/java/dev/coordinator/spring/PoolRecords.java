@@ -57,9 +57,10 @@ final class PoolRecords {
     /** Returns the member with labels for its jobs. */
     Member announcedBy(Member member) {
         List<RecordedJob> all = jobs.get();
+        List<JobDefinition> unnamedJobs = definitions(all, Recording.UNNAMED);
         List<JobDefinition> listed = Stream.concat(
                         definitions(all, Recording.NAMED).stream(),
-                        definitions(all, Recording.UNNAMED).stream().limit(UnnamedJobs.MAX_OWN_RECORDS))
+                        unnamedJobs.stream().limit(UnnamedJobs.announced(unnamedJobs.size())))
                 .toList();
         return listed.isEmpty() ? member : JobAnnouncement.addTo(member, listed);
     }

@@ -32,8 +32,7 @@ public final class UnnamedJobs {
     /** Stands between the class and the method in the name of such a job. */
     public static final String SEPARATOR = "::";
 
-    /** The number of jobs that can get a checkpoint each. */
-    public static final int MAX_OWN_RECORDS = 12;
+    private static final int MAX_OWN_RECORDS = 12;
 
     /** The pool is filled up to here. The last quarter is for other checkpoints to grow into. */
     private static final int USABLE_BYTES = 3072;
@@ -57,6 +56,12 @@ public final class UnnamedJobs {
         this.warnings = warnings;
         this.shared = new SharedRecords(membership, epoch, true);
         this.inMemory = new SharedRecords(membership, epoch, false);
+    }
+
+    /** Returns how many of these jobs get a checkpoint each in an empty pool. At least one, for {@link #areRecordedBy}. */
+    public static int announced(int jobs) {
+        return Math.max(
+                1, Math.min(MAX_OWN_RECORDS, (USABLE_BYTES - jobs * SharedRecords.BYTES_PER_JOB) / RECORD_BYTES));
     }
 
     /** Whether this primary records the runs of such jobs. One that doesn't may still run their methods. */
