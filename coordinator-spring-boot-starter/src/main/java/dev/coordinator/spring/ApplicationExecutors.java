@@ -4,13 +4,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -26,7 +28,11 @@ final class ApplicationExecutors implements BeanPostProcessor, PriorityOrdered {
     private static final String DECORATOR_FIELD = "taskDecorator";
 
     private final ConfigurableListableBeanFactory beans;
-    private final Map<String, BooleanSupplier> isBusy = new ConcurrentHashMap<>();
+    /** For each executor: whether it may have a task that it has received after a mark. */
+    private final Map<String, LongPredicate> isBusy = new ConcurrentHashMap<>();
+
+    private final List<PoolWatch> pools = new CopyOnWriteArrayList<>();
+    private final AtomicLong marks = new AtomicLong();
 
     ApplicationExecutors(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
@@ -47,53 +53,92 @@ final class ApplicationExecutors implements BeanPostProcessor, PriorityOrdered {
         return bean;
     }
 
-    /** Returns a check whether the executor has a task; empty for one that only passes its tasks on. */
-    private static Optional<BooleanSupplier> watch(Executor executor) {
+    /** Empty for an executor that only passes its tasks on. */
+    private Optional<LongPredicate> watch(Executor executor) {
         if (executor instanceof ThreadPoolTaskExecutor pool) {
-            return Optional.of(() -> pool.getQueueSize() > 0 || pool.getActiveCount() > 0);
-        } else if (executor instanceof ThreadPoolTaskScheduler pool) {
-            return Optional.of(() -> pool.getActiveCount() > 0);
+            // A subclass may need the tasks as they are, for example to order them.
+            LongPredicate isActive = pool.getClass() == ThreadPoolTaskExecutor.class
+                    ? watchTasks(pool, pool::setTaskDecorator)
+                    : mark -> pool.getActiveCount() > 0;
+            return Optional.of(isActive.or(mark -> pool.getQueueSize() > 0));
         } else if (executor instanceof SimpleAsyncTaskExecutor threads) {
-            return Optional.of(countTasks(threads));
-        } else if (executor instanceof ScheduledThreadPoolExecutor pool) {
-            return Optional.of(() -> pool.getActiveCount() > 0);
+            return Optional.of(watchTasks(threads, threads::setTaskDecorator));
+        } else if (executor instanceof ThreadPoolTaskScheduler pool) {
+            return Optional.of(mark -> pool.getActiveCount() > 0);
         } else if (executor instanceof ThreadPoolExecutor pool) {
-            return Optional.of(() -> !pool.getQueue().isEmpty() || pool.getActiveCount() > 0);
+            PoolWatch watch = new PoolWatch(pool);
+            pools.add(watch);
+            return Optional.of(watch::isBusySince);
         } else if (executor instanceof ForkJoinPool pool) {
-            return Optional.of(() -> !pool.isQuiescent());
+            return Optional.of(mark -> !pool.isQuiescent());
         } else if (executor instanceof ExecutorService service) {
-            return Optional.of(() -> !service.isTerminated());
+            return Optional.of(mark -> !service.isTerminated());
         }
         return Optional.empty();
     }
 
-    /** Spring uses this executor for virtual threads. It shows neither its tasks nor the decorator that it has. */
-    private static BooleanSupplier countTasks(SimpleAsyncTaskExecutor executor) {
+    /** Spring's executors show neither their tasks nor the decorator that they have. */
+    private LongPredicate watchTasks(Executor executor, Consumer<TaskDecorator> setDecorator) {
         DirectFieldAccessor fields = new DirectFieldAccessor(executor);
         if (!fields.isReadableProperty(DECORATOR_FIELD)) {
-            return () -> true;
+            return mark -> true;
         }
         TaskDecorator earlier =
                 fields.getPropertyValue(DECORATOR_FIELD) instanceof TaskDecorator own ? own : task -> task;
-        AtomicInteger running = new AtomicInteger();
-        executor.setTaskDecorator(task -> {
+        Map<Object, Long> running = new ConcurrentHashMap<>();
+        setDecorator.accept(task -> {
             Runnable decorated = earlier.decorate(task);
+            long received = marks.get();
             return () -> {
-                running.incrementAndGet();
+                Object run = new Object();
+                running.put(run, received);
                 try {
                     decorated.run();
                 } finally {
-                    running.decrementAndGet();
+                    running.remove(run);
                 }
             };
         });
-        return () -> running.get() > 0;
+        return mark -> running.values().stream().anyMatch(received -> received >= mark);
     }
 
-    /** Returns the names of those that have a task. */
-    List<String> busy() {
+    /** Pool of the JDK, which only counts its tasks. */
+    private static final class PoolWatch {
+
+        private final ThreadPoolExecutor pool;
+        private long tasks = -1;
+        private long unchangedSince;
+
+        PoolWatch(ThreadPoolExecutor pool) {
+            this.pool = pool;
+        }
+
+        synchronized void count(long mark) {
+            long now = pool.getTaskCount();
+            if (now != tasks) {
+                tasks = now;
+                unchangedSince = mark;
+            }
+        }
+
+        synchronized boolean isBusySince(long mark) {
+            boolean hasQueue = !(pool instanceof ScheduledThreadPoolExecutor)
+                    && !pool.getQueue().isEmpty();
+            return (hasQueue || pool.getActiveCount() > 0) && (pool.getTaskCount() != tasks || unchangedSince > mark);
+        }
+    }
+
+    /** Marks the begin of a run. An older task, such as an endless loop, belongs to other work. */
+    synchronized long mark() {
+        long mark = marks.incrementAndGet();
+        pools.forEach(pool -> pool.count(mark));
+        return mark;
+    }
+
+    /** Returns the names of those that may have a task of the run with this mark. */
+    List<String> busySince(long mark) {
         return isBusy.entrySet().stream()
-                .filter(each -> each.getValue().getAsBoolean())
+                .filter(each -> each.getValue().test(mark))
                 .map(Map.Entry::getKey)
                 .toList();
     }

@@ -69,7 +69,7 @@ public class CoordinatorAutoConfiguration {
                                 .filter(job -> job.pool().orElse(ownPool).equals(name))
                                 .toList(),
                         time),
-                new InterruptedWork(executors::busy),
+                new InterruptedWork(executors::mark, executors::busySince),
                 properties.stopTimeout(),
                 time);
         return new JobPools(

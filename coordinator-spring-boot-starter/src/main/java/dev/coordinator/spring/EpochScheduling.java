@@ -28,7 +28,6 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.SchedulingConfiguration;
 import org.springframework.scheduling.config.ScheduledTask;
-import org.springframework.scheduling.config.TriggerTask;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 import org.springframework.util.StringValueResolver;
@@ -160,7 +159,7 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
         }
 
         private @Nullable ScheduledTask schedule(RecordedJob job) {
-            ScheduledTask task = registrar.scheduleTriggerTask(new TriggerTask(job, RecordedJob.everySecond()));
+            ScheduledTask task = registrar.scheduleTriggerTask(job.task());
             if (task != null) {
                 recordedJobs.put(job.definition().name(), new JobTask(job, task));
             }

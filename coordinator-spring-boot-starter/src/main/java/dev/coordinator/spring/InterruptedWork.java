@@ -6,7 +6,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -18,17 +19,27 @@ final class InterruptedWork {
     /** Linux derives the start of a process from the time of the boot, which it knows in whole seconds. */
     private static final Duration START_TOLERANCE = Duration.ofSeconds(2);
 
-    private final Supplier<List<String>> busyExecutors;
+    private final LongSupplier marks;
+    private final LongFunction<List<String>> busyExecutors;
     private final Set<ProcessHandle> processes = new HashSet<>();
     private volatile Optional<Instant> firstBegin = Optional.empty();
+    private long firstMark;
     private volatile List<String> latest = List.of();
 
-    InterruptedWork(Supplier<List<String>> busyExecutors) {
+    /** The parameters are {@link ApplicationExecutors#mark} and {@link ApplicationExecutors#busySince}. */
+    InterruptedWork(LongSupplier marks, LongFunction<List<String>> busyExecutors) {
+        this.marks = marks;
         this.busyExecutors = busyExecutors;
     }
 
+    /** Call it at the begin of each run. */
+    long mark() {
+        return marks.getAsLong();
+    }
+
     /** Adds a run that is about to be interrupted. Its processes are noted now: one that ends no longer shows its children. */
-    synchronized void add(Instant runBegin) {
+    synchronized void add(Instant runBegin, long mark) {
+        firstMark = firstBegin.isEmpty() ? mark : Math.min(firstMark, mark);
         firstBegin = firstBegin.filter(runBegin::isAfter).or(() -> Optional.of(runBegin));
         noteProcesses(runBegin);
     }
@@ -42,7 +53,7 @@ final class InterruptedWork {
         firstBegin.ifPresent(begin -> {
             noteProcesses(begin);
             latest = Stream.concat(
-                            busyExecutors.get().stream().map(name -> "the executor " + name),
+                            busyExecutors.apply(firstMark).stream().map(name -> "the executor " + name),
                             processes.stream()
                                     .filter(ProcessHandle::isAlive)
                                     .map(child -> "the process " + child.pid()))

@@ -34,7 +34,7 @@ final class PrimaryRuns implements CurrentEpoch {
     private final Duration stopTimeout;
     private final Time time;
     private final JobCalls calls;
-    private final Map<JobCall, Long> beginNanos = new ConcurrentHashMap<>();
+    private final Map<JobCall, RunBegin> begins = new ConcurrentHashMap<>();
     private final Set<JobCall> interrupted = new HashSet<>();
     private final Set<Runnable> deferred = new LinkedHashSet<>();
 
@@ -47,6 +47,9 @@ final class PrimaryRuns implements CurrentEpoch {
     private volatile long admittedNanos;
     private volatile Optional<Closing> closing = Optional.empty();
     private Optional<Epoch> prepared = Optional.empty();
+
+    /** @param mark of {@link ApplicationExecutors#mark} */
+    private record RunBegin(long nanos, long mark) {}
 
     /** Shutdown of the application. */
     private record Closing(Thread thread, long sinceNanos) {}
@@ -84,12 +87,12 @@ final class PrimaryRuns implements CurrentEpoch {
     Optional<JobCall> begin(String name, boolean precedesBeans) {
         Optional<JobCall> call =
                 calls.begin(name, () -> isClosed() ? Optional.empty() : precedesBeans ? begun : admitted);
-        call.ifPresent(run -> beginNanos.put(run, time.nanoTime()));
+        call.ifPresent(run -> begins.put(run, new RunBegin(time.nanoTime(), leftovers.mark())));
         return call;
     }
 
     synchronized void end(JobCall call) {
-        beginNanos.remove(call);
+        begins.remove(call);
         call.close();
         notifyAll();
     }
@@ -115,6 +118,10 @@ final class PrimaryRuns implements CurrentEpoch {
             admittedNanos = time.nanoTime();
         }
         admitted = epoch;
+    }
+
+    Instant admittedAt() {
+        return admittedAt;
     }
 
     /** Whether runs have been admitted without a break since that time. If the clock was set meanwhile, either reading counts. */
@@ -203,12 +210,13 @@ final class PrimaryRuns implements CurrentEpoch {
 
     /** Call it before the interrupt, which may end only the wait of this call for other threads or processes. */
     void noteInterrupt(JobCall call) {
-        leftovers.add(time.instant().minus(time.since(beginNanos.getOrDefault(call, time.nanoTime()))));
+        RunBegin begin = begins.getOrDefault(call, new RunBegin(time.nanoTime(), 0));
+        leftovers.add(time.instant().minus(time.since(begin.nanos())), begin.mark());
     }
 
     /** Notes the guarded calls in progress on a thread that starts the term. Call it before the interrupt. */
     void noteInterrupt(Thread thread) {
-        beginNanos.keySet().stream()
+        begins.keySet().stream()
                 .filter(call -> call.thread().equals(thread) && holds(call.epoch()))
                 .forEach(this::noteInterrupt);
     }

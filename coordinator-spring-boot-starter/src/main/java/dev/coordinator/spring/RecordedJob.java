@@ -12,6 +12,8 @@ import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -20,7 +22,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.LongStream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.Trigger;
+import org.springframework.scheduling.TriggerContext;
+import org.springframework.scheduling.config.CronTask;
+import org.springframework.scheduling.config.TriggerTask;
+import org.springframework.scheduling.support.CronTrigger;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
 
 /**
@@ -47,6 +54,8 @@ final class RecordedJob extends ScheduledMethodRunnable {
     private Instant delayedAt = Instant.MIN;
 
     private volatile Optional<LateWrite> late = Optional.empty();
+    /** Until then the cluster has delayed runs, and not the scheduler. */
+    private Instant lateUntil = Instant.EPOCH;
 
     private interface RecordWrite {
         CompletableFuture<?> send(Membership records, Epoch epoch);
@@ -69,10 +78,22 @@ final class RecordedJob extends ScheduledMethodRunnable {
                 .orElseThrow();
     }
 
-    /** Unlike Spring's triggers, it ignores earlier calls, so a clock that is set back doesn't delay it. */
-    static Trigger everySecond() {
-        return context ->
+    /**
+     * Returns the task that calls this job every second. Unlike Spring's triggers, it ignores earlier calls, so a clock that
+     * is set back doesn't delay it. Spring's list of tasks still shows the cron expression.
+     */
+    TriggerTask task() {
+        Trigger everySecond = context ->
                 context.getClock().instant().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
+        if (definition.scheduleText().isEmpty()) {
+            return new TriggerTask(this, everySecond);
+        }
+        return new CronTask(this, new CronTrigger(definition.scheduleText()) {
+            @Override
+            public @Nullable Instant nextExecution(TriggerContext context) {
+                return everySecond.nextExecution(context);
+            }
+        });
     }
 
     JobDefinition definition() {
@@ -136,9 +157,15 @@ final class RecordedJob extends ScheduledMethodRunnable {
     /** The client releases the lease only after the writes of the record. */
     private void runIfDue(ApplicationMembership pool, JobCall run, Membership records) {
         Epoch epoch = run.epoch();
-        boolean hasResponse =
-                late.isPresent() ? takeLateResponse() : awaitResponse(pool, records, epoch, runner::advance);
-        if (!hasResponse) {
+        boolean wasLate = late.isPresent();
+        if (wasLate && !takeLateResponse()) {
+            return;
+        }
+        if (recording() != Recording.NAMED) {
+            Instant since = Collections.max(List.of(pool.runs().admittedAt(), lateUntil));
+            runner.redefine(definition.withAttendedSince(since.getEpochSecond() + 1));
+        }
+        if (!wasLate && !awaitResponse(pool, records, epoch, runner::advance)) {
             return;
         }
         Optional<Instant> due = runner.settle();
@@ -200,6 +227,7 @@ final class RecordedJob extends ScheduledMethodRunnable {
     }
 
     private synchronized boolean takeLateResponse() {
+        lateUntil = time.instant();
         late = late.filter(write -> !write.response().isDone());
         return late.isEmpty();
     }

@@ -62,7 +62,7 @@ final class ApplicationMembershipTest {
                             .toList(),
                     context::publishEvent),
             new PoolRecords(List::of, time),
-            new InterruptedWork(() -> List.copyOf(busyExecutors)),
+            new InterruptedWork(() -> 0, mark -> List.copyOf(busyExecutors)),
             Duration.ofSeconds(10),
             time);
 

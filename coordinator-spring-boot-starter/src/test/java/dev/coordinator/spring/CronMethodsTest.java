@@ -34,6 +34,8 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.config.CronTask;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 /** {@code cron} methods without a job name. The time begins at a full hour. */
 @Timeout(180)
@@ -92,6 +94,33 @@ final class CronMethodsTest {
 
             advanceUntil(time, () -> checkpoints(context).toString().contains("\"missed\":1"));
             assertThat(runs).isEmpty();
+            ManualApplications.close(context, time);
+        });
+    }
+
+    /** For the job, a scheduler that is busy with another method is the same as a jump of the time. */
+    @Test
+    void runThatHasWaitedForTheSchedulerStartsHoweverLateAndNothingIsMissed() {
+        withJobs(1).run(context -> {
+            awaitRecords(context);
+            passTicks();
+            Instant tomorrow = FIRST_DUE.plus(Duration.ofDays(1));
+
+            jumpTo(tomorrow.plus(Duration.ofMinutes(90)));
+
+            advanceUntil(time, () -> checkpoints(context).toString().contains("\"ok\""));
+            assertThat(runs).containsExactly(tomorrow);
+            assertThat(checkpoints(context).toString()).doesNotContain("\"missed\":1");
+            ManualApplications.close(context, time);
+        });
+    }
+
+    @Test
+    void springListsTheMethodWithItsExpression() {
+        withJobs(1).run(context -> {
+            assertThat(context.getBean(ScheduledTaskHolder.class).getScheduledTasks())
+                    .map(each -> ((CronTask) each.getTask()).getExpression())
+                    .containsExactly("0 30 10 * * *");
             ManualApplications.close(context, time);
         });
     }

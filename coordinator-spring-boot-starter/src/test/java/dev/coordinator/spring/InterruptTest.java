@@ -169,6 +169,33 @@ final class InterruptTest {
         }
     }
 
+    @ParameterizedTest(autoCloseArguments = false)
+    @MethodSource("executors")
+    void taskThatIsOlderThanTheRunDelaysNoShutdown(Executor executor) {
+        application.withBean("loops", Executor.class, () -> executor).run(context -> {
+            CompletableFuture<Void> loops = new CompletableFuture<>();
+            executor.execute(() -> {
+                loops.complete(null);
+                mayEnd.join();
+            });
+            loops.join();
+            CompletableFuture<Void> run =
+                    begin(() -> context.getBean(Jobs.class).run(this::block));
+            CompletableFuture<Void> unused = inBackground(context.getBean(JobPools.class)::stop);
+
+            advanceUntil(
+                    time,
+                    () -> context.getBean(ApplicationMembership.class).joined().isEmpty());
+
+            assertThat(run).isCompletedExceptionally();
+            mayEnd.complete(null);
+            ManualApplications.close(context, time);
+        });
+        if (executor instanceof ExecutorService service) {
+            service.shutdown();
+        }
+    }
+
     @Test
     @FullTier("starts a process")
     void shutdownHoldsTheLeaseUntilTheChildProcessHasEnded() {

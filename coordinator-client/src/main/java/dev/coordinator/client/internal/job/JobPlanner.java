@@ -24,7 +24,7 @@ import java.util.Set;
  *
  * <p>Invariants, whatever the clocks do: A due time starts only if it is not in {@link UsedTimes}, and is added with its
  * start; only an interrupted run is repeated. {@link JobRecord#next} passes a due time only if that is started or
- * counted as missed, or lies within a pause.
+ * counted as missed, lies within a pause, or has passed while the scheduler was busy: see {@link JobDefinition#attendedSince}.
  *
  * <p>The delay of a {@code fixedDelay} job begins again after a requested run. If the delay has passed during a pause,
  * the resume starts a run at once. A new job first runs after its {@code initialDelay}, which a restart doesn't begin
@@ -121,6 +121,9 @@ final class JobPlanner {
     static JobRecord finish(JobDefinition job, JobRecord started, boolean succeeded, long now) {
         LastRun run = started.run();
         JobRecord record = started.withRun(run.due(), succeeded ? RunResult.OK : RunResult.FAILED, run.repeats());
+        if (record.next() >= job.attendedSince() && record.next() <= now) {
+            return record.withNext(record.used().firstOpenAfter(now, job.schedule()));
+        }
         return afterRun(record, job.schedule(), now);
     }
 
@@ -226,7 +229,10 @@ final class JobPlanner {
         boolean isComplete = due > until;
         OptionalLong latest = isComplete ? OptionalLong.of(passed.get(passed.size() - 1)) : latestInTime(used, until);
         boolean starts = !restored && latest.isPresent() && isInTime(latest.getAsLong());
-        int missed = passed.size() - (starts || !isComplete ? 1 : 0);
+        int missed = (int) passed.stream()
+                .limit(passed.size() - (starts || !isComplete ? 1 : 0))
+                .filter(time -> restored || time < job.attendedSince())
+                .count();
         if (missed > 0) {
             incidents.add(incident(job, JobIncidentKind.JOB_INCIDENT_KIND_MISSED, passed.get(missed - 1))
                     .setFirstDue(Timestamp.newBuilder().setSeconds(passed.get(0)))
@@ -278,7 +284,7 @@ final class JobPlanner {
     }
 
     private boolean isInTime(long due) {
-        return now - due <= job.catchUp().toSeconds();
+        return now - due <= job.catchUp().toSeconds() || due >= job.attendedSince();
     }
 
     private String describeMissed(List<Long> missed, boolean isComplete) {
