@@ -18,6 +18,9 @@ import java.util.function.Predicate;
  * that order would serve only clients that are about to leave, and never recover. So once a connection has waited for a
  * second, or its client has given up sooner, new connections go to the front, until the queue is empty. Addresses with
  * several connections take turns behind the others, so that one address can't keep the others waiting.
+ *
+ * <p>It isn't enough to wait for clients to give up: the first ones do so after their handshake, where the queue doesn't
+ * see it.
  */
 final class HandshakeQueue<T> {
 

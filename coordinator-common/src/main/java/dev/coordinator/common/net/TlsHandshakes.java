@@ -20,7 +20,7 @@ import java.util.function.BiPredicate;
 /**
  * Thread that accepts the TLS connections of all listeners and completes their handshakes. A server receives a
  * connection only afterwards, on one of its own threads. So thousands of clients that connect at once don't delay those
- * that are connected.
+ * that are connected. In return, one CPU limits the handshakes per second.
  */
 public final class TlsHandshakes {
 

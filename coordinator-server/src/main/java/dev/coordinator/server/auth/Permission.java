@@ -18,7 +18,7 @@ public enum Permission {
     READ_CHECKPOINTS,
     /** Set and remove checkpoints as an operator. A primary writes those of its pool without this. */
     WRITE_CHECKPOINTS,
-    /** State the lease of a pool with a check-in. */
+    /** State the lease of a pool with a check-in. {@link #CHECK_IN} alone must not change the timing of a pool. */
     SET_LEASE_TTL,
     /** Save backups, which contain all pools. Needs a grant for all pools. */
     BACKUP;
