@@ -225,7 +225,7 @@ final class GuardTest {
         void throughWrapperWithBranches(CallsItselfSafely wrapper, boolean rush, long[] cents) {
             compare(this, () -> wrapper.send(rush ? toString() : "b", cents[0]++ * (long) Math.PI));
             (rush ? wrapper : this).send("a", 1);
-            wrapper.send(equals(this) ? "a" : toString(), hashCode());
+            wrapper.send(wrapper.equals(this) ? "a" : toString(), hashCode());
         }
 
         private static void compare(Object bean, Runnable action) {
