@@ -91,11 +91,19 @@ final class CheckInLeaseRules {
             return assignPlannedDrain(draining);
         }
         if (!instance.isEligible() || !draining.cause().endsWhenEligible()) {
-            return drainingWithoutRenewal(draining);
+            return drainingWithoutRenewal(awaitsJob(draining) ? transitions.renewForJob(draining) : draining);
         }
         return claimsOtherEpoch(draining.held())
                 ? endedEpoch()
                 : renewed(transitions.callOff(draining, Trigger.of(ChangeCause.ELECTABLE_AGAIN)));
+    }
+
+    /** A cordon can't be cancelled as a handover can. So it takes effect when the running job has ended. */
+    private boolean awaitsJob(LeaseState.Draining draining) {
+        return draining.cause().letsRunsFinish()
+                && instance.attributes().electable()
+                && claimsEpochOf(draining.held())
+                && !instance.attributes().work().awaitedJob().isEmpty();
     }
 
     private RoleAssignment assignPlannedDrain(LeaseState.Draining draining) {
@@ -331,7 +339,7 @@ final class CheckInLeaseRules {
                 case UNELECTABLE -> RoleReason.REPORTED_UNELECTABLE;
                 case CORDONED -> RoleReason.CORDONED;
                 case EVICTED -> RoleReason.EVICTED;
-                case FORCED, SWITCHOVER, FAILBACK, GIVING_WAY -> RoleReason.HANDOVER;
+                case FORCED, SWITCHOVER, INTERRUPTING_SWITCHOVER, FAILBACK, GIVING_WAY -> RoleReason.HANDOVER;
             };
         }
     }

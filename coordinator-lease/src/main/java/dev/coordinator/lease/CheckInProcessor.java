@@ -337,9 +337,7 @@ final class CheckInProcessor {
         if (held.isPresent()) {
             extras = checkpoints
                     .deliver(pool, intent.reportedEpoch(), held.get(), extras)
-                    .withJobOrders(pool.jobState()
-                            .ordersAt(context.now())
-                            .withNoStandbyWithoutDoubt(DoubtRules.hasNoBetterHost(context, instance)));
+                    .withJobOrders(JobProcessor.ordersFor(context, instance));
         }
         if (full.isPresent() && instance.attributes().leaseTtlMillis() != 0) {
             extras = extras.withLeaseTtlNotice(StatedLeaseRules.notice(context, instance, ttlCap));

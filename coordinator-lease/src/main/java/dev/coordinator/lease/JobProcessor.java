@@ -59,6 +59,18 @@ final class JobProcessor {
         report(instance, received.limitedTo(pool.reportOf(instance)));
     }
 
+    /** What the response to the holder says about its runs. */
+    static JobOrders ordersFor(ApplyContext context, Instance holder) {
+        JobOrders orders = holder.pool()
+                .jobState()
+                .ordersAt(context.now())
+                .withNoStandbyWithoutDoubt(DoubtRules.hasNoBetterHost(context, holder));
+        return holder.pool().leaseState() instanceof LeaseState.Draining draining && context.usesRules(RulesVersion.V10)
+                ? orders.withRunsMayFinish(
+                        draining.cause().letsRunsFinish() && holder.attributes().electable())
+                : orders;
+    }
+
     /** Ends the requests for a primary, and records the work that it still had in the background. */
     void leaseEnded(LeaseState.LeaseGrant grant) {
         pool.jobState().reporter(grant.primary()).ifPresent(holder -> interruptBackground(holder, grant.epoch()));

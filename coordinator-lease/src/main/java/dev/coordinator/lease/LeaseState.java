@@ -76,6 +76,10 @@ public sealed interface LeaseState {
             return new Draining(renewed, cause, trigger, successor, callOffAt);
         }
 
+        Draining with(DrainCause newCause) {
+            return new Draining(held, newCause, trigger, successor, callOffAt);
+        }
+
         Draining with(ClusterTime newCallOffAt) {
             return new Draining(held, cause, trigger, successor, newCallOffAt);
         }
@@ -110,7 +114,8 @@ public sealed interface LeaseState {
      * Reason why a primary is asked to stop. The order is part of the log format: append only.
      *
      * <p>During a planned drain the lease is renewed, and the primary stays if the drain fails. During any other drain the
-     * lease is not renewed, so the drain ends at the deadline of the lease at the latest.
+     * lease is not renewed, so the drain ends at the deadline of the lease at the latest. The one exception is a cordoned
+     * primary that waits for the end of a job.
      */
     public enum DrainCause {
         /** The primary reported that it must not be primary. */
@@ -126,7 +131,9 @@ public sealed interface LeaseState {
         /** An operator evicted the primary's incarnation. */
         EVICTED(false),
         /** The primary reports a part that keeps failing. */
-        GIVING_WAY(true);
+        GIVING_WAY(true),
+        /** An operator hands the lease over, and doesn't wait for a running job. */
+        INTERRUPTING_SWITCHOVER(true);
 
         private final boolean planned;
 
@@ -137,6 +144,19 @@ public sealed interface LeaseState {
         /** Whether the primary stays if the drain fails. */
         public boolean isPlanned() {
             return planned;
+        }
+
+        /** Whether a job that is running may finish before the primary stops. */
+        boolean letsRunsFinish() {
+            return this == SWITCHOVER || this == CORDONED || isAutomaticMove();
+        }
+
+        /** The cause after an operator has asked not to wait for a running job. */
+        DrainCause interrupting() {
+            if (!letsRunsFinish()) {
+                return this;
+            }
+            return planned ? INTERRUPTING_SWITCHOVER : FORCED;
         }
 
         /** Whether the rules have started the drain, and selected its successor. */

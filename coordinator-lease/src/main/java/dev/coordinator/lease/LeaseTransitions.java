@@ -247,7 +247,7 @@ final class LeaseTransitions {
 
     private void revalidate(LeaseState.Draining draining) {
         if (isOver(draining.callOffAt())) {
-            callOff(draining, Trigger.of(ChangeCause.TIMED_OUT));
+            callOff(draining, timedOut());
         } else if (draining.successor()
                 .flatMap(pool::instance)
                 .filter(Instance::isEligible)
@@ -256,6 +256,14 @@ final class LeaseTransitions {
         } else if (draining.cause().isAutomaticMove() && pool.pause().isPresent()) {
             callOff(draining, Trigger.requestedBy(pool.pause().get().requester(), ChangeCause.PAUSED));
         }
+    }
+
+    private Trigger timedOut() {
+        return pool.holder()
+                .map(holder -> holder.attributes().work().awaitedJob())
+                .filter(job -> !job.isEmpty())
+                .map(job -> Trigger.withComment(ChangeCause.TIMED_OUT, "its job " + job + " is still running"))
+                .orElse(Trigger.of(ChangeCause.TIMED_OUT));
     }
 
     /**
@@ -390,6 +398,20 @@ final class LeaseTransitions {
                 ? context.now().plusMillis(pool.settings().drainTimeoutMillis())
                 : draining.callOffAt();
         LeaseState.Draining next = draining.with(renewed).with(callOffAt);
+        pool.setLeaseState(next);
+        return next;
+    }
+
+    /** Ends the wait of the running drain for a job. */
+    void interruptRuns() {
+        if (pool.leaseState() instanceof LeaseState.Draining draining && context.usesRules(RulesVersion.V10)) {
+            pool.setLeaseState(draining.with(draining.cause().interrupting()));
+        }
+    }
+
+    /** Renews the lease during a drain that is never called off. */
+    LeaseState.Draining renewForJob(LeaseState.Draining draining) {
+        LeaseState.Draining next = draining.with(extend(draining.held(), true));
         pool.setLeaseState(next);
         return next;
     }

@@ -10,8 +10,14 @@ public sealed interface Operation {
      * Planned switchover: asks the primary to stop. The primary stays if it does not stop in time.
      *
      * @param to the next primary; empty: the instance that ranks best now
+     * @param interruptsJobs whether a running job is stopped; since version 10 of the rules it otherwise finishes first
      */
-    record Switchover(Optional<InstanceId> to) implements Operation {}
+    record Switchover(Optional<InstanceId> to, boolean interruptsJobs) implements Operation {
+
+        public Switchover(Optional<InstanceId> to) {
+            this(to, false);
+        }
+    }
 
     /**
      * Forced failover: the lease of the primary is not renewed. Also selects a primary for a pool without one.

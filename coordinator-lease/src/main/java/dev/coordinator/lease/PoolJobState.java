@@ -70,7 +70,8 @@ public record PoolJobState(List<Reporter> reporters, ClusterTime heldUntil, List
         boolean isHeld = heldUntil.isAfter(now);
         boolean hasStops = stopsUntil.isAfter(now);
         return isHeld || hasStops
-                ? new JobOrders(isHeld ? heldUntil.millisSince(now) : 0, hasStops ? stops : List.of(), false)
+                ? new JobOrders(
+                        isHeld ? heldUntil.millisSince(now) : 0, hasStops ? stops : List.of(), false, Optional.empty())
                 : JobOrders.NONE;
     }
 }

@@ -10,13 +10,20 @@ import java.util.stream.Stream;
  *
  * @param startedEpoch the latest epoch in which the work has started, or 0; empty if the work starts with its grant
  * @param failingParts they matter only while the instance is primary
+ * @param awaitedJob the running job for whose end a requested stop waits; empty if there is none
  */
-public record WorkFacts(OptionalLong startedEpoch, Optional<TermFailure> failure, List<BrokenPart> failingParts) {
+public record WorkFacts(
+        OptionalLong startedEpoch, Optional<TermFailure> failure, List<BrokenPart> failingParts, String awaitedJob) {
 
     public static final WorkFacts NONE = new WorkFacts(OptionalLong.empty(), Optional.empty(), List.of());
 
     public WorkFacts {
         failingParts = List.copyOf(failingParts);
+    }
+
+    /** Of work that waits for no job. */
+    public WorkFacts(OptionalLong startedEpoch, Optional<TermFailure> failure, List<BrokenPart> failingParts) {
+        this(startedEpoch, failure, failingParts, "");
     }
 
     boolean hasStartedIn(LeaseEpoch epoch) {
@@ -30,7 +37,9 @@ public record WorkFacts(OptionalLong startedEpoch, Optional<TermFailure> failure
     /** All texts that it contains. */
     public Stream<String> texts() {
         return Stream.concat(
-                failure.map(TermFailure::reason).stream(),
+                Stream.concat(
+                        failure.map(TermFailure::reason).stream(),
+                        Stream.of(awaitedJob).filter(job -> !job.isEmpty())),
                 failingParts.stream().flatMap(part -> Stream.of(part.name(), part.reason())));
     }
 

@@ -11,6 +11,7 @@ import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.watch.ResumableWatch;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Change;
+import dev.coordinator.v1.ChangeCause;
 import dev.coordinator.v1.ChangeKind;
 import dev.coordinator.v1.ExplainRequest;
 import dev.coordinator.v1.Finding;
@@ -375,6 +376,11 @@ final class PrimaryMove {
         }
 
         private static String why(Change change, String pool) {
+            if (change.getCause() == ChangeCause.CHANGE_CAUSE_TIMED_OUT
+                    && !change.getComment().isEmpty()) {
+                return "It did not stop in time, because " + SanitizedText.of(change.getComment())
+                        + ". Try again later, or add --interrupt-jobs.";
+            }
             return switch (change.getCause()) {
                 case CHANGE_CAUSE_TIMED_OUT ->
                     "It did not stop in time. Find out why, then allow more time (coordctl pool set " + pool

@@ -16,6 +16,8 @@ import dev.coordinator.v1.CancelSwitchOverRequest;
 import dev.coordinator.v1.ExplainRequest;
 import dev.coordinator.v1.ExplainResponse;
 import dev.coordinator.v1.Instance;
+import dev.coordinator.v1.Job;
+import dev.coordinator.v1.JobResult;
 import dev.coordinator.v1.Outlook;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
@@ -87,10 +89,17 @@ public final class SwitchoverCommand extends PoolOperation {
             description = "Stop the primary even if the new one reports that it would refuse the start.")
     private boolean force;
 
+    @Option(
+            names = "--interrupt-jobs",
+            description =
+                    "Stop a running job of 'coordctl run', of a crontab or of a timer. Default: let it finish first.")
+    private boolean interruptsJobs;
+
     @Override
     public Integer call() {
-        if (force && (cancel || !at.isEmpty())) {
-            throw new UsageException("--force can't be combined with --at or --cancel.");
+        if ((force || interruptsJobs) && (cancel || !at.isEmpty())) {
+            throw new UsageException(
+                    (force ? "--force" : "--interrupt-jobs") + " can't be combined with --at or --cancel.");
         }
         if (cancel && (dryRun || !at.isEmpty() || !move.to().isEmpty())) {
             throw new UsageException("--cancel can't be combined with --at, --to or --dry-run.");
@@ -160,15 +169,26 @@ public final class SwitchoverCommand extends PoolOperation {
                 SwitchOverRequest.newBuilder()
                         .setPool(pool)
                         .setTo(move.to())
+                        .setInterruptJobs(interruptsJobs)
                         .setRequestedBy(requester.requestedBy(context))
                         .setComment(requester.comment())
                         .build());
         context.printEvent(() -> response, () -> {
             context.printWrapped(PrimaryMove.text(response.getOutlook()));
+            runningJob(before)
+                    .filter(job -> !interruptsJobs)
+                    .ifPresent(job -> context.printWrapped("Its job " + job + " is running, and may finish first."));
             context.printWrapped("If " + response.getOutlook().getPrimary() + " doesn't stop within "
                     + DurationText.exact(before.getSettings().getDrainTimeoutMs()) + ", it stays primary.");
         });
         return response.getOutlook();
+    }
+
+    private static Optional<String> runningJob(Pool pool) {
+        return pool.getJobsList().stream()
+                .filter(job -> job.getResult() == JobResult.JOB_RESULT_RUNNING || job.hasBackground())
+                .map(Job::getName)
+                .findFirst();
     }
 
     /** Parses the time and checks it by this machine's clock. The cluster checks it again by its own. */

@@ -85,7 +85,7 @@ final class ScenarioOperation {
             Optional<InstanceId> to = to(tokenReader);
             return tokenReader.accept("at")
                     ? new Operation.Schedule(to, tokenReader.span("a time"))
-                    : new Operation.Switchover(to);
+                    : new Operation.Switchover(to, tokenReader.accept("interrupting", "jobs"));
         }
         if (tokenReader.accept("cancels")) {
             return new Operation.Unschedule();

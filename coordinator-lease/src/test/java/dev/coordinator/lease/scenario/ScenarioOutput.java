@@ -108,6 +108,9 @@ final class ScenarioOutput {
                     .append(extras.jobOrders().holdForMillis())
                     .append("ms");
         }
+        if (extras.jobOrders().runsMayFinish().equals(Optional.of(false))) {
+            line.append("; runs are interrupted");
+        }
         extras.jobOrders()
                 .stops()
                 .forEach(run ->

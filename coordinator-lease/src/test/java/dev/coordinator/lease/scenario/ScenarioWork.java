@@ -25,6 +25,9 @@ final class ScenarioWork {
             parts.add(new BrokenPart(clause.accept("job"), clause.take("a name"), ""));
             return new WorkFacts(work.startedEpoch(), work.failure(), parts);
         }
+        if (clause.accept("waits", "for")) {
+            return new WorkFacts(work.startedEpoch(), work.failure(), work.failingParts(), clause.take("a job"));
+        }
         if (clause.accept("is", "well")) {
             return WorkFacts.NONE;
         }

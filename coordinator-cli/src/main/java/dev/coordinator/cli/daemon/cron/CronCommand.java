@@ -13,6 +13,7 @@ import dev.coordinator.cli.daemon.run.JobHost;
 import dev.coordinator.cli.daemon.run.RunLog;
 import dev.coordinator.cli.daemon.run.RunSettings;
 import dev.coordinator.cli.daemon.run.UnitCommand;
+import dev.coordinator.cli.daemon.run.WaitForJobsOption;
 import dev.coordinator.cli.daemon.state.StateOptions;
 import dev.coordinator.cli.join.MemberOptions;
 import dev.coordinator.cli.text.SanitizedText;
@@ -58,7 +59,7 @@ import picocli.CommandLine.Parameters;
             "  coordctl cron --check /etc/billing.cron",
             "  coordctl cron /etc/billing.cron",
             "  coordctl cron --user-column --pool-prefix cron/web /etc/web/cron.d",
-            "  coordctl cron --wait-for-jobs 10m --error-lines 5 /etc/billing.cron",
+            "  coordctl cron --time-limit 2h --error-lines 5 /etc/billing.cron",
         })
 public final class CronCommand extends CliCommand implements UnitCommand {
 
@@ -137,13 +138,8 @@ public final class CronCommand extends CliCommand implements UnitCommand {
     @Nullable
     private Duration stopTimeout;
 
-    @Option(
-            names = "--wait-for-jobs",
-            order = 16,
-            paramLabel = "DURATION",
-            description = "On TERM or INT, let running jobs finish for at most this long before they are stopped. "
-                    + "Another signal ends the wait. Default: 0s.")
-    private Duration jobPatience = Duration.ZERO;
+    @Mixin
+    private final WaitForJobsOption waitForJobs = new WaitForJobsOption();
 
     @Option(
             names = "--time-limit",
@@ -241,7 +237,7 @@ public final class CronCommand extends CliCommand implements UnitCommand {
 
     private void requireRanges() {
         CommonOptions.requireRange("--catch-up", catchUp, JobDefinition.MIN_CATCH_UP, JobDefinition.MAX_CATCH_UP);
-        CommonOptions.requireRange("--wait-for-jobs", jobPatience, Duration.ZERO, RunSettings.MAX_TIME_LIMIT);
+        Duration unusedPatience = waitForJobs.patience();
         if (stopTimeout != null) {
             CommonOptions.requireRange("--stop-timeout", stopTimeout, Duration.ZERO, Duration.ofHours(1));
         }
@@ -273,8 +269,8 @@ public final class CronCommand extends CliCommand implements UnitCommand {
             }
             crontabs = CrontabSet.ofFile(file, specs, log, context.time());
         }
-        CronDaemon.DaemonOptions options =
-                new CronDaemon.DaemonOptions(dialect, toolNames, Optional.ofNullable(stopTimeout), jobPatience);
+        CronDaemon.DaemonOptions options = new CronDaemon.DaemonOptions(
+                dialect, toolNames, Optional.ofNullable(stopTimeout), waitForJobs.patience());
         return new CronDaemon(context, log, crontabs, specs.host(), options).run(stateRoot);
     }
 

@@ -67,6 +67,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     private final Time time;
     private final TermStopTimes stopTimes;
     private final TermNotices notices;
+    private final RunningJobWait jobWait;
     private final Membership membership;
     private final Epoch epoch;
     private final TermProcesses processes;
@@ -102,6 +103,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         this.time = context.time();
         this.stopTimes = stopTimes;
         this.notices = new TermNotices(membership, epoch, alerts);
+        this.jobWait = new RunningJobWait(membership, epoch, runConfig::runningJob, reporter);
         this.processes = new TermProcesses(
                 this,
                 runConfig.guard().get(),
@@ -166,7 +168,9 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     /** @param isLast whether the incarnation ends with it */
     private void end(boolean isLast) {
         String reason = stopReason.map(StopReason::name).orElse("");
-        String ended = runConfig.job().isPresent() ? "The schedule has stopped" : "The program has ended";
+        String subject = runConfig.program().service().isPresent() ? "The service" : "The program";
+        String ended = runConfig.job().isPresent() ? "The schedule has stopped" : subject + " has ended";
+        jobWait.end();
         reporter.accept(ended + ", epoch " + epoch + ": " + (failure.isPresent() ? "it has failed" : reason) + ".");
         runConfig.onStandby().ifPresent(hook -> runOnStandbyHook(hook.forLease(epoch.toString(), reason)));
         if (runConfig.job().isEmpty()) {
@@ -275,6 +279,11 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     public boolean continues() {
         signals.dropThoseForProgram();
         return !mustStop(currentDeadlines());
+    }
+
+    @Override
+    public boolean awaitsEndOfRuns() {
+        return jobWait.isWaiting();
     }
 
     @Override
@@ -454,7 +463,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
 
     @Override
     public boolean mustStop(StopDeadlines deadlines) {
-        stopReason = stopReason.or(() -> supervisor.reasonToStop(membership, epoch));
+        stopReason = stopReason.or(() -> supervisor.reasonToStop(membership, epoch, jobWait));
         if (stopReason.isEmpty() && deadlines.isTimeToStop(uptimeClock.hundredths())) {
             stopFor(StopReason.LEASE_ENDING);
         }
@@ -467,7 +476,8 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
         if (stopReason.isEmpty() && watch.failure().isPresent()) {
             failure = watch.failure();
             stopFor(StopReason.LIVENESS_FAILED);
-            alerts.accept("Stopping the program, because " + failure.orElseThrow() + ".");
+            String subject = runConfig.program().service().isPresent() ? "service" : "program";
+            alerts.accept("Stopping the " + subject + ", because " + failure.orElseThrow() + ".");
         }
         if (stopReason.isPresent()) {
             watch.close();

@@ -13,6 +13,7 @@ final class ReceivedSignals {
     private final Set<String> endingNames = new HashSet<>(Signals.ENDING);
     private final Deque<String> forProgram = new ArrayDeque<>();
     private Optional<String> ending = Optional.empty();
+    private Optional<String> postponed = Optional.empty();
     private boolean killsNow;
 
     ReceivedSignals(Optional<String> stopSignal, boolean stopsOnHangup) {
@@ -32,9 +33,22 @@ final class ReceivedSignals {
         }
     }
 
-    /** Ends the incarnation as TERM does, unless it is ending already. */
+    /** Keeps the first signal that ends the incarnation for {@link #end}. Returns false for any other signal. */
+    boolean postpone(String name) {
+        boolean isFirst = endingNames.contains(name) && !isEnding() && !hasPostponed();
+        if (isFirst) {
+            postponed = Optional.of(name);
+        }
+        return isFirst;
+    }
+
+    boolean hasPostponed() {
+        return postponed.isPresent();
+    }
+
+    /** Ends the incarnation as the postponed signal does, or else TERM, unless it is ending already. */
     void end() {
-        ending = ending.or(() -> Optional.of("TERM"));
+        ending = ending.or(() -> Optional.of(postponed.orElse("TERM")));
     }
 
     boolean isEnding() {

@@ -129,6 +129,9 @@ public final class RunCommand extends CliCommand implements UnitCommand {
     private final ScheduleOptions scheduleOptions = new ScheduleOptions();
 
     @Mixin
+    private final WaitForJobsOption waitForJobs = new WaitForJobsOption();
+
+    @Mixin
     private final StateOptions stateOptions = new StateOptions();
 
     @Option(
@@ -354,7 +357,11 @@ public final class RunCommand extends CliCommand implements UnitCommand {
                 budget.get(),
                 guard,
                 Path.of(""),
-                new RunSurroundings(context.layout().columns().isPresent(), options.signalScope(), restarts));
+                new RunSurroundings(
+                        context.layout().columns().isPresent(),
+                        options.signalScope(),
+                        restarts,
+                        waitForJobs.patience()));
     }
 
     private SupervisedWork work(HangDetector liveness, Optional<HealthChecker> health, StartReadiness readiness) {

@@ -367,6 +367,11 @@ final class RunExecution {
             Path programLock,
             RunSurroundings surroundings) {
 
+        /** Names the job that is running now, of the schedule or of the work. */
+        Optional<String> runningJob() {
+            return job.flatMap(ScheduledProgram::runningJob).or(work::runningJob);
+        }
+
         RunConfig withProgramLock(Path lock) {
             return new RunConfig(
                     program,

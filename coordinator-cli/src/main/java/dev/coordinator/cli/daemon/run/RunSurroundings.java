@@ -1,6 +1,7 @@
 package dev.coordinator.cli.daemon.run;
 
 import dev.coordinator.cli.daemon.guard.SignalScope;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -8,8 +9,10 @@ import java.util.Optional;
  *
  * @param stopsOnHangup whether HUP ends the incarnation, as on a terminal; otherwise it is passed to the program
  * @param unit present if it runs in a unit of {@code deploy/systemd}
+ * @param jobPatience how long a running job may continue after a signal to exit
  */
-record RunSurroundings(boolean stopsOnHangup, SignalScope signalScope, Optional<UnitRestarts> unit) {
+record RunSurroundings(
+        boolean stopsOnHangup, SignalScope signalScope, Optional<UnitRestarts> unit, Duration jobPatience) {
 
-    static final RunSurroundings PLAIN = new RunSurroundings(false, SignalScope.AUTO, Optional.empty());
+    static final RunSurroundings PLAIN = new RunSurroundings(false, SignalScope.AUTO, Optional.empty(), Duration.ZERO);
 }

@@ -51,6 +51,9 @@ final class ScheduledProgram {
         /** Whether this instance may still start runs. */
         boolean continues();
 
+        /** Whether the lease moves as soon as no run is in progress or in the background. */
+        boolean awaitsEndOfRuns();
+
         /** Whether a signal is ending coordctl. */
         boolean isLast();
 
@@ -101,6 +104,7 @@ final class ScheduledProgram {
     private final Consumer<String> reporter;
     private final Time time;
     private final JobRunner runner;
+    private final FailedRuns failedRuns;
 
     /** Empty once the job was removed. */
     private volatile Optional<JobVersion> wanted;
@@ -127,6 +131,7 @@ final class ScheduledProgram {
         this.time = time;
         this.wanted = Optional.of(version);
         this.definition = version.definition();
+        this.failedRuns = new FailedRuns(definition.name());
         this.runner = new JobRunner(definition, alerts, time);
     }
 
@@ -142,6 +147,11 @@ final class ScheduledProgram {
     /** Whether a run is in progress or in the background. */
     boolean isBusy() {
         return isBusy;
+    }
+
+    /** Its name, while it {@linkplain #isBusy is busy}. */
+    Optional<String> runningJob() {
+        return isBusy ? Optional.of(definition.name()) : Optional.empty();
     }
 
     boolean hasFinished() {
@@ -182,6 +192,7 @@ final class ScheduledProgram {
         }
         hasAnnouncedNextRun = false;
         term.awaitEndOfBackground();
+        failedRuns.forget(membership);
         if (term.isLast() || hasLeft) { // The request to leave the pool carries no report.
             JobChannel channel = JobChannel.of(membership);
             term.await(() -> channel.isDelivered() || !membership.isPrimary());
@@ -243,9 +254,7 @@ final class ScheduledProgram {
     /** Returns the due time of a run whose start the cluster has confirmed. */
     private Optional<Instant> advance(RunSettings settings, Membership membership, Epoch epoch, Supervision term) {
         runner.describe(settings.source(), settings.timeLimit());
-        if (isFinishing) {
-            runner.holdRuns();
-        }
+        runner.holdRuns(isFinishing || term.awaitsEndOfRuns());
         return settle(runner.advance(membership, epoch), term);
     }
 
@@ -278,6 +287,7 @@ final class ScheduledProgram {
                             ? recordNoStart(run, term.startFailure(), membership, epoch)
                             : recordEnd(run, exit.get(), term.startFailure(), membership, epoch),
                     term);
+            exit.ifPresent(ended -> countFailure(run, ended, membership));
             // A handover would cut off the work in the background.
             if (exit.filter(ended -> ended.status() != 0 && !ended.wasCutOff()).isPresent() && background.isEmpty()) {
                 term.handOverIfInDoubt();
@@ -288,6 +298,19 @@ final class ScheduledProgram {
         } finally {
             isInCommand = false;
             isBusy = !background.isEmpty();
+        }
+    }
+
+    /** A run that an operator or the end of the lease has stopped says nothing about this host. */
+    private void countFailure(ActiveRun run, Exit exit, Membership membership) {
+        if (exit.wasCutOff()) {
+            if (run.cutOffCause() == JobIncidentKind.JOB_INCIDENT_KIND_TIMED_OUT) {
+                failedRuns.add("time limit", membership);
+            }
+        } else if (exit.status() == 0) {
+            failedRuns.forget(membership);
+        } else {
+            failedRuns.add("exit status " + exit.status(), membership);
         }
     }
 

@@ -50,6 +50,10 @@ final class Supervisor implements PrimaryListener {
     private Optional<String> rejection = Optional.empty();
     private Optional<PrimaryTerm> currentTerm = Optional.empty();
     private boolean awaitsLongerLease;
+
+    /** When the signal has arrived that waits for a running job. */
+    private long signalNanos;
+
     private Runnable onEvent = () -> {};
     private Optional<DaemonReport> daemonReport = Optional.empty();
     private LeaseDurationEstimate leaseDurations = new LeaseDurationEstimate();
@@ -78,7 +82,7 @@ final class Supervisor implements PrimaryListener {
         standbyReason = reason;
         wake();
         while (currentTerm.isPresent()) {
-            pause(POLL_INTERVAL);
+            pause(REST_INTERVAL);
         }
     }
 
@@ -96,16 +100,26 @@ final class Supervisor implements PrimaryListener {
 
     /**
      * Handles a signal. TERM, INT, QUIT and the stop signal end the incarnation; a second one kills the program at
-     * once. Other signals are passed to the program.
+     * once. While a job runs, they first wait for its end, and only the next one stops it. Other signals are passed to the
+     * program.
      */
     synchronized void onSignal(String name) {
-        signals.add(name);
+        Duration patience = runConfig.surroundings().jobPatience();
+        Optional<String> job = currentTerm.flatMap(term -> runConfig.runningJob());
+        if (job.isPresent() && !patience.isZero() && signals.postpone(name)) {
+            signalNanos = time.nanoTime();
+            runConfig.job().ifPresent(ScheduledProgram::finish);
+            reporter.accept("Waiting up to " + DurationText.write(patience) + " for the job " + job.get()
+                    + " to finish. Another signal stops it.");
+        } else {
+            signals.add(name);
+        }
         wake();
     }
 
     /** Whether a signal is ending the incarnation. */
     synchronized boolean isEnding() {
-        return signals.isEnding();
+        return signals.isEnding() || signals.hasPostponed();
     }
 
     /** Whether the work is being stopped although nothing has failed. */
@@ -184,7 +198,7 @@ final class Supervisor implements PrimaryListener {
             return status;
         }
         signals.dropThoseForProgram();
-        if (runConfig.job().filter(ScheduledProgram::hasFinished).isPresent()) {
+        if (signals.hasPostponed() || hasFinishedRuns()) {
             signals.end();
         }
         return hasEnded(membership)
@@ -291,20 +305,34 @@ final class Supervisor implements PrimaryListener {
     }
 
     /** Why the term of this epoch must end, apart from the deadline of its lease. */
-    Optional<StopReason> reasonToStop(Membership membership, Epoch epoch) {
+    Optional<StopReason> reasonToStop(Membership membership, Epoch epoch, RunningJobWait jobWait) {
         if (superseded) {
             return Optional.of(StopReason.of(StandbyReason.SUPERSEDED));
         }
-        if (runConfig.job().filter(ScheduledProgram::hasFinished).isPresent()) {
+        if (hasFinishedRuns() || isPostponedSignalDue()) {
             signals.end();
         }
         if (signals.isEnding()) {
             return Optional.of(StopReason.of(StandbyReason.CLOSED));
         }
         if (grantedEpoch.filter(epoch::equals).isEmpty()) {
-            return Optional.of(StopReason.of(standbyReason));
+            // A schedule can't rest without events. So after a cancelled move, it continues in a new term.
+            boolean wouldRest = runConfig.job().filter(job -> !job.isBusy()).isPresent();
+            return jobWait.reasonToStop(standbyReason)
+                    .or(() -> Optional.of(standbyReason).filter(reason -> wouldRest))
+                    .map(StopReason::of);
         }
         return isJobGone(membership) ? Optional.of(StopReason.JOB_REMOVED) : Optional.empty();
+    }
+
+    private boolean hasFinishedRuns() {
+        return runConfig.job().filter(ScheduledProgram::hasFinished).isPresent();
+    }
+
+    private boolean isPostponedSignalDue() {
+        Duration patience = runConfig.surroundings().jobPatience();
+        return signals.hasPostponed()
+                && (runConfig.runningJob().isEmpty() || time.since(signalNanos).compareTo(patience) >= 0);
     }
 
     boolean isSuperseded() {

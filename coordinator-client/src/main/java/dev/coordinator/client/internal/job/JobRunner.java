@@ -172,9 +172,9 @@ public final class JobRunner {
                 .anyMatch(run -> run.getJob().equals(job.name()) && run.getDue().getSeconds() == due.getEpochSecond());
     }
 
-    /** Holds the next runs back from now on, as a drain does. */
-    public void holdRuns() {
-        hold.makePermanent();
+    /** Sets whether the next runs are held back, as by a drain. */
+    public void holdRuns(boolean holds) {
+        hold.setOwnHold(holds);
     }
 
     private boolean isHeld(Checkpoints pool, Epoch epoch) {

@@ -25,7 +25,7 @@ final class RunHold {
     private long lastSeq;
     private long requestedNanos;
     private Duration length = Duration.ZERO;
-    private boolean isPermanent;
+    private boolean isOwnHold;
 
     /** The work that was in progress when the hold began; empty without a hold. */
     private Optional<Set<Work>> earlier = Optional.empty();
@@ -37,9 +37,9 @@ final class RunHold {
         this.time = time;
     }
 
-    /** Holds from now on, whatever the cluster requests. */
-    void makePermanent() {
-        isPermanent = true;
+    /** Sets whether the host itself holds the runs back, whatever the cluster requests. */
+    void setOwnHold(boolean holds) {
+        isOwnHold = holds;
     }
 
     /**
@@ -54,7 +54,7 @@ final class RunHold {
             requestedNanos = time.nanoTime();
             length = Duration.ofMillis(latest.requests().getHoldForMs());
         }
-        if (!isPermanent && time.since(requestedNanos).compareTo(length) >= 0) {
+        if (!isOwnHold && time.since(requestedNanos).compareTo(length) >= 0) {
             // The drain may have extended the hold since. If so, the confirmation of the next start shows that.
             earlier = earlier.filter(work -> !length.isZero());
             return false;

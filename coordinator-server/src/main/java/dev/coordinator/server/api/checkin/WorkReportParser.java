@@ -37,7 +37,8 @@ final class WorkReportParser {
                         .filter(part -> !part.name().isEmpty())
                         .distinct()
                         .limit(MAX_PARTS)
-                        .toList());
+                        .toList(),
+                JobReportLimits.firstOf(report.getAwaitedJob(), MAX_NAME));
     }
 
     static Optional<TermFailure> failure(WorkReport report) {

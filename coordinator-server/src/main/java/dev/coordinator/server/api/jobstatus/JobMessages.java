@@ -15,6 +15,7 @@ import dev.coordinator.v1.JobIncidentKind;
 import dev.coordinator.v1.JobRequests;
 import dev.coordinator.v1.JobSource;
 import dev.coordinator.v1.RunToStop;
+import dev.coordinator.v1.RunsAtStop;
 import java.util.List;
 
 /** Converts events of jobs, their origins and the requests for their runs to protobuf messages. */
@@ -42,6 +43,9 @@ public final class JobMessages {
         JobRequests.Builder message = JobRequests.newBuilder()
                 .setHoldForMs(orders.holdForMillis())
                 .setNoStandbyWithoutDoubt(orders.noStandbyWithoutDoubt());
+        orders.runsMayFinish()
+                .map(mayFinish -> mayFinish ? RunsAtStop.RUNS_AT_STOP_FINISH : RunsAtStop.RUNS_AT_STOP_INTERRUPT)
+                .ifPresent(message::setRunsAtStop);
         orders.stops()
                 .forEach(run -> message.addStops(
                         RunToStop.newBuilder().setJob(run.job()).setDue(time(run.due()))));

@@ -255,6 +255,7 @@ public final class ForwardResponseCodec {
             out.setLeaseTtlNotice(extras.leaseTtlNotice());
             out.setBudgetNotice(extras.budgetNotice());
             out.setNoStandbyWithoutDoubt(extras.jobOrders().noStandbyWithoutDoubt());
+            extras.jobOrders().runsMayFinish().ifPresent(out::setRunsMayFinish);
             out.setHoldJobsForMs(extras.jobOrders().holdForMillis());
             extras.jobOrders().stops().forEach(run -> out.addStopRuns(JobCodec.encode(run)));
         }
@@ -339,7 +340,10 @@ public final class ForwardResponseCodec {
     }
 
     private static CheckInExtras extras(Answer in) {
-        boolean hasJobOrders = in.getHoldJobsForMs() != 0 || in.getStopRunsCount() > 0 || in.getNoStandbyWithoutDoubt();
+        boolean hasJobOrders = in.getHoldJobsForMs() != 0
+                || in.getStopRunsCount() > 0
+                || in.getNoStandbyWithoutDoubt()
+                || in.hasRunsMayFinish();
         if (!in.hasCheckpoints()
                 && !in.hasWrite()
                 && in.getLeaseTtlNotice().isEmpty()
@@ -354,7 +358,8 @@ public final class ForwardResponseCodec {
                 new JobOrders(
                         in.getHoldJobsForMs(),
                         CodecSupport.decodeList(in.getStopRunsList(), JobCodec::decode),
-                        in.getNoStandbyWithoutDoubt()),
+                        in.getNoStandbyWithoutDoubt(),
+                        Optional.of(in.getRunsMayFinish()).filter(value -> in.hasRunsMayFinish())),
                 in.getBudgetNotice());
     }
 

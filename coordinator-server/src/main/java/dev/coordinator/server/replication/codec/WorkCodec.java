@@ -12,7 +12,7 @@ final class WorkCodec {
     private WorkCodec() {}
 
     static StoredWork encode(WorkFacts work) {
-        StoredWork.Builder out = StoredWork.newBuilder();
+        StoredWork.Builder out = StoredWork.newBuilder().setAwaitedJob(work.awaitedJob());
         work.startedEpoch().ifPresent(out::setStartedEpoch);
         work.failure().ifPresent(failure -> out.setFailure(encode(failure)));
         work.failingParts()
@@ -29,7 +29,8 @@ final class WorkCodec {
                 in.hasFailure() ? Optional.of(decode(in.getFailure())) : Optional.empty(),
                 CodecSupport.decodeList(
                         in.getFailingPartsList(),
-                        part -> new BrokenPart(part.getJob(), part.getName(), part.getReason())));
+                        part -> new BrokenPart(part.getJob(), part.getName(), part.getReason())),
+                in.getAwaitedJob());
     }
 
     static StoredWork.Failure encode(TermFailure failure) {

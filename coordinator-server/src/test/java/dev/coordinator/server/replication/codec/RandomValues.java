@@ -334,7 +334,8 @@ public final class RandomValues {
     }
 
     JobOrders jobOrders() {
-        return new JobOrders(bool() ? 0 : number(), list(2, this::runId), bool());
+        return new JobOrders(
+                bool() ? 0 : number(), list(2, this::runId), bool(), bool() ? Optional.empty() : Optional.of(bool()));
     }
 
     private PoolCheckpoints checkpoints() {
@@ -443,7 +444,8 @@ public final class RandomValues {
         return new WorkFacts(
                 bool() ? OptionalLong.empty() : OptionalLong.of(number()),
                 maybe(this::termFailure),
-                list(3, () -> new WorkFacts.BrokenPart(bool(), text(), text())));
+                list(3, () -> new WorkFacts.BrokenPart(bool(), text(), text())),
+                text());
     }
 
     private WorkFacts.TermFailure termFailure() {
