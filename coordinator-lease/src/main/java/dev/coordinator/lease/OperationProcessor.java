@@ -36,7 +36,11 @@ final class OperationProcessor {
             return CommandResult.Rejected.poolDeleted(pool.name());
         }
         if (operation instanceof Operation.Switchover switchover) {
-            return switchOver(switchover);
+            CommandResult result = switchOver(switchover);
+            if (switchover.interruptsJobs() && result instanceof CommandResult.OperationAccepted) {
+                transitions.interruptRuns();
+            }
+            return result;
         }
         if (operation instanceof Operation.Failover failover) {
             return failOver(failover);

@@ -140,7 +140,7 @@ public final class DrainCommand extends NodePlanCommand {
     @Override
     Optional<PoolStep> execute(PatientClient client, PoolStep planned) {
         if (!undo) {
-            Handovers handovers = new Handovers(client, planned.pool());
+            Handovers handovers = new Handovers(client, planned.pool(), interruptsJobs());
             return drain(client, planned, handovers).map(handovers::withKill);
         }
         return nextStep(client, planned.pool(), planned.to()).map(step -> {

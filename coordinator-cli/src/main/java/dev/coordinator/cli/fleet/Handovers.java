@@ -30,9 +30,11 @@ final class Handovers {
 
     private final PatientClient client;
     private final String pool;
+    private final boolean interruptsJobs;
     private Optional<String> kill = Optional.empty();
 
-    Handovers(PatientClient client, String pool) {
+    Handovers(PatientClient client, String pool, boolean interruptsJobs) {
+        this.interruptsJobs = interruptsJobs;
         this.client = client;
         this.pool = pool;
     }
@@ -100,6 +102,7 @@ final class Handovers {
                     SwitchOverRequest.newBuilder()
                             .setPool(pool)
                             .setTo(to)
+                            .setInterruptJobs(interruptsJobs)
                             .setRequestedBy(requestedBy)
                             .setComment(comment)
                             .build());

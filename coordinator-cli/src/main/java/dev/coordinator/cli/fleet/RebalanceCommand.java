@@ -193,7 +193,7 @@ public final class RebalanceCommand extends FleetCommand {
 
     @Override
     Optional<PoolStep> execute(PatientClient client, PoolStep step) {
-        Handovers handovers = new Handovers(client, step.pool());
+        Handovers handovers = new Handovers(client, step.pool(), interruptsJobs());
         Optional<PoolMembers> current = handovers.awaitEnd();
         if (current.filter(pool -> stillApplies(step, pool)).isPresent()) {
             current = handovers.switchOver(current.get(), step.to(), requestedBy(), comment());

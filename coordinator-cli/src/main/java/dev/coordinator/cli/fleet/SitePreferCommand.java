@@ -140,7 +140,7 @@ public final class SitePreferCommand extends NodePlanCommand {
     /** Asks again, because the pool may have changed since the plan. */
     @Override
     Optional<PoolStep> execute(PatientClient client, PoolStep planned) {
-        Handovers handovers = new Handovers(client, planned.pool());
+        Handovers handovers = new Handovers(client, planned.pool(), interruptsJobs());
         Optional<PoolMembers> current = handovers.awaitEnd();
         Optional<DrainStep> next = current.flatMap(pool -> nextStepAfterJobs(client, pool, ""));
         if (next.isPresent()) {

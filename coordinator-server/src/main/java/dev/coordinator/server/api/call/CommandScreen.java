@@ -119,6 +119,18 @@ public final class CommandScreen {
                 Command screened = leave.knownTo(RulesVersion.of(knownRules.get()));
                 log.submit(caller.quotaKey(), screened, urgency, callback);
             });
+        } else if (command instanceof Command.Operate operate
+                && operate.operation() instanceof Operation.Switchover switchover
+                && switchover.interruptsJobs()) {
+            // Under older rules, each switchover interrupts a running job.
+            Command plain =
+                    new Command.Operate(operate.pool(), new Operation.Switchover(switchover.to()), operate.requester());
+            readVersion(
+                    RulesVersion.V10,
+                    true,
+                    callback,
+                    () -> log.submit(
+                            caller.quotaKey(), usesRules(RulesVersion.V10) ? command : plain, urgency, callback));
         } else if (command instanceof Command.ChangePolicy || concernsRuns(command)) {
             readVersion(RulesVersion.V5, true, callback, () -> {
                 if (usesRules(RulesVersion.V5)) {

@@ -50,7 +50,7 @@ public final class OperationRequestParser {
     static Validated<Command.Operate> parse(SwitchOverRequest request) {
         OperationRequestParser parser = new OperationRequestParser(request);
         parser.validateTarget(request.getTo());
-        return parser.toCommand(() -> new Operation.Switchover(optional(request.getTo())));
+        return parser.toCommand(() -> new Operation.Switchover(optional(request.getTo()), request.getInterruptJobs()));
     }
 
     static Validated<Command.Operate> parse(ScheduleSwitchOverRequest request) {

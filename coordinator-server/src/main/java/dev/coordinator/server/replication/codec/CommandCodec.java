@@ -232,7 +232,9 @@ final class CommandCodec {
 
         private static void encode(Operation operation, Operate.Builder out) {
             if (operation instanceof Operation.Switchover switchover) {
-                out.setSwitchover(Operate.Switchover.newBuilder().setTo(CodecSupport.idText(switchover.to())));
+                out.setSwitchover(Operate.Switchover.newBuilder()
+                        .setTo(CodecSupport.idText(switchover.to()))
+                        .setInterruptJobs(switchover.interruptsJobs()));
             } else if (operation instanceof Operation.Failover failover) {
                 Operate.Failover.Builder moved = Operate.Failover.newBuilder()
                         .setTo(CodecSupport.idText(failover.to()))
@@ -286,7 +288,8 @@ final class CommandCodec {
             return switch (in.getOperationCase()) {
                 case SWITCHOVER ->
                     new Operation.Switchover(
-                            CodecSupport.optional(in.getSwitchover().getTo(), InstanceId::of));
+                            CodecSupport.optional(in.getSwitchover().getTo(), InstanceId::of),
+                            in.getSwitchover().getInterruptJobs());
                 case FAILOVER ->
                     new Operation.Failover(
                             CodecSupport.optional(in.getFailover().getTo(), InstanceId::of),
