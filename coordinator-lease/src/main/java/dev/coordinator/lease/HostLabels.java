@@ -12,8 +12,8 @@ public final class HostLabels {
     /** The latest epoch in which the host's group has run. Only the host of a group has it. */
     static final String STARTED_EPOCH = "coordinator/started-epoch";
 
-    /** Marks an instance that should run until it is uninstalled. Only for reports. */
-    static final String INSTALLED = "coordinator/installed";
+    /** Marks an instance that should run until it is uninstalled. Rules read {@link WorkFacts#installed}. */
+    public static final String INSTALLED = "coordinator/installed";
 
     private static final String PASSED_EPOCH = "coordinator/passed-epoch";
     private static final String FAILURE = "coordinator/failure";

@@ -203,7 +203,19 @@ final class Instance {
         return nextCheckInMillis - lastCheckInMillis;
     }
 
+    /** A cordon that ends after the retention time says that an installed host is gone for good. */
+    void forgetInstallationIfOverdue(ClusterTime now) {
+        if (attributes.work().installed() && liveness != Liveness.LIVE && !retentionEnd().isAfter(now)) {
+            setAttributes(attributes.withWork(attributes.work().withInstalled(false)));
+        }
+    }
+
+    /** An installed host stays, because the report that it is missing would end with it. */
     private ClusterTime removableAt() {
+        return attributes.work().installed() && eviction.isEmpty() ? ClusterTime.NEVER : retentionEnd();
+    }
+
+    private ClusterTime retentionEnd() {
         ClusterTime evictedAt = eviction.map(Eviction::at).orElse(ClusterTime.ZERO);
         return ClusterTime.later(new ClusterTime(lastCheckInMillis), evictedAt)
                 .plusMillis(pool.settings().retentionMillis());

@@ -37,6 +37,7 @@ final class LeaseTransitions {
         instance.markLostIfDue(context.now());
         if (instance.cordon().map(Suspension::until).filter(this::isOver).isPresent()) {
             instance.setCordon(context.now(), Optional.empty());
+            instance.forgetInstallationIfOverdue(context.now());
             Optional<InstanceId> id = Optional.of(instance.id());
             pool.recordChange(context, ChangeKind.UNCORDONED, Trigger.of(ChangeCause.LAPSED), id, id, 0);
         }

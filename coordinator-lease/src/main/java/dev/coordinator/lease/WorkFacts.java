@@ -11,9 +11,10 @@ import java.util.stream.Stream;
  * @param startedEpoch the latest epoch in which the work has started, or 0; empty if the work starts with its grant
  * @param failingParts they matter only while the instance is primary
  * @param awaitedJob the running job for whose end a requested stop waits; empty if there is none
+ * @param installed whether the host should run it until it is uninstalled, so that the pool must not forget the instance
  */
 public record WorkFacts(
-        OptionalLong startedEpoch, Optional<TermFailure> failure, List<BrokenPart> failingParts, String awaitedJob) {
+        OptionalLong startedEpoch, Optional<TermFailure> failure, List<BrokenPart> failingParts, String awaitedJob, boolean installed) {
 
     public static final WorkFacts NONE = new WorkFacts(OptionalLong.empty(), Optional.empty(), List.of());
 
@@ -21,9 +22,13 @@ public record WorkFacts(
         failingParts = List.copyOf(failingParts);
     }
 
-    /** Of work that waits for no job. */
+    /** Of work that waits for no job, and isn't installed. */
     public WorkFacts(OptionalLong startedEpoch, Optional<TermFailure> failure, List<BrokenPart> failingParts) {
-        this(startedEpoch, failure, failingParts, "");
+        this(startedEpoch, failure, failingParts, "", false);
+    }
+
+    public WorkFacts withInstalled(boolean value) {
+        return new WorkFacts(startedEpoch, failure, failingParts, awaitedJob, value);
     }
 
     boolean hasStartedIn(LeaseEpoch epoch) {

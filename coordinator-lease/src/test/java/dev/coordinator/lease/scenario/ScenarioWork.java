@@ -26,7 +26,10 @@ final class ScenarioWork {
             return new WorkFacts(work.startedEpoch(), work.failure(), parts);
         }
         if (clause.accept("waits", "for")) {
-            return new WorkFacts(work.startedEpoch(), work.failure(), work.failingParts(), clause.take("a job"));
+            return new WorkFacts(work.startedEpoch(), work.failure(), work.failingParts(), clause.take("a job"), work.installed());
+        }
+        if (clause.accept("installed")) {
+            return work.withInstalled(true);
         }
         if (clause.accept("is", "well")) {
             return WorkFacts.NONE;

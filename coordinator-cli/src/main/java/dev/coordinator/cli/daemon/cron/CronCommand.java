@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.cron;
 
+import dev.coordinator.cli.daemon.run.UnitLabels;
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Iterables;
 import dev.coordinator.cli.command.CliCommand;
@@ -208,7 +209,7 @@ public final class CronCommand extends CliCommand implements UnitCommand {
     /** The unit names the crontab last. The parser may have taken the value of a mistyped option for it. */
     @Override
     public Member failedMember(List<String> commandLine) {
-        return memberOptions.memberIgnoringErrors(hostPool(Path.of(Iterables.getLast(commandLine))), instanceId());
+        return UnitLabels.addTo(memberOptions.memberIgnoringErrors(hostPool(Path.of(Iterables.getLast(commandLine))), instanceId()), context);
     }
 
     @Override
@@ -271,7 +272,9 @@ public final class CronCommand extends CliCommand implements UnitCommand {
         }
         CronDaemon.DaemonOptions options = new CronDaemon.DaemonOptions(
                 dialect, toolNames, Optional.ofNullable(stopTimeout), waitForJobs.patience());
-        return new CronDaemon(context, log, crontabs, specs.host(), options).run(stateRoot);
+        // Only in the pool of the hosts, so that a missing host is one finding, and the pool of a removed job ends.
+        Member host = FailedUnit.isShippedUnit(context) ? UnitLabels.addTo(specs.host(), context) : specs.host();
+        return new CronDaemon(context, log, crontabs, host, options).run(stateRoot);
     }
 
     /** At the first start on a host, a file that is missing or has only wrong lines is a mistake in the command line. */

@@ -19,9 +19,12 @@ public final class UnitLabels {
     /** The unit of a group exists only by {@code install}, which has put its connection file here in every release. */
     private static final String FOLDER_OF_GROUPS = "/etc/coordinator/service/";
 
+    /** The unit of a crontab can also be set up by hand, but only {@code install} puts a connection file here. */
+    private static final String FOLDER_OF_CRONTABS = "/etc/coordinator/cron/";
+
     private UnitLabels() {}
 
-    static Member addTo(Member given, CommandContext context) {
+    public static Member addTo(Member given, CommandContext context) {
         int labels = given.labels().size();
         Member member = given;
         if (labels <= MAX_LABELS_BESIDE_HOST && !given.labels().containsKey(GroupLabels.HOST)) {
@@ -33,8 +36,10 @@ public final class UnitLabels {
         return member;
     }
 
-    private static boolean isInstalled(CommandContext context) {
+    static boolean isInstalled(CommandContext context) {
+        String connection = context.environmentVariable(ConnectionFile.VARIABLE);
         return !context.environmentVariable(INSTALLED_VARIABLE).isEmpty()
-                || context.environmentVariable(ConnectionFile.VARIABLE).startsWith(FOLDER_OF_GROUPS);
+                || connection.startsWith(FOLDER_OF_GROUPS)
+                || connection.startsWith(FOLDER_OF_CRONTABS);
     }
 }

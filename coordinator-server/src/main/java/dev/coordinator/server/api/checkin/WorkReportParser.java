@@ -23,8 +23,12 @@ final class WorkReportParser {
 
     private WorkReportParser() {}
 
-    /** Hosts of release 1.6.0 report their work only by labels. */
     static WorkFacts parse(CheckInRequest request) {
+        return reported(request).withInstalled(request.containsLabels(HostLabels.INSTALLED));
+    }
+
+    /** Hosts of release 1.6.0 report their work only by labels. */
+    private static WorkFacts reported(CheckInRequest request) {
         if (!request.hasWork()) {
             return HostLabels.asWorkFacts(request.getLabelsMap());
         }
@@ -38,7 +42,7 @@ final class WorkReportParser {
                         .distinct()
                         .limit(MAX_PARTS)
                         .toList(),
-                JobReportLimits.firstOf(report.getAwaitedJob(), MAX_NAME));
+                JobReportLimits.firstOf(report.getAwaitedJob(), MAX_NAME), false);
     }
 
     static Optional<TermFailure> failure(WorkReport report) {

@@ -1,5 +1,7 @@
 package dev.coordinator.server.api.jobstatus;
 
+import java.util.EnumSet;
+import java.util.Set;
 import com.google.common.collect.Lists;
 import com.google.protobuf.Timestamp;
 import dev.coordinator.common.text.WallTimeText;
@@ -37,9 +39,10 @@ import java.util.stream.Stream;
  *
  * @param job without its findings
  * @param troubles what needs attention, as text for people
+ * @param ofLastRun those that no later run has ended. An operator who has paused the job knows of them
  * @param silentPrimary the primary, if it doesn't announce jobs and so follows no request of an operator
  */
-public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<String> silentPrimary) {
+public record JobStatus(Job job, Map<JobTrouble, String> troubles, Set<JobTrouble> ofLastRun, Optional<String> silentPrimary) {
 
     /** Added to the TTL, which a failover may need, before a run counts as overdue. */
     private static final long GRACE_MILLIS = 10_000;
@@ -118,6 +121,7 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
 
         private final Job.Builder job = Job.newBuilder();
         private final Map<JobTrouble, String> troubles = new EnumMap<>(JobTrouble.class);
+        private final Set<JobTrouble> ofLastRun = EnumSet.noneOf(JobTrouble.class);
 
         StatusReader(String name, PoolView pool, AnnouncedJobs announced, long wallMillis) {
             this.name = name;
@@ -160,7 +164,7 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
             checkBackground();
             checkRequestedRun();
             job.setStartsSoon(startsSoon());
-            return new JobStatus(job.build(), troubles, announced.silentPrimary());
+            return new JobStatus(job.build(), troubles, isPaused ? Set.of() : ofLastRun, announced.silentPrimary());
         }
 
         private void readAnnouncements(boolean hasRecord) {
@@ -337,13 +341,25 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
             long interruptedAt = record.interrupted().at() * 1000;
             if (job.getResult() == JobResult.JOB_RESULT_INTERRUPTED) {
                 troubles.put(JobTrouble.INTERRUPTED, label + ": " + lastRun + " was interrupted");
+                ofLastRun.add(JobTrouble.INTERRUPTED);
             } else if (isRecent(interruptedAt)) {
                 troubles.put(JobTrouble.INTERRUPTED, tally("interrupted", job.getInterrupted(), interruptedAt));
             }
             long missedAt = record.missed().at() * 1000;
-            if (isRecent(missedAt)) {
+            if (record.missed().at() > lastStart(record)) {
+                ofLastRun.add(JobTrouble.MISSED);
+            }
+            if (isRecent(missedAt) || ofLastRun.contains(JobTrouble.MISSED)) {
                 troubles.put(JobTrouble.MISSED, tally("missed", job.getMissed(), missedAt));
             }
+        }
+
+        /** Without a list of runs the start is unknown, and a run that was made up must not count as missed. */
+        private long lastStart(JobRecord record) {
+            if (record.run().result() == RunResult.NONE) {
+                return 0;
+            }
+            return job.getRuns(0).hasStarted() ? job.getRuns(0).getStarted().getSeconds() : Long.MAX_VALUE;
         }
 
         private void checkFailures(JobRecord record, PastRuns history, String lastRun) {
@@ -353,6 +369,9 @@ public record JobStatus(Job job, Map<JobTrouble, String> troubles, Optional<Stri
                         .setFailed(history.failed().count());
             }
             long failures = record.run().failures();
+            if (job.getResult() == JobResult.JOB_RESULT_FAILED || failures > 0) {
+                ofLastRun.add(JobTrouble.FAILED);
+            }
             if (job.getResult() == JobResult.JOB_RESULT_FAILED) {
                 troubles.put(JobTrouble.FAILED, label + ": " + lastRun + " has failed" + cause(job.getRuns(0)));
             } else if (failures > 0) {

@@ -1,5 +1,6 @@
 package dev.coordinator.server.api.text;
 
+import java.util.Comparator;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.lease.DualClaim;
@@ -419,6 +420,7 @@ public final class PoolFindings {
         for (JobTrouble trouble : JobTrouble.values()) {
             List<JobStatus> affected = jobs.stream()
                     .filter(job -> job.troubles().containsKey(trouble))
+                    .sorted(Comparator.comparing(job -> !job.ofLastRun().contains(trouble)))
                     .toList();
             if (affected.isEmpty()) {
                 continue;
@@ -435,22 +437,26 @@ public final class PoolFindings {
                     ? "check whether the work must be repeated; the output of a run is in the log of its instance"
                     : "check whether the work must be repeated: coordctl jobs show " + name + " "
                             + affected.get(0).job().getName();
+            int standing = (int) affected.stream()
+                    .filter(job -> job.ofLastRun().contains(trouble))
+                    .count();
+            String start = "start an instance, such as the unit coordctl-cron@ of a crontab";
             switch (trouble) {
                 case OVERDUE ->
                     found.problem(
                             PoolCheck.JOB_OVERDUE,
                             text,
                             affected.size(),
-                            "see the log of the primary; if the job was removed: " + clear);
-                case INTERRUPTED -> found.warn(PoolCheck.JOB_INTERRUPTED, text, seeRuns);
-                case MISSED -> found.warn(PoolCheck.JOB_MISSED, text, seeLogs);
-                case FAILED, FAILED_RECENTLY -> found.warn(PoolCheck.JOB_FAILED, text, seeRuns);
+                            (pool.live() == 0 ? start : "see the log of the primary") + "; if the job was removed: " + clear);
+                case INTERRUPTED -> reportRuns(PoolCheck.JOB_INTERRUPTED, text, standing, seeRuns);
+                case MISSED -> reportRuns(PoolCheck.JOB_MISSED, text, standing, seeLogs);
+                case FAILED, FAILED_RECENTLY -> reportRuns(PoolCheck.JOB_FAILED, text, standing, seeRuns);
                 case NOT_RUN ->
                     found.warn(
                             PoolCheck.JOB_NOT_RUN,
                             text,
-                            "run the same jobs on all instances of a pool, or use one pool for each job;"
-                                    + " if the job was removed: " + clear);
+                            (pool.live() == 0 ? start : "run the same jobs on all instances of a pool, or use one pool for each job")
+                                    + "; if the job was removed: " + clear);
                 case DIFFERS -> found.warn(PoolCheck.JOB_DIFFERS, text, DIFFERS_REMEDY);
                 case PAUSE_IGNORED ->
                     found.warn(
@@ -459,6 +465,15 @@ public final class PoolFindings {
                             "stop that instance, or run the job with 'coordctl run' or 'coordctl cron'");
                 case UNREADABLE -> found.warn(PoolCheck.JOB_UNREADABLE, text, clear);
             }
+        }
+    }
+
+    /** A last run that has gone wrong is a problem, so that the timer tells of it, as cron's mail did. */
+    private void reportRuns(PoolCheck check, String text, int lastRuns, String remedy) {
+        if (lastRuns > 0) {
+            found.problem(check, text, lastRuns, remedy);
+        } else {
+            found.warn(check, text, remedy);
         }
     }
 
