@@ -14,8 +14,8 @@ public final class DaemonsOption {
             converter = DaemonsConverter.class,
             description =
                     "What happens to the processes that a program leaves behind. stop: all are stopped before "
-                            + "the lease ends. keep: all stay. Default: a daemon that has detached on purpose stays, with a "
-                            + "warning, and the others are stopped. In a crontab, '# daemons: keep' sets this for the next line.")
+                            + "the lease ends. keep: all stay. Default: stop for run. For cron, a daemon that has detached on "
+                            + "purpose stays, and is a problem until it is declared. In a crontab, '# daemons: keep' sets this for the next line.")
     private Daemons declaration = Daemons.UNDECLARED;
 
     public Daemons declaration() {

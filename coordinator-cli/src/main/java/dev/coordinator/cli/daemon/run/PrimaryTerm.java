@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.run;
 
+import dev.coordinator.cli.daemon.guard.Daemons;
 import dev.coordinator.cli.daemon.guard.DaemonReport;
 import dev.coordinator.cli.daemon.guard.DisguisedWork;
 import dev.coordinator.cli.daemon.guard.GuardedProcess;
@@ -221,6 +222,10 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
                 return last ? OptionalInt.of(ended.get().exitStatus()) : OptionalInt.empty();
             }
             int status = ended.orElseThrow().exitStatus();
+            if (program.daemons() == Daemons.STOP && status == 0 && ended.get().wasBackgroundCutOff()) {
+                alerts.accept("The program has left processes behind, which were stopped. A server must stay in the"
+                        + " foreground. If they should run outside the lease, declare --daemons=keep.");
+            }
             Duration ranFor = Duration.ofMillis((uptimeClock.hundredths() - started) * 10);
             Optional<Duration> delay = runConfig.restartPolicy().nextDelay(status, ranFor);
             reporter.accept("The program exited with " + status

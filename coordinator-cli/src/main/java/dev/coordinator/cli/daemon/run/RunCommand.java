@@ -1,5 +1,8 @@
 package dev.coordinator.cli.daemon.run;
 
+import dev.coordinator.cli.daemon.guard.Daemons;
+import dev.coordinator.cli.command.Risk;
+import dev.coordinator.cli.command.AcceptOption;
 import com.google.common.base.Suppliers;
 import com.google.common.base.Throwables;
 import dev.coordinator.cli.command.CliCommand;
@@ -93,7 +96,7 @@ import picocli.CommandLine.Parameters;
                     + "creates gives --unit or --container in place of a command.",
             "",
             "Examples:",
-            "  coordctl run --pool billing --id billing-1 --daemons=stop -- ./serve",
+            "  coordctl run --pool billing --id billing-1 -- ./serve",
             "  coordctl run --pool reports --id $(hostname) --restart on-failure -- \\",
             "      sh -c 'while ./report; do sleep 3600; done'",
             "  coordctl run --pool db --id db-1 --health-command 'pg_isready -q' -- ./writer",
@@ -130,6 +133,9 @@ public final class RunCommand extends CliCommand implements UnitCommand {
 
     @Mixin
     private final WaitForJobsOption waitForJobs = new WaitForJobsOption();
+
+    @Mixin
+    private final AcceptOption accept = new AcceptOption();
 
     @Mixin
     private final StateOptions stateOptions = new StateOptions();
@@ -231,8 +237,13 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         try (opened) {
             Member unusedMember = memberOptions.member(pool, instance);
             Optional<ManagedService> unusedService = namedService(new SystemCommands(context.time()));
+            accept.require(risks());
             Setup unusedSetup = setup(context.root(), job(), this::budget);
         }
+    }
+
+    private List<Risk> risks() {
+        return command.stream().limit(1).flatMap(program -> DelegatedWork.riskOf(program).stream()).toList();
     }
 
     private Optional<ManagedService> namedService(HostCommands commands) {
@@ -261,6 +272,9 @@ public final class RunCommand extends CliCommand implements UnitCommand {
     private int run() throws InterruptedException {
         Member given = memberOptions.member(pool, instance);
         Member member = FailedUnit.isShippedUnit(context) ? UnitLabels.addTo(given, context) : given;
+        if (!FailedUnit.isShippedUnit(context)) {
+            accept.require(risks()); // A unit may be older than this refusal, and an upgrade must not stop it.
+        }
         HostCommands commands = new SystemCommands(context.time());
         requireWork(commands);
         Optional<JobDefinition> job = job();
@@ -275,6 +289,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         }
         Setup setup = setup(wanted, job, budget); // It rejects wrong options before any file is created.
         DelegatedWork.warningFor(String.join(" ", command))
+                .filter(warning -> !accept.names().contains(DelegatedWork.RISK))
                 .ifPresent(warning -> log.get().alert("Warning: " + warning + "."));
         Path root = StateRoots.of(context).usable(wanted, pool, instance, this::report);
         if (!root.equals(wanted)) {
@@ -331,7 +346,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         ProcessSpec program = service.map(
                         each -> ProcessSpec.of(each, ProcessSpec.instanceEnvironment(pool, instance, Optional.empty())))
                 .orElseGet(() -> new ProcessSpec(command, environment, options.stopSignal(), options.input())
-                        .withDaemons(options.daemons()));
+                        .withDaemons(daemons()));
         List<HangDetector> detectors = hangDetectors(environment, guard);
         StartReadiness readiness = new StartReadiness(
                 startChecker.get(),
@@ -342,7 +357,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
                 context.time());
         return new RunConfig(
                 program,
-                options.onPrimary(environment),
+                options.onPrimary(environment).map(hook -> hook.withDaemons(daemons())),
                 options.onStandby(environment),
                 options.hookTimeout(),
                 options.restarts(RandomGenerator.getDefault()),
@@ -362,6 +377,15 @@ public final class RunCommand extends CliCommand implements UnitCommand {
                         options.signalScope(),
                         restarts,
                         waitForJobs.patience()));
+    }
+
+    /**
+     * The hook of a service has no declaration. An installed program lacks one only if release 1.6.0 has installed it: its
+     * daemons survive the upgrade, and are reported.
+     */
+    private Daemons daemons() {
+        boolean mayBeUndeclared = service.isPresent() || UnitLabels.isInstalled(context);
+        return options.daemons() == Daemons.UNDECLARED && !mayBeUndeclared ? Daemons.STOP : options.daemons();
     }
 
     private SupervisedWork work(HangDetector liveness, Optional<HealthChecker> health, StartReadiness readiness) {
