@@ -29,6 +29,15 @@ static void restore_limit_of_open_files(const struct request *request) {
     }
 }
 
+/* When memory runs out, the kernel must kill the program before its guard. Any process may raise its own score. */
+static void reset_oom_score(const struct request *request) {
+    int file = request->resets_oom_score ? open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC) : -1;
+    if (file >= 0) {
+        dprintf(file, "0");
+        close(file);
+    }
+}
+
 /* Only the owner of a pipe can open it again, as `>/dev/stderr` does. */
 static void give_pipes_to(uid_t user) {
     for (int stream = STDIN_FILENO; stream <= STDERR_FILENO; stream++) {
@@ -144,6 +153,7 @@ static _Noreturn void execute(const struct request *request) {
 _Noreturn void become_program(const struct request *request) {
     setsid();
     restore_limit_of_open_files(request);
+    reset_oom_score(request);
     change_user(request);
     set_variables(request);
     change_directory(request);

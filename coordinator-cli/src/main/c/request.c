@@ -127,6 +127,10 @@ static bool apply_to_program(struct request *request, const struct command *comm
         int number = 0;
         return parse_signal(value, &number) && sigaddset(&request->ignored_signals, number) == 0;
     }
+    if (command_is(command, "oom-score")) {
+        request->resets_oom_score = strcmp(value, "0") == 0;
+        return request->resets_oom_score;
+    }
     return command_is(command, "open-files") && parse_number(value, INT32_MAX, &request->open_files);
 }
 

@@ -48,6 +48,7 @@ struct request {
     char *bash;
     sigset_t ignored_signals;
     int64_t open_files;
+    bool resets_oom_score;
     enum declaration declaration;
     int stop_signal;
     ticks stop_time;

@@ -44,6 +44,7 @@ read_request() {
       directory | optional-directory) directory_kind=$word directory=$value ;;
       ignore) ignored+=" $value" ;;
       open-files) open_files=$value ;;
+      oom-score) oom_score=$value ;;
       daemons) declaration=$value ;;
       stop-signal) stop_signal=$value ;;
       stop-time) stop_time=$value ;;
@@ -70,6 +71,7 @@ start_program() {
     trap - INT QUIT # A command in the background would ignore them.
     for i in "${!variables[@]}"; do export "PRIMARY_GUARD_VARIABLE_$i=${variables[i]}"; done
     [[ -z $open_files ]] || ulimit -S -n "$open_files"
+    [[ -z $oom_score ]] || echo "$oom_score" >/proc/self/oom_score_adj
     exec env -u PRIMARY_GUARD_SCRIPT -u PRIMARY_GUARD_START "${coordctl_restore[@]}" "$(type -P setsid)" "${as_user[@]}" \
       "$BASH" -p -c "$PRIMARY_GUARD_START" coordctl "$ignored" "$directory_kind" "$directory" "${arguments[@]}" 20<&- 22<&-
   ) <&0 &
@@ -203,7 +205,7 @@ main() {
   local now=0 stop_at=0 kill_at=0 word='' value='' partial='' is_connected=1 is_stopping=0 has_reported_exit=0
   local arguments=() variables=() ids=() directory_kind='' directory='' ignored='' open_files='' declaration=''
   local stop_signal=15 stop_time=0 lock='' mark=0 first=0 status='' stopped=nothing sessions=() groups=()
-  local stop_began=0 killed_after=''
+  local stop_began=0 killed_after='' oom_score=''
   # Unlike ignored signals, handlers don't pass on to the program.
   trap : INT TERM HUP QUIT USR1 USR2 PIPE
   connect

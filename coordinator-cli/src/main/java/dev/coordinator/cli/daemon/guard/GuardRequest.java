@@ -32,6 +32,9 @@ public final class GuardRequest {
                 .filter(signal -> spec.login().isEmpty() || signal != Signals.number("QUIT"))
                 .forEach(signal -> add("ignore", Integer.toString(signal)));
         InheritedProcessState.openFilesLimit().ifPresent(limit -> add("open-files", limit));
+        if (InheritedProcessState.hasOomScoreOfUnit()) {
+            add("oom-score", "0");
+        }
         spec.login().ifPresent(this::addLogin);
         if (spec.daemons() != Daemons.UNDECLARED) {
             add("daemons", spec.daemons().word());

@@ -92,6 +92,16 @@ public final class InheritedProcessState {
         return Optional.ofNullable(System.getProperty("coordctl.files")).filter(limit -> limit.matches("[0-9]{1,9}"));
     }
 
+    /** Whether a unit of {@code deploy/systemd} protects coordctl from the OOM killer. Any other score is meant for the program. */
+    public static boolean hasOomScoreOfUnit() {
+        try {
+            return System.getenv(UNIT_VARIABLE) != null
+                    && Files.readString(Path.of("/proc/self/oom_score_adj")).strip().equals("-500");
+        } catch (IOException noScore) {
+            return false;
+        }
+    }
+
     /** Encodes a text as Java does with arguments and file names. */
     public static byte[] encode(String text) {
         return text.getBytes(SYSTEM_CHARSET);
