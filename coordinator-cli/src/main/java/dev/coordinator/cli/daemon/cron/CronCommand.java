@@ -200,10 +200,18 @@ public final class CronCommand extends CliCommand implements UnitCommand {
                     user -> Account.find(user, context.time()),
                     log::output,
                     new JobSpecs.RunOptions(
-                            Optional.ofNullable(timeLimit), daemons.declaration(), errorLines, showsCommands),
+                            Optional.ofNullable(timeLimit), daemons.declaration(), errorLines, showsCommands, systemVariables()),
                     context.time());
             return check ? check(dialect, specs) : runJobs(dialect, specs, log);
         }
+    }
+
+    /** The variables of a unit are meant for coordctl itself, as JAVA_HOME is. */
+    private SystemVariables systemVariables() {
+        return new SystemVariables(
+                context.root(),
+                name -> !FailedUnit.isShippedUnit(context)
+                        && !context.environmentVariable(name).isEmpty());
     }
 
     /** The unit names the crontab last. The parser may have taken the value of a mistyped option for it. */
@@ -325,6 +333,9 @@ public final class CronCommand extends CliCommand implements UnitCommand {
         String text = requireValid(file.path(), file::read);
         Crontab unused = requireValid(file.path(), () -> CrontabParser.parse(text, dialect));
         Crontab crontab = readerForCheck(dialect, specs).parse(text, specs);
+        if (!crontab.ambiguousLines().isEmpty()) {
+            throw new UsageException(file + ": " + Crontab.describe(crontab.ambiguousLines()) + ".");
+        }
         crontab.warnings().forEach(warning -> warn(file + ": " + warning + "."));
         specs.of(crontab, file.path())
                 .crontab()

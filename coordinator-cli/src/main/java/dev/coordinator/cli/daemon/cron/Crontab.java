@@ -185,7 +185,24 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings, List<Rejec
 
     /** The first few wrong lines, for people. */
     String describeRejections() {
-        return rejections.stream()
+        return describe(rejections);
+    }
+
+    /** The lines that the two usual crons run differently. A check refuses them. One that is there anyway runs as in cronie. */
+    List<RejectedLine> ambiguousLines() {
+        return jobs.values().stream()
+                .filter(entry -> entry.command().contains("\\\\"))
+                .map(entry -> new RejectedLine(
+                        entry.line(),
+                        "",
+                        "the command has two backslashes in a row. The cron of Debian and Ubuntu passes one to the shell,"
+                                + " but cronie and coordctl pass both. If one is meant, write one. Otherwise move the"
+                                + " command into a script"))
+                .toList();
+    }
+
+    static String describe(List<RejectedLine> lines) {
+        return lines.stream()
                 .limit(MAX_DESCRIBED)
                 .map(RejectedLine::toString)
                 .collect(Collectors.joining("; "));

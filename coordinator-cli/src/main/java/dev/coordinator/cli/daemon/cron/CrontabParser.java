@@ -41,6 +41,10 @@ final class CrontabParser {
     private static final Pattern DAEMONS_COMMENT = Pattern.compile("(?s)#\\h*(?i:daemons)\\h*:(.*)");
     private static final Pattern VARIABLE = Pattern.compile("(?s)([A-Za-z_][^\\h=]*)\\h*=\\h*(.*)");
     private static final Pattern NAME_CHARACTERS = Pattern.compile("[A-Za-z0-9._:-]+");
+    /** A command in which each quote has its end. */
+    private static final Pattern CLOSED_QUOTES =
+            Pattern.compile("(?:[^'\"\\\\]++|\\\\.?|'[^']*+'|\"(?:[^\"\\\\]++|\\\\.)*+\")*+");
+
     private static final Pattern BLANKS = Pattern.compile("\\h+");
 
     /** A word that is a field of a schedule rather than the start of a command. */
@@ -363,7 +367,7 @@ final class CrontabParser {
         List<String> parts = splitAtPercentSigns(withoutMailOption(words.get(columns - 1)));
         require(!parts.get(0).isBlank(), "the command is empty");
         warnIf(
-                parts.size() > 1 && parts.get(0).matches(".*\\+[\"']?"),
+                parts.size() > 1 && (parts.get(0).endsWith("+") || !CLOSED_QUOTES.matcher(parts.get(0)).matches()),
                 "as in cron, % ends the command and begins its input. For a percent sign, write \\%");
         warnIf(
                 daemons.isEmpty() && CommandInspection.disguisesWork(parts.get(0)),

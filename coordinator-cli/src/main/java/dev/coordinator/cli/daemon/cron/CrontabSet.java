@@ -64,9 +64,10 @@ final class CrontabSet {
         if (directoryProblem.isPresent()) {
             return false;
         }
+        boolean hasNewVariables = specs.options().systemVariables().refresh();
         for (Map.Entry<String, FollowedCrontab> file : files.entrySet()) {
             if (!absent.contains(file.getKey())) {
-                hasChanged |= file.getValue().refresh(reader, evenIfUnchanged);
+                hasChanged |= file.getValue().refresh(reader, evenIfUnchanged || hasNewVariables);
             }
         }
         return hasChanged;

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.cron;
 
+import java.util.stream.Stream;
 import dev.coordinator.cli.daemon.cron.JobSpecs.RunnableJobs;
 import dev.coordinator.cli.daemon.run.RunLog;
 import dev.coordinator.cli.daemon.run.SupervisedJob.JobSpec;
@@ -60,7 +61,10 @@ final class FollowedCrontab {
     }
 
     List<HostProblem> problems() {
-        return problems;
+        Stream<HostProblem> ambiguous = crontab().stream()
+                .flatMap(crontab -> crontab.ambiguousLines().stream())
+                .map(line -> problem(HostProblemKind.HOST_PROBLEM_KIND_LINE_REJECTED, line.toString()));
+        return Stream.concat(problems.stream(), ambiguous).toList();
     }
 
     /**
@@ -109,6 +113,7 @@ final class FollowedCrontab {
             current = Optional.of(read);
             log.report("Read " + file + ": " + count(crontab.jobs().size()) + " in the pools " + specs.pool("*")
                     + ", fingerprint " + crontab.fingerprint() + ".");
+            crontab.ambiguousLines().forEach(line -> log.alert(SanitizedText.of(file + ": " + line) + "."));
             crontab.warnings().forEach(warning -> log.report(SanitizedText.of(file + ": " + warning) + "."));
         }
         return isUsed && isNew;
