@@ -28,7 +28,7 @@ import java.util.Optional;
  *     a fixed delay it is the time of that run, because the next one is not known yet
  * @param epoch of the primary that wrote it; 0: unknown
  */
-public record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally interrupted, UsedTimes used) {
+public record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally interrupted, UsedTimes used, ZoneMark zone) {
 
     public enum RunResult {
         NONE,
@@ -66,31 +66,46 @@ public record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally 
         }
     }
 
+    /**
+     * What a primary in another time zone needs, in order to run each local time once.
+     *
+     * @param nextLocal {@code next} plus the offset of the writer's zone; 0: unknown
+     * @param doneUntil the due times up to this one have already passed in an earlier zone; 0: none
+     */
+    public record ZoneMark(long nextLocal, long doneUntil) {
+
+        public static final ZoneMark NONE = new ZoneMark(0, 0);
+    }
+
     public static JobRecord waitingFor(long next) {
         Tally none = new Tally(0, 0);
-        return new JobRecord(next, 0, new LastRun(0, RunResult.NONE, 0, 0), none, none, UsedTimes.NONE);
+        return new JobRecord(next, 0, new LastRun(0, RunResult.NONE, 0, 0), none, none, UsedTimes.NONE, ZoneMark.NONE);
     }
 
     public JobRecord withNext(long time) {
-        return new JobRecord(time, epoch, run, missed, interrupted, used);
+        return new JobRecord(time, epoch, run, missed, interrupted, used, zone);
     }
 
     public JobRecord withEpoch(long writer) {
-        return new JobRecord(next, writer, run, missed, interrupted, used);
+        return new JobRecord(next, writer, run, missed, interrupted, used, zone);
     }
 
     public JobRecord withRun(long due, RunResult result, long repeats) {
         long failures =
                 result == RunResult.OK ? 0 : Math.min(run.failures + (result == RunResult.FAILED ? 1 : 0), MAX_NUMBER);
-        return new JobRecord(next, epoch, new LastRun(due, result, repeats, failures), missed, interrupted, used);
+        return new JobRecord(next, epoch, new LastRun(due, result, repeats, failures), missed, interrupted, used, zone);
     }
 
     public JobRecord withTallies(Tally newMissed, Tally newInterrupted) {
-        return new JobRecord(next, epoch, run, newMissed, newInterrupted, used);
+        return new JobRecord(next, epoch, run, newMissed, newInterrupted, used, zone);
     }
 
     public JobRecord withUsed(long from, long to, DueTimes schedule) {
-        return new JobRecord(next, epoch, run, missed, interrupted, used.with(from, to, schedule));
+        return new JobRecord(next, epoch, run, missed, interrupted, used.with(from, to, schedule), zone);
+    }
+
+    public JobRecord withZone(ZoneMark mark) {
+        return new JobRecord(next, epoch, run, missed, interrupted, used, mark);
     }
 
     public String toJson() {
@@ -108,6 +123,8 @@ public record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally 
         json.addProperty("missedAt", missed.at);
         json.addProperty("interrupted", interrupted.count);
         json.addProperty("interruptedAt", interrupted.at);
+        json.addProperty("nextLocal", zone.nextLocal);
+        json.addProperty("doneUntil", zone.doneUntil);
         json.entrySet()
                 .removeIf(field ->
                         !field.getKey().equals("next") && field.getValue().getAsLong() == 0);
@@ -138,7 +155,8 @@ public record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally 
                     new LastRun(time(json, "due"), result, count(json, "repeats"), count(json, "failures")),
                     new Tally(count(json, "missed"), time(json, "missedAt")),
                     new Tally(count(json, "interrupted"), time(json, "interruptedAt")),
-                    json.has("used") ? usedTimes(json.get("used").getAsJsonArray()) : UsedTimes.NONE);
+                    json.has("used") ? usedTimes(json.get("used").getAsJsonArray()) : UsedTimes.NONE,
+ new ZoneMark(time(json, "nextLocal"), time(json, "doneUntil")));
         });
     }
 

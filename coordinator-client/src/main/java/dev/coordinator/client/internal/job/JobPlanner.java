@@ -86,20 +86,20 @@ final class JobPlanner {
         JobRecord old = before.get();
         // The flag of the checkpoints is not enough: the first write of another job clears it.
         boolean restored = old.epoch() != epoch && (mayBeOld || RestoreMark.isOn(old, epoch));
-        JobRecord scheduled = planner.advance(old, restored);
+        JobRecord scheduled = planner.advance(ZoneChange.follow(old, job.schedule(), now), restored);
         // A resume is followed first, in steps of its own, so that taking back a start never has to undo it.
         boolean runsNow = requests.runNow()
                 && (restored
                         || requests.endedPauses().isEmpty()
                         || scheduled.run().result() == RunResult.RUNNING);
         JobRecord record = runsNow ? planner.runNow(scheduled, restored) : scheduled;
-        return record.equals(old) && !restored && planner.followed.isEmpty()
+        return ZoneChange.mark(record, job.schedule(), now).equals(old) && !restored && planner.followed.isEmpty()
                 ? Optional.empty()
                 : Optional.of(planner.step(record, epoch, !record.equals(scheduled)));
     }
 
     private JobStep step(JobRecord record, long epoch, boolean isRequested) {
-        return new JobStep(record.withEpoch(epoch), reports, followed, isRequested, incidents);
+        return new JobStep(ZoneChange.mark(record, schedule, now).withEpoch(epoch), reports, followed, isRequested, incidents);
     }
 
     /** Starts the requested run, for a due time that no other run has. A run that starts anyway fulfils the request. */
@@ -247,7 +247,7 @@ final class JobPlanner {
 
     /** Corrects the next due time after a change of the schedule, or after a primary whose clock was ahead. */
     private JobRecord realign(JobRecord record) {
-        long next = record.used().firstOpenAfter(now, schedule);
+        long next = record.used().firstOpenAfter(Math.max(now, record.zone().doneUntil()), schedule);
         if (schedule instanceof JobSchedule.FixedDelay fixed) {
             long first = record.run().result() == RunResult.NONE
                     ? now + fixed.initialDelay().toSeconds()

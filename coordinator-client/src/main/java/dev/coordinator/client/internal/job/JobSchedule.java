@@ -74,7 +74,7 @@ public sealed interface JobSchedule extends DueTimes {
             }
         }
 
-        private boolean isDueTwice(LocalDateTime repeated) {
+        boolean isDueTwice(LocalDateTime repeated) {
             return switch (daylightSaving) {
                 case FOLLOW_THE_CLOCK -> true;
                 case RUN_ONCE -> false;
@@ -82,7 +82,7 @@ public sealed interface JobSchedule extends DueTimes {
             };
         }
 
-        private boolean isHourly(LocalDateTime local) {
+        boolean isHourly(LocalDateTime local) {
             return IntStream.range(0, 24)
                     .mapToObj(local::withHour)
                     .allMatch(time -> nextLocal.apply(time.minusSeconds(1)).equals(time));
