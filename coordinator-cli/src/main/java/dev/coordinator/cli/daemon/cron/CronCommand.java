@@ -1,5 +1,8 @@
 package dev.coordinator.cli.daemon.cron;
 
+import io.grpc.StatusRuntimeException;
+import io.grpc.Status;
+import dev.coordinator.cli.command.AcceptOption;
 import dev.coordinator.cli.daemon.run.UnitLabels;
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Iterables;
@@ -181,10 +184,16 @@ public final class CronCommand extends CliCommand implements UnitCommand {
     private final DaemonsOption daemons = new DaemonsOption();
 
     @Mixin
+    private final AcceptOption accept = new AcceptOption();
+
+    @Mixin
     private final StateOptions stateOptions = new StateOptions();
 
     /** The host's name and the time of the crontab, as the start has found them. Both may appear late in a boot. */
     private Optional<String> hostAtStart = Optional.empty();
+
+    /** What {@code --check} has read. */
+    private Optional<Crontab> checked = Optional.empty();
 
     @Override
     public Integer call() throws InterruptedException {
@@ -241,6 +250,18 @@ public final class CronCommand extends CliCommand implements UnitCommand {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("a check doesn't wait", e);
+        }
+    }
+
+    /** Refuses the prefix of an unrelated crontab. Call it after {@link #validate}, for a host that is new to this one. */
+    public void requireOwnPrefix() {
+        try (ClusterReads cluster = new ClusterReads(context)) {
+            accept.require(OtherCrontab.find(checked.orElseThrow(), member(), cluster).stream().toList());
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() != Status.Code.PERMISSION_DENIED) {
+                throw e;
+            }
+            warn("The token may not read the pools " + hostPool(path) + "/*. Make sure that no other crontab uses them.");
         }
     }
 
@@ -322,8 +343,9 @@ public final class CronCommand extends CliCommand implements UnitCommand {
         } else {
             crontabs.put("", check(new CrontabFile(path, context.time()), dialect, specs));
         }
+        checked = Optional.of(Crontab.merge(crontabs));
         CrontabListing listing = new CrontabListing(
-                Crontab.merge(crontabs), specs, context.time().instant());
+                checked.get(), specs, context.time().instant());
         context.printResult(listing::json, () -> context.print(listing.text()));
         return 0;
     }

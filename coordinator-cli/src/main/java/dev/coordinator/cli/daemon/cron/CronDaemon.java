@@ -1,5 +1,9 @@
 package dev.coordinator.cli.daemon.cron;
 
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import java.util.stream.Collectors;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutorService;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Streams;
 import dev.coordinator.cli.command.CommandContext;
@@ -74,6 +78,7 @@ final class CronDaemon {
     private final Set<String> earlierJobs = new HashSet<>();
 
     private Map<String, JobSpec> wanted = Map.of();
+    private Optional<EditedLines> edits = Optional.empty();
     private Duration nameCheckDelay = FIRST_NAME_CHECK_DELAY;
     private long nameCheckedNanos;
 
@@ -91,10 +96,15 @@ final class CronDaemon {
         Signals.handle(Optional.empty(), signals::add, context.time());
         try (JobHost host = JobHost.open(context, stateRoot, member, log::report)) {
             host.reportStandIn(log::alert);
+            // One thread, so that many jobs with the same due time don't open as many connections.
+            ExecutorService reader = Executors.newSingleThreadExecutor(
+                    new ThreadFactoryBuilder().setDaemon(true).setNameFormat("cron-reader").build());
+            edits = Optional.of(new EditedLines(host.membership(), () -> new ClusterReads(context), reader, log::alert));
             try {
                 return followCrontabs(host);
             } finally {
                 stopJobs();
+                reader.shutdownNow();
             }
         }
     }
@@ -132,6 +142,9 @@ final class CronDaemon {
             boolean isHangup = signal.equals("HUP");
             if (ENDING_SIGNALS.contains(signal)
                     || (isHangup && context.layout().columns().isPresent())) {
+                if (membership.isPrimary()) {
+                    membership.release(); // A host that leaves the pools of its jobs must not decide about edited lines.
+                }
                 finishJobs();
                 return Signals.status(signal);
             }
@@ -172,6 +185,10 @@ final class CronDaemon {
                     .update(HostComparison.describe(
                             member, crontabs.merged(), options.dialect().zone(), naming.usesToolNames()));
             jobs.values().removeIf(SupervisedJob::hasEnded); // So a job that was evicted joins again.
+            edits.orElseThrow()
+                    .setOwnPools(crontabs.jobs().values().stream()
+                            .map(spec -> spec.member().pool())
+                            .collect(Collectors.toSet()));
             replaceJobs(crontabs.jobs(), wasRemoved);
             capacity.shortageFor(wanted.size()).ifPresent(shortage -> log.alert(shortage + "."));
             nameCheckDelay = FIRST_NAME_CHECK_DELAY;
@@ -197,7 +214,8 @@ final class CronDaemon {
         List<HostProblem> problems = Streams.concat(
                         shortage,
                         jobs.values().stream().flatMap(job -> job.problem().stream()),
-                        crontabs.problems().stream())
+                        crontabs.problems().stream(),
+                        edits.flatMap(EditedLines::problem).stream())
                 .toList();
         for (HostProblemKind kind : OWN_PROBLEMS) {
             channel.setProblems(
@@ -242,7 +260,7 @@ final class CronDaemon {
 
     private SupervisedJob addJob(JobHost host, String key, JobSpec spec) {
         SupervisedJob job = host.newJob(
-                spec, options.stopTimeout(), text -> log.report(about(key, text)), text -> log.alert(about(key, text)));
+                spec, edits.orElseThrow(), options.stopTimeout(), text -> log.report(about(key, text)), text -> log.alert(about(key, text)));
         jobs.put(key, job);
         return job;
     }

@@ -63,7 +63,7 @@ final class RecordedJobs implements CrontabReader.Records {
         }
     }
 
-    private static Set<String> list(ClusterClient cluster, String prefix) {
+    static Set<String> list(ClusterClient cluster, String prefix) {
         Set<String> pools = new HashSet<>();
         ListJobsRequest.Builder request =
                 ListJobsRequest.newBuilder().setPrefix(prefix).setPageSize(PAGE_SIZE);

@@ -364,7 +364,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
                 work(HangDetector.allOf(detectors), health, readiness),
                 job.map(definition -> new ScheduledProgram(
                         new ScheduledProgram.JobVersion(
-                                definition, program, RunSettings.withTimeLimit(scheduleOptions.timeLimit())),
+                                definition, program, RunSettings.withTimeLimit(scheduleOptions.timeLimit())), RunObjection.NONE,
                         this::report,
                         log.get()::alert,
                         scheduleTime.orElseGet(context::time))),

@@ -104,6 +104,7 @@ final class ScheduledProgram {
     private final Consumer<String> reporter;
     private final Time time;
     private final JobRunner runner;
+    private final RunObjection objection;
     private final FailedRuns failedRuns;
 
     /** Empty once the job was removed. */
@@ -125,12 +126,13 @@ final class ScheduledProgram {
     private volatile boolean isFinishing;
 
     /** @param alerts receives the messages about runs that have gone wrong, which {@code --quiet} must not hide */
-    ScheduledProgram(JobVersion version, Consumer<String> reporter, Consumer<String> alerts, Time time) {
+    ScheduledProgram(JobVersion version, RunObjection objection, Consumer<String> reporter, Consumer<String> alerts, Time time) {
         this.reporter = reporter;
         this.alerts = alerts;
         this.time = time;
         this.wanted = Optional.of(version);
         this.definition = version.definition();
+        this.objection = objection;
         this.failedRuns = new FailedRuns(definition.name());
         this.runner = new JobRunner(definition, alerts, time);
     }
@@ -232,7 +234,9 @@ final class ScheduledProgram {
             hasAnnouncedNextRun &= !adopt(version.get().definition());
             Instant checkedAt = time.instant();
             Optional<Instant> due = advance(version.get().settings(), membership, epoch, term);
-            if (due.isPresent()) {
+            if (due.isPresent() && skips(due.get(), membership, epoch, term)) {
+                hasAnnouncedNextRun = false;
+            } else if (due.isPresent()) {
                 OptionalInt status = run(version.get(), due.get(), membership, epoch, term);
                 if (term.isLast() && !term.continues()) {
                     return status;
@@ -256,6 +260,20 @@ final class ScheduledProgram {
         runner.describe(settings.source(), settings.timeLimit());
         runner.holdRuns(isFinishing || term.awaitsEndOfRuns());
         return settle(runner.advance(membership, epoch), term);
+    }
+
+    /** Takes the start back if there is an objection. */
+    private boolean skips(Instant due, Membership membership, Epoch epoch, Supervision term) {
+        if (!runner.isScheduledRun()) {
+            return false;
+        }
+        CompletableFuture<Optional<String>> check = objection.against(membership);
+        Optional<String> reason = term.await(check::isDone) ? check.join() : Optional.empty();
+        if (reason.isPresent()) {
+            alerts.accept("The run for " + due + " is skipped, because " + reason.get() + ".");
+            settle(runner.skip(membership, epoch), term);
+        }
+        return reason.isPresent();
     }
 
     /** Returns whether the definition is a new one. */

@@ -67,7 +67,7 @@ public final class SupervisedJob {
     private volatile boolean ended;
     private volatile Optional<String> survivorOfEarlierProcess = Optional.empty();
 
-    SupervisedJob(JobHost host, JobSpec spec, StopBudgets budget, Consumer<String> reporter, Consumer<String> alerts) {
+    SupervisedJob(JobHost host, JobSpec spec, RunObjection objection, StopBudgets budget, Consumer<String> reporter, Consumer<String> alerts) {
         this.alerts = alerts;
         this.host = host;
         this.reporter = reporter;
@@ -76,6 +76,7 @@ public final class SupervisedJob {
         ProcessSpec process = process(spec, root);
         this.program = new ScheduledProgram(
                 new JobVersion(spec.definition(), process, spec.settings()),
+                objection,
                 reporter,
                 alerts,
                 host.context().time());

@@ -357,6 +357,24 @@ public final class JobRunner {
         return commit(membership, epoch, started.orElseThrow().undo());
     }
 
+    /** Whether the run that has just started is neither requested by an operator nor a repetition. */
+    public boolean isScheduledRun() {
+        RunStart start = started.orElseThrow();
+        return !start.undo().containsKey(JobNames.RUN + job.name())
+                && start.record().run().repeats() == 0;
+    }
+
+    /** Takes back the start of a run that another job does in its place. It is never made up. The future never fails. */
+    public CompletableFuture<?> skip(Membership membership, Epoch epoch) {
+        RunStart start = started.orElseThrow();
+        JobRecord record = JobPlanner.skip(
+                start.record(),
+                JobRecord.parse(start.undo().getOrDefault(job.checkpoint(), "")).orElseThrow());
+        ending = Optional.of(pool -> Map.of(job.checkpoint(), text(record, start.earlier(), pool)));
+        return commit(
+                membership, epoch, ending.get().apply(read(membership, epoch).orElse(known)));
+    }
+
     /** Deletes the record and the requests of a job that no longer exists. The future never fails. */
     public CompletableFuture<?> remove(Membership membership, Epoch epoch) {
         Map<String, String> values = new HashMap<>();

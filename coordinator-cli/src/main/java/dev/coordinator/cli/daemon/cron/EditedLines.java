@@ -1,0 +1,150 @@
+package dev.coordinator.cli.daemon.cron;
+
+import dev.coordinator.cli.daemon.run.RunObjection;
+import dev.coordinator.cli.text.SanitizedText;
+import dev.coordinator.client.KnownPrimary;
+import dev.coordinator.client.Membership;
+import dev.coordinator.job.internal.JobLabels;
+import dev.coordinator.v1.HostProblem;
+import dev.coordinator.v1.HostProblemKind;
+import dev.coordinator.v1.Instance;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Rule for the time in which an edit of a crontab has reached only some hosts. An edit can rename a job, so that the old and
+ * the new line would both run. The file of the primary of the hosts' pool decides which one does. Safe for use by any thread.
+ *
+ * <p>A host skips a run only if all this is true, so a line that was only added or removed still runs:
+ *
+ * <ul>
+ *   <li>The deciding host has another file, without this job.
+ *   <li>It has a job that this host lacks.
+ *   <li>The two hosts have a job in common, or have had one. Otherwise their files are no versions of one crontab.
+ * </ul>
+ */
+final class EditedLines implements RunObjection {
+
+    /** What the cluster knows at this moment. Its methods block, and throw if they can't read. */
+    interface ClusterView extends AutoCloseable {
+
+        Set<String> jobPoolsBelow(String prefix);
+
+        /** By id, also those that have left. */
+        Map<String, Instance> instancesOf(String pool);
+
+        @Override
+        void close();
+    }
+
+    private final Membership hosts;
+    private final Supplier<ClusterView> cluster;
+    private final Executor readers;
+    private final Consumer<String> alerts;
+    private volatile Set<String> ownPools = Set.of();
+
+    /** The fingerprint of the deciding host's file when a run was last skipped. */
+    private volatile Optional<String> skippedFor = Optional.empty();
+
+    /** @param hosts the membership in the pool of the hosts */
+    EditedLines(Membership hosts, Supplier<ClusterView> cluster, Executor readers, Consumer<String> alerts) {
+        this.hosts = hosts;
+        this.cluster = cluster;
+        this.readers = readers;
+        this.alerts = alerts;
+    }
+
+    /** Call it when the file was read. */
+    void setOwnPools(Set<String> pools) {
+        ownPools = Set.copyOf(pools);
+    }
+
+    /** Usually the confirmation of the start has just named the deciding host as a standby, so nothing is read. */
+    @Override
+    public CompletableFuture<Optional<String>> against(Membership job) {
+        Optional<String> decider =
+                otherPrimary().map(KnownPrimary::instanceId).filter(id -> !job.status().nextInLine().contains(id));
+        if (decider.isEmpty()) {
+            return NONE.against(job);
+        }
+        String id = decider.get();
+        return CompletableFuture.supplyAsync(() -> isReplaced(job.member().pool(), id), readers)
+                .exceptionally(this::runsInDoubt)
+                .thenApply(isReplaced -> Optional.of(reason(id)).filter(any -> isReplaced));
+    }
+
+    private Optional<KnownPrimary> otherPrimary() {
+        return hosts.primary()
+                .filter(primary -> !primary.instanceId().equals(hosts.member().instanceId()));
+    }
+
+    private boolean runsInDoubt(Throwable failure) {
+        if (hasOtherFile()) {
+            alerts.accept("The jobs of the other hosts can't be read, so an edited line may run in both versions.");
+        }
+        return false;
+    }
+
+    private boolean isReplaced(String pool, String decider) {
+        String prefix = hosts.member().pool();
+        try (ClusterView view = cluster.get()) {
+            Optional<String> file = Optional.ofNullable(view.instancesOf(prefix).get(decider))
+                    .map(host -> host.getLabelsMap().get(JobLabels.FILE))
+                    .filter(fingerprint -> !fingerprint.equals(ownFingerprint()));
+            if (file.isEmpty() || isIn(view.instancesOf(pool), decider)) {
+                return false;
+            }
+            Set<String> own = ownPools;
+            Set<String> all = view.jobPoolsBelow(prefix + "/");
+            boolean isReplaced = all.stream()
+                            .filter(other -> !own.contains(other))
+                            .anyMatch(other -> isIn(view.instancesOf(other), decider))
+                    && all.stream()
+                            .map(view::instancesOf)
+                            .anyMatch(instances -> instances.containsKey(decider)
+                                    && instances.containsKey(hosts.member().instanceId()));
+            if (isReplaced) {
+                skippedFor = file;
+            }
+            return isReplaced;
+        }
+    }
+
+    private static boolean isIn(Map<String, Instance> instances, String id) {
+        return Optional.ofNullable(instances.get(id))
+                .filter(instance -> !instance.getLeft())
+                .isPresent();
+    }
+
+    private String ownFingerprint() {
+        return hosts.member().labels().getOrDefault(JobLabels.FILE, "");
+    }
+
+    private boolean hasOtherFile() {
+        return otherPrimary()
+                .map(primary -> primary.labels().get(JobLabels.FILE))
+                .filter(fingerprint -> !fingerprint.equals(ownFingerprint()))
+                .isPresent();
+    }
+
+    private static String reason(String decider) {
+        return SanitizedText.of(decider) + " has another version of the crontab, whose lines run instead";
+    }
+
+    /** Present from a skipped run until the files agree, or the deciding host has yet another one. */
+    Optional<HostProblem> problem() {
+        Optional<String> file = skippedFor;
+        return otherPrimary()
+                .filter(primary -> hasOtherFile() && file.equals(Optional.ofNullable(primary.labels().get(JobLabels.FILE))))
+                .map(primary -> HostProblem.newBuilder()
+                        .setKind(HostProblemKind.HOST_PROBLEM_KIND_LINE_REJECTED)
+                        .setText("runs are skipped, because " + reason(primary.instanceId())
+                                + ". Give all hosts the same file")
+                        .build());
+    }
+}
