@@ -2,7 +2,6 @@ package dev.coordinator.cli.daemon.cron;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
 import dev.coordinator.cli.daemon.startcheck.StartNeed;
 import java.time.ZoneOffset;
