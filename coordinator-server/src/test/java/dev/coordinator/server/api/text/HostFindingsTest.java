@@ -78,12 +78,13 @@ final class HostFindingsTest {
     }
 
     @Test
-    void aDaemonAndTheStandInAreWarnings() {
+    void aDaemonIsAProblemAndTheStandInAWarning() {
         guarded.node.log.finalizeUpgrade();
 
         report("a", HOST_PROBLEM_KIND_DAEMON_STAYS, HOST_PROBLEM_KIND_GUARD_STAND_IN);
 
-        assertThat(findings()).map(Finding::getSeverity).containsOnly(Severity.SEVERITY_WARNING);
+        assertThat(finding("daemon-stays").getSeverity()).isEqualTo(Severity.SEVERITY_PROBLEM);
+        assertThat(finding("guard-stand-in").getSeverity()).isEqualTo(Severity.SEVERITY_WARNING);
         assertThat(finding("daemon-stays").getText()).isEqualTo("on a: reason of a");
         assertThat(finding("daemon-stays").getRemedy())
                 .contains("--daemons=stop", "--daemons=keep", "# daemons: stop", "# daemons: keep");
