@@ -317,7 +317,11 @@ final class InstallationReader {
         arguments.requireNone("--state-dir", "--wait-for-jobs");
         cluster.printToStandardError(check::validate);
         Optional<PoolMember> member = memberOf(arguments.value("--pool-prefix").orElseThrow(), arguments);
-        return installation(unit, arguments, member, Optional.empty());
+        Installation wanted = installation(unit, arguments, member, Optional.empty());
+        if (isFirst(wanted)) {
+            check.requireOwnPrefix();
+        }
+        return wanted;
     }
 
     private Installation agent() {
