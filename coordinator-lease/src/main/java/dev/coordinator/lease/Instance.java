@@ -204,8 +204,10 @@ final class Instance {
     }
 
     /** A cordon that ends after the retention time says that an installed host is gone for good. */
-    void forgetInstallationIfOverdue(ClusterTime now) {
-        if (attributes.work().installed() && liveness != Liveness.LIVE && !retentionEnd().isAfter(now)) {
+    void forgetInstallationIfOverdue(ClusterTime cordonEnd) {
+        if (attributes.work().installed()
+                && liveness != Liveness.LIVE
+                && !retentionEnd().isAfter(cordonEnd)) {
             setAttributes(attributes.withWork(attributes.work().withInstalled(false)));
         }
     }

@@ -36,8 +36,8 @@ final class LeaseTransitions {
     private void applyDue(Instance instance) {
         instance.markLostIfDue(context.now());
         if (instance.cordon().map(Suspension::until).filter(this::isOver).isPresent()) {
+            instance.forgetInstallationIfOverdue(instance.cordon().orElseThrow().until());
             instance.setCordon(context.now(), Optional.empty());
-            instance.forgetInstallationIfOverdue(context.now());
             Optional<InstanceId> id = Optional.of(instance.id());
             pool.recordChange(context, ChangeKind.UNCORDONED, Trigger.of(ChangeCause.LAPSED), id, id, 0);
         }

@@ -14,7 +14,11 @@ import java.util.stream.Stream;
  * @param installed whether the host should run it until it is uninstalled, so that the pool must not forget the instance
  */
 public record WorkFacts(
-        OptionalLong startedEpoch, Optional<TermFailure> failure, List<BrokenPart> failingParts, String awaitedJob, boolean installed) {
+        OptionalLong startedEpoch,
+        Optional<TermFailure> failure,
+        List<BrokenPart> failingParts,
+        String awaitedJob,
+        boolean installed) {
 
     public static final WorkFacts NONE = new WorkFacts(OptionalLong.empty(), Optional.empty(), List.of());
 

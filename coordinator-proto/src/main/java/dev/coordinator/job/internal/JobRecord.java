@@ -28,7 +28,8 @@ import java.util.Optional;
  *     a fixed delay it is the time of that run, because the next one is not known yet
  * @param epoch of the primary that wrote it; 0: unknown
  */
-public record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally interrupted, UsedTimes used, ZoneMark zone) {
+public record JobRecord(
+        long next, long epoch, LastRun run, Tally missed, Tally interrupted, UsedTimes used, ZoneMark zone) {
 
     public enum RunResult {
         NONE,
@@ -156,7 +157,7 @@ public record JobRecord(long next, long epoch, LastRun run, Tally missed, Tally 
                     new Tally(count(json, "missed"), time(json, "missedAt")),
                     new Tally(count(json, "interrupted"), time(json, "interruptedAt")),
                     json.has("used") ? usedTimes(json.get("used").getAsJsonArray()) : UsedTimes.NONE,
- new ZoneMark(time(json, "nextLocal"), time(json, "doneUntil")));
+                    new ZoneMark(time(json, "nextLocal"), time(json, "doneUntil")));
         });
     }
 

@@ -28,7 +28,8 @@ final class ClusterReads implements EditedLines.ClusterView {
     @Override
     public Map<String, Instance> instancesOf(String pool) {
         try {
-            return PoolQueries.listInstances(cluster, ListInstancesRequest.newBuilder().setPool(pool), Integer.MAX_VALUE)
+            return PoolQueries.listInstances(
+                            cluster, ListInstancesRequest.newBuilder().setPool(pool), Integer.MAX_VALUE)
                     .getInstancesList()
                     .stream()
                     .collect(Collectors.toMap(Instance::getInstanceId, instance -> instance));

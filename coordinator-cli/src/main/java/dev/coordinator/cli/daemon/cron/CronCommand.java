@@ -1,11 +1,8 @@
 package dev.coordinator.cli.daemon.cron;
 
-import io.grpc.StatusRuntimeException;
-import io.grpc.Status;
-import dev.coordinator.cli.command.AcceptOption;
-import dev.coordinator.cli.daemon.run.UnitLabels;
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Iterables;
+import dev.coordinator.cli.command.AcceptOption;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.TzVariable;
@@ -17,6 +14,7 @@ import dev.coordinator.cli.daemon.run.JobHost;
 import dev.coordinator.cli.daemon.run.RunLog;
 import dev.coordinator.cli.daemon.run.RunSettings;
 import dev.coordinator.cli.daemon.run.UnitCommand;
+import dev.coordinator.cli.daemon.run.UnitLabels;
 import dev.coordinator.cli.daemon.run.WaitForJobsOption;
 import dev.coordinator.cli.daemon.state.StateOptions;
 import dev.coordinator.cli.join.MemberOptions;
@@ -24,6 +22,8 @@ import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.internal.OwnSite;
 import dev.coordinator.client.internal.job.JobDefinition;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -209,7 +209,11 @@ public final class CronCommand extends CliCommand implements UnitCommand {
                     user -> Account.find(user, context.time()),
                     log::output,
                     new JobSpecs.RunOptions(
-                            Optional.ofNullable(timeLimit), daemons.declaration(), errorLines, showsCommands, systemVariables()),
+                            Optional.ofNullable(timeLimit),
+                            daemons.declaration(),
+                            errorLines,
+                            showsCommands,
+                            systemVariables()),
                     context.time());
             return check ? check(dialect, specs) : runJobs(dialect, specs, log);
         }
@@ -226,7 +230,9 @@ public final class CronCommand extends CliCommand implements UnitCommand {
     /** The unit names the crontab last. The parser may have taken the value of a mistyped option for it. */
     @Override
     public Member failedMember(List<String> commandLine) {
-        return UnitLabels.addTo(memberOptions.memberIgnoringErrors(hostPool(Path.of(Iterables.getLast(commandLine))), instanceId()), context);
+        return UnitLabels.addTo(
+                memberOptions.memberIgnoringErrors(hostPool(Path.of(Iterables.getLast(commandLine))), instanceId()),
+                context);
     }
 
     @Override
@@ -256,12 +262,14 @@ public final class CronCommand extends CliCommand implements UnitCommand {
     /** Refuses the prefix of an unrelated crontab. Call it after {@link #validate}, for a host that is new to this one. */
     public void requireOwnPrefix() {
         try (ClusterReads cluster = new ClusterReads(context)) {
-            accept.require(OtherCrontab.find(checked.orElseThrow(), member(), cluster).stream().toList());
+            accept.require(OtherCrontab.find(checked.orElseThrow(), member(), cluster).stream()
+                    .toList());
         } catch (StatusRuntimeException e) {
             if (e.getStatus().getCode() != Status.Code.PERMISSION_DENIED) {
                 throw e;
             }
-            warn("The token may not read the pools " + hostPool(path) + "/*. Make sure that no other crontab uses them.");
+            warn("The token may not read the pools " + hostPool(path)
+                    + "/*. Make sure that no other crontab uses them.");
         }
     }
 
@@ -344,8 +352,8 @@ public final class CronCommand extends CliCommand implements UnitCommand {
             crontabs.put("", check(new CrontabFile(path, context.time()), dialect, specs));
         }
         checked = Optional.of(Crontab.merge(crontabs));
-        CrontabListing listing = new CrontabListing(
-                checked.get(), specs, context.time().instant());
+        CrontabListing listing =
+                new CrontabListing(checked.get(), specs, context.time().instant());
         context.printResult(listing::json, () -> context.print(listing.text()));
         return 0;
     }

@@ -1,11 +1,8 @@
 package dev.coordinator.cli.daemon.cron;
 
-import com.google.common.util.concurrent.ThreadFactoryBuilder;
-import java.util.stream.Collectors;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Streams;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
@@ -32,8 +29,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Main loop of {@code coordctl cron}: keeps one supervised job for each job of its crontabs, until a signal ends it. */
@@ -97,9 +97,12 @@ final class CronDaemon {
         try (JobHost host = JobHost.open(context, stateRoot, member, log::report)) {
             host.reportStandIn(log::alert);
             // One thread, so that many jobs with the same due time don't open as many connections.
-            ExecutorService reader = Executors.newSingleThreadExecutor(
-                    new ThreadFactoryBuilder().setDaemon(true).setNameFormat("cron-reader").build());
-            edits = Optional.of(new EditedLines(host.membership(), () -> new ClusterReads(context), reader, log::alert));
+            ExecutorService reader = Executors.newSingleThreadExecutor(new ThreadFactoryBuilder()
+                    .setDaemon(true)
+                    .setNameFormat("cron-reader")
+                    .build());
+            edits = Optional.of(
+                    new EditedLines(host.membership(), () -> new ClusterReads(context), reader, log::alert));
             try {
                 return followCrontabs(host);
             } finally {
@@ -143,7 +146,8 @@ final class CronDaemon {
             if (ENDING_SIGNALS.contains(signal)
                     || (isHangup && context.layout().columns().isPresent())) {
                 if (membership.isPrimary()) {
-                    membership.release(); // A host that leaves the pools of its jobs must not decide about edited lines.
+                    membership
+                            .release(); // A host that leaves the pools of its jobs must not decide about edited lines.
                 }
                 finishJobs();
                 return Signals.status(signal);
@@ -260,7 +264,11 @@ final class CronDaemon {
 
     private SupervisedJob addJob(JobHost host, String key, JobSpec spec) {
         SupervisedJob job = host.newJob(
-                spec, edits.orElseThrow(), options.stopTimeout(), text -> log.report(about(key, text)), text -> log.alert(about(key, text)));
+                spec,
+                edits.orElseThrow(),
+                options.stopTimeout(),
+                text -> log.report(about(key, text)),
+                text -> log.alert(about(key, text)));
         jobs.put(key, job);
         return job;
     }

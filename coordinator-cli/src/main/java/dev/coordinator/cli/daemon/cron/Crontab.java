@@ -202,10 +202,7 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings, List<Rejec
     }
 
     static String describe(List<RejectedLine> lines) {
-        return lines.stream()
-                .limit(MAX_DESCRIBED)
-                .map(RejectedLine::toString)
-                .collect(Collectors.joining("; "));
+        return lines.stream().limit(MAX_DESCRIBED).map(RejectedLine::toString).collect(Collectors.joining("; "));
     }
 
     /**

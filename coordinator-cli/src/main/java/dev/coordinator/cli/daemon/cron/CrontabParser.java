@@ -367,7 +367,9 @@ final class CrontabParser {
         List<String> parts = splitAtPercentSigns(withoutMailOption(words.get(columns - 1)));
         require(!parts.get(0).isBlank(), "the command is empty");
         warnIf(
-                parts.size() > 1 && (parts.get(0).endsWith("+") || !CLOSED_QUOTES.matcher(parts.get(0)).matches()),
+                parts.size() > 1
+                        && (parts.get(0).endsWith("+")
+                                || !CLOSED_QUOTES.matcher(parts.get(0)).matches()),
                 "as in cron, % ends the command and begins its input. For a percent sign, write \\%");
         warnIf(
                 daemons.isEmpty() && CommandInspection.disguisesWork(parts.get(0)),

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -46,7 +47,11 @@ final class EditedLines implements RunObjection {
     private final Supplier<ClusterView> cluster;
     private final Executor readers;
     private final Consumer<String> alerts;
+    private final AtomicLong checks = new AtomicLong();
     private volatile Set<String> ownPools = Set.of();
+
+    /** The checks up to this number began before a read that has found equal files. So many due jobs share one read. */
+    private volatile long agreedUpTo;
 
     /** The fingerprint of the deciding host's file when a run was last skipped. */
     private volatile Optional<String> skippedFor = Optional.empty();
@@ -67,13 +72,16 @@ final class EditedLines implements RunObjection {
     /** Usually the confirmation of the start has just named the deciding host as a standby, so nothing is read. */
     @Override
     public CompletableFuture<Optional<String>> against(Membership job) {
-        Optional<String> decider =
-                otherPrimary().map(KnownPrimary::instanceId).filter(id -> !job.status().nextInLine().contains(id));
+        Optional<String> decider = otherPrimary()
+                .map(KnownPrimary::instanceId)
+                .filter(id -> !job.status().nextInLine().contains(id));
         if (decider.isEmpty()) {
             return NONE.against(job);
         }
         String id = decider.get();
-        return CompletableFuture.supplyAsync(() -> isReplaced(job.member().pool(), id), readers)
+        long check = checks.incrementAndGet();
+        return CompletableFuture.supplyAsync(
+                        () -> check > agreedUpTo && isReplaced(job.member().pool(), id), readers)
                 .exceptionally(this::runsInDoubt)
                 .thenApply(isReplaced -> Optional.of(reason(id)).filter(any -> isReplaced));
     }
@@ -92,11 +100,16 @@ final class EditedLines implements RunObjection {
 
     private boolean isReplaced(String pool, String decider) {
         String prefix = hosts.member().pool();
+        long covered = checks.get();
         try (ClusterView view = cluster.get()) {
             Optional<String> file = Optional.ofNullable(view.instancesOf(prefix).get(decider))
                     .map(host -> host.getLabelsMap().get(JobLabels.FILE))
                     .filter(fingerprint -> !fingerprint.equals(ownFingerprint()));
-            if (file.isEmpty() || isIn(view.instancesOf(pool), decider)) {
+            if (file.isEmpty()) {
+                agreedUpTo = covered;
+                return false;
+            }
+            if (isIn(view.instancesOf(pool), decider)) {
                 return false;
             }
             Set<String> own = ownPools;
@@ -140,7 +153,8 @@ final class EditedLines implements RunObjection {
     Optional<HostProblem> problem() {
         Optional<String> file = skippedFor;
         return otherPrimary()
-                .filter(primary -> hasOtherFile() && file.equals(Optional.ofNullable(primary.labels().get(JobLabels.FILE))))
+                .filter(primary -> hasOtherFile()
+                        && file.equals(Optional.ofNullable(primary.labels().get(JobLabels.FILE))))
                 .map(primary -> HostProblem.newBuilder()
                         .setKind(HostProblemKind.HOST_PROBLEM_KIND_LINE_REJECTED)
                         .setText("runs are skipped, because " + reason(primary.instanceId())

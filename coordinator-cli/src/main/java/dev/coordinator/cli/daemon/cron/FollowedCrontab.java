@@ -1,6 +1,5 @@
 package dev.coordinator.cli.daemon.cron;
 
-import java.util.stream.Stream;
 import dev.coordinator.cli.daemon.cron.JobSpecs.RunnableJobs;
 import dev.coordinator.cli.daemon.run.RunLog;
 import dev.coordinator.cli.daemon.run.SupervisedJob.JobSpec;
@@ -10,6 +9,7 @@ import dev.coordinator.v1.HostProblemKind;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * One crontab while {@code coordctl cron} runs: the jobs that this host takes from it, and what is wrong with it.

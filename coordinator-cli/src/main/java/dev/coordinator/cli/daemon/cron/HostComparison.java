@@ -55,8 +55,10 @@ final class HostComparison {
         Map<String, String> labels = primary.get().labels();
         List<String> differences = new ArrayList<>();
         difference(JobLabels.FILE, own.labels(), labels)
-                .ifPresent(values -> differences.add("The crontab differs from that of " + other
-                        + ": its fingerprint is " + values + ". Each job follows the file of the host that runs it. If an edit has renamed a job, only the line of " + other + " runs."));
+                .ifPresent(values ->
+                        differences.add("The crontab differs from that of " + other + ": its fingerprint is " + values
+                                + ". Each job follows the file of the host that runs it. If an edit has renamed a job, only the line of "
+                                + other + " runs."));
         difference(JobLabels.ZONE, own.labels(), labels)
                 .ifPresent(values -> differences.add("The time zone differs from that of " + other + ": it is " + values
                         + ". Set CRON_TZ in the crontab, or give --time-zone."));

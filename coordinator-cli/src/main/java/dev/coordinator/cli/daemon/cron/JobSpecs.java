@@ -49,7 +49,12 @@ record JobSpecs(
      * @param daemons of a job that has no declaration of its own
      * @param showsCommands whether the title of a job is its whole command
      */
-    record RunOptions(Optional<Duration> timeLimit, Daemons daemons, int errorLines, boolean showsCommands, SystemVariables systemVariables) {}
+    record RunOptions(
+            Optional<Duration> timeLimit,
+            Daemons daemons,
+            int errorLines,
+            boolean showsCommands,
+            SystemVariables systemVariables) {}
 
     private static final String DEFAULT_SHELL = "/bin/sh";
 
@@ -135,8 +140,8 @@ record JobSpecs(
         variables.put("LOGNAME", inherited("LOGNAME").orElse(own.name()));
         account.ifPresent(
                 user -> variables.putAll(Map.of("HOME", user.home(), "LOGNAME", user.name(), "USER", user.name())));
-        variables.putAll(
-                options.systemVariables().forJob(account.filter(Account::isOther).isEmpty()));
+        variables.putAll(options.systemVariables()
+                .forJob(account.filter(Account::isOther).isEmpty()));
         variables.putAll(entry.variables());
         variables.keySet().removeIf(RESERVED.asMatchPredicate());
         String home = variables.getOrDefault("HOME", "");

@@ -24,12 +24,14 @@ final class OtherCrontab {
                 .toList();
         if (others.isEmpty()
                 || others.stream()
-                        .anyMatch(other -> other.getLabelsOrThrow(JobLabels.FILE).equals(crontab.fingerprint()))) {
+                        .anyMatch(
+                                other -> other.getLabelsOrThrow(JobLabels.FILE).equals(crontab.fingerprint()))) {
             return Optional.empty();
         }
         Set<String> pools = cluster.jobPoolsBelow(host.pool() + "/");
         boolean sharesCommand = crontab.jobs().entrySet().stream()
-                .anyMatch(job -> job.getValue().givenName().isEmpty() && pools.contains(host.pool() + "/" + job.getKey()));
+                .anyMatch(job ->
+                        job.getValue().givenName().isEmpty() && pools.contains(host.pool() + "/" + job.getKey()));
         return sharesCommand
                 ? Optional.empty()
                 : Optional.of(new Risk(

@@ -1,8 +1,8 @@
 package dev.coordinator.cli.daemon.guard;
 
-import java.util.regex.Matcher;
 import dev.coordinator.cli.command.Risk;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Search of a command for programs that only ask another daemon to do the work. No guard can stop that work. */
@@ -60,8 +60,7 @@ public final class DelegatedWork {
     private static String remedyFor(String program) {
         return switch (program) {
             case "systemctl", "service" -> ". " + FOR_A_SERVICE;
-            case "docker", "docker-compose", "podman" ->
-                ". " + FOR_A_CONTAINER;
+            case "docker", "docker-compose", "podman" -> ". " + FOR_A_CONTAINER;
             default -> "";
         };
     }

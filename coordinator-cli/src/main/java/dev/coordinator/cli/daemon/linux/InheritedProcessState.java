@@ -96,7 +96,9 @@ public final class InheritedProcessState {
     public static boolean hasOomScoreOfUnit() {
         try {
             return System.getenv(UNIT_VARIABLE) != null
-                    && Files.readString(Path.of("/proc/self/oom_score_adj")).strip().equals("-500");
+                    && Files.readString(Path.of("/proc/self/oom_score_adj"))
+                            .strip()
+                            .equals("-500");
         } catch (IOException noScore) {
             return false;
         }

@@ -78,8 +78,13 @@ public final class JobHost implements AutoCloseable {
 
     /** Creates a job, which the caller starts. Its stop timeout is reduced if its lease turns out to be too short. */
     public SupervisedJob newJob(
-            JobSpec spec, RunObjection objection, Optional<Duration> stopTimeout, Consumer<String> reporter, Consumer<String> alerts) {
-        return new SupervisedJob(this, spec, objection, StopBudgets.of(stopTimeout, Optional.empty()), reporter, alerts);
+            JobSpec spec,
+            RunObjection objection,
+            Optional<Duration> stopTimeout,
+            Consumer<String> reporter,
+            Consumer<String> alerts) {
+        return new SupervisedJob(
+                this, spec, objection, StopBudgets.of(stopTimeout, Optional.empty()), reporter, alerts);
     }
 
     /** Tells the log and the pool of the hosts if this host uses the stand-in of the guard. */

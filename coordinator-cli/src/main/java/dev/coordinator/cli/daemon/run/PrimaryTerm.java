@@ -1,7 +1,7 @@
 package dev.coordinator.cli.daemon.run;
 
-import dev.coordinator.cli.daemon.guard.Daemons;
 import dev.coordinator.cli.daemon.guard.DaemonReport;
+import dev.coordinator.cli.daemon.guard.Daemons;
 import dev.coordinator.cli.daemon.guard.DisguisedWork;
 import dev.coordinator.cli.daemon.guard.GuardedProcess;
 import dev.coordinator.cli.daemon.guard.OwnLabels;

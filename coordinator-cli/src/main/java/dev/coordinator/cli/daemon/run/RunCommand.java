@@ -1,17 +1,17 @@
 package dev.coordinator.cli.daemon.run;
 
-import dev.coordinator.cli.daemon.guard.Daemons;
-import dev.coordinator.cli.command.Risk;
-import dev.coordinator.cli.command.AcceptOption;
 import com.google.common.base.Suppliers;
 import com.google.common.base.Throwables;
+import dev.coordinator.cli.command.AcceptOption;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.command.Risk;
 import dev.coordinator.cli.command.TzVariable;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.group.GroupRunner;
 import dev.coordinator.cli.daemon.group.GroupRunner.GroupChecks;
 import dev.coordinator.cli.daemon.group.ServiceOptions;
+import dev.coordinator.cli.daemon.guard.Daemons;
 import dev.coordinator.cli.daemon.guard.DelegatedWork;
 import dev.coordinator.cli.daemon.guard.GuardedService;
 import dev.coordinator.cli.daemon.guard.ProcessSpec;
@@ -243,7 +243,10 @@ public final class RunCommand extends CliCommand implements UnitCommand {
     }
 
     private List<Risk> risks() {
-        return command.stream().limit(1).flatMap(program -> DelegatedWork.riskOf(program).stream()).toList();
+        return command.stream()
+                .limit(1)
+                .flatMap(program -> DelegatedWork.riskOf(program).stream())
+                .toList();
     }
 
     private Optional<ManagedService> namedService(HostCommands commands) {
@@ -269,12 +272,18 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         return named;
     }
 
-    private int run() throws InterruptedException {
+    /** Refuses what isn't declared. But a unit may be older than that refusal, and an upgrade must not stop it. */
+    private Member member() {
         Member given = memberOptions.member(pool, instance);
-        Member member = FailedUnit.isShippedUnit(context) ? UnitLabels.addTo(given, context) : given;
-        if (!FailedUnit.isShippedUnit(context)) {
-            accept.require(risks()); // A unit may be older than this refusal, and an upgrade must not stop it.
+        if (FailedUnit.isShippedUnit(context)) {
+            return UnitLabels.withUndeclared(UnitLabels.addTo(given, context), accept.undeclared(risks()));
         }
+        accept.require(risks());
+        return given;
+    }
+
+    private int run() throws InterruptedException {
+        Member member = member();
         HostCommands commands = new SystemCommands(context.time());
         requireWork(commands);
         Optional<JobDefinition> job = job();
@@ -364,7 +373,8 @@ public final class RunCommand extends CliCommand implements UnitCommand {
                 work(HangDetector.allOf(detectors), health, readiness),
                 job.map(definition -> new ScheduledProgram(
                         new ScheduledProgram.JobVersion(
-                                definition, program, RunSettings.withTimeLimit(scheduleOptions.timeLimit())), RunObjection.NONE,
+                                definition, program, RunSettings.withTimeLimit(scheduleOptions.timeLimit())),
+                        RunObjection.NONE,
                         this::report,
                         log.get()::alert,
                         scheduleTime.orElseGet(context::time))),

@@ -126,7 +126,8 @@ final class ScheduledProgram {
     private volatile boolean isFinishing;
 
     /** @param alerts receives the messages about runs that have gone wrong, which {@code --quiet} must not hide */
-    ScheduledProgram(JobVersion version, RunObjection objection, Consumer<String> reporter, Consumer<String> alerts, Time time) {
+    ScheduledProgram(
+            JobVersion version, RunObjection objection, Consumer<String> reporter, Consumer<String> alerts, Time time) {
         this.reporter = reporter;
         this.alerts = alerts;
         this.time = time;

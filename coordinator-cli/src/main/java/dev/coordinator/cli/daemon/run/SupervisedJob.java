@@ -67,7 +67,13 @@ public final class SupervisedJob {
     private volatile boolean ended;
     private volatile Optional<String> survivorOfEarlierProcess = Optional.empty();
 
-    SupervisedJob(JobHost host, JobSpec spec, RunObjection objection, StopBudgets budget, Consumer<String> reporter, Consumer<String> alerts) {
+    SupervisedJob(
+            JobHost host,
+            JobSpec spec,
+            RunObjection objection,
+            StopBudgets budget,
+            Consumer<String> reporter,
+            Consumer<String> alerts) {
         this.alerts = alerts;
         this.host = host;
         this.reporter = reporter;

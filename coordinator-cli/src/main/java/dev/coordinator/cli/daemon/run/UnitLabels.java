@@ -1,9 +1,12 @@
 package dev.coordinator.cli.daemon.run;
 
 import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.Risk;
 import dev.coordinator.client.ConnectionFile;
 import dev.coordinator.client.Member;
 import dev.coordinator.v1.internal.GroupLabels;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /** Labels that an instance gets in a unit of {@code deploy/systemd}. */
 public final class UnitLabels {
@@ -34,6 +37,14 @@ public final class UnitLabels {
             member = member.label(GroupLabels.INSTALLED, "true");
         }
         return member;
+    }
+
+    /** Names the risks for {@code doctor}, if there is room. */
+    static Member withUndeclared(Member member, List<Risk> risks) {
+        return risks.isEmpty() || member.labels().size() > MAX_LABELS_BESIDE_HOST
+                ? member
+                : member.label(
+                        GroupLabels.UNDECLARED, risks.stream().map(Risk::name).collect(Collectors.joining(" ")));
     }
 
     static boolean isInstalled(CommandContext context) {

@@ -99,7 +99,8 @@ final class JobPlanner {
     }
 
     private JobStep step(JobRecord record, long epoch, boolean isRequested) {
-        return new JobStep(ZoneChange.mark(record, schedule, now).withEpoch(epoch), reports, followed, isRequested, incidents);
+        return new JobStep(
+                ZoneChange.mark(record, schedule, now).withEpoch(epoch), reports, followed, isRequested, incidents);
     }
 
     /** Starts the requested run, for a due time that no other run has. A run that starts anyway fulfils the request. */

@@ -42,6 +42,7 @@ final class ZoneChange {
     }
 
     private static long localTime(long time, LocalTimes times) {
-        return time + times.zone().getRules().getOffset(Instant.ofEpochSecond(time)).getTotalSeconds();
+        return time
+                + times.zone().getRules().getOffset(Instant.ofEpochSecond(time)).getTotalSeconds();
     }
 }

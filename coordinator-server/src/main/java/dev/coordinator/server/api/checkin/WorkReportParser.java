@@ -42,7 +42,8 @@ final class WorkReportParser {
                         .distinct()
                         .limit(MAX_PARTS)
                         .toList(),
-                JobReportLimits.firstOf(report.getAwaitedJob(), MAX_NAME), false);
+                JobReportLimits.firstOf(report.getAwaitedJob(), MAX_NAME),
+                false);
     }
 
     static Optional<TermFailure> failure(WorkReport report) {

@@ -1,7 +1,5 @@
 package dev.coordinator.server.api.jobstatus;
 
-import java.util.EnumSet;
-import java.util.Set;
 import com.google.common.collect.Lists;
 import com.google.protobuf.Timestamp;
 import dev.coordinator.common.text.WallTimeText;
@@ -27,9 +25,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -42,7 +42,8 @@ import java.util.stream.Stream;
  * @param ofLastRun those that no later run has ended. An operator who has paused the job knows of them
  * @param silentPrimary the primary, if it doesn't announce jobs and so follows no request of an operator
  */
-public record JobStatus(Job job, Map<JobTrouble, String> troubles, Set<JobTrouble> ofLastRun, Optional<String> silentPrimary) {
+public record JobStatus(
+        Job job, Map<JobTrouble, String> troubles, Set<JobTrouble> ofLastRun, Optional<String> silentPrimary) {
 
     /** Added to the TTL, which a failover may need, before a run counts as overdue. */
     private static final long GRACE_MILLIS = 10_000;

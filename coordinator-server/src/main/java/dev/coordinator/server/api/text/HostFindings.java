@@ -70,9 +70,12 @@ final class HostFindings {
                         PoolCheck.RAN_ON_STANDBY,
                         "work has run without the lease " + text,
                         "check its data, and find what has started it; this finding ends after an hour"));
-        hostProblem(ProblemKind.DAEMON_STAYS, PoolCheck.DAEMON_STAYS, "",
-                        "declare whether it must end with the lease: --daemons=stop or --daemons=keep, or the comment"
-                                + " '# daemons: stop' or '# daemons: keep' above the line of a crontab");
+        hostProblem(
+                ProblemKind.DAEMON_STAYS,
+                PoolCheck.DAEMON_STAYS,
+                "",
+                "declare whether it must end with the lease: --daemons=stop or --daemons=keep, or the comment"
+                        + " '# daemons: stop' or '# daemons: keep' above the line of a crontab");
         hostProblems(ProblemKind.GUARD_STAND_IN)
                 .ifPresent(text -> found.warn(
                         PoolCheck.GUARD_STAND_IN,

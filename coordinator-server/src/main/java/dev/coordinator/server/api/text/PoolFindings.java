@@ -1,6 +1,5 @@
 package dev.coordinator.server.api.text;
 
-import java.util.Comparator;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.lease.DualClaim;
@@ -22,6 +21,7 @@ import dev.coordinator.server.api.jobstatus.JobStatus.JobTrouble;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Severity;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -447,7 +447,8 @@ public final class PoolFindings {
                             PoolCheck.JOB_OVERDUE,
                             text,
                             affected.size(),
-                            (pool.live() == 0 ? start : "see the log of the primary") + "; if the job was removed: " + clear);
+                            (pool.live() == 0 ? start : "see the log of the primary") + "; if the job was removed: "
+                                    + clear);
                 case INTERRUPTED -> reportRuns(PoolCheck.JOB_INTERRUPTED, text, standing, seeRuns);
                 case MISSED -> reportRuns(PoolCheck.JOB_MISSED, text, standing, seeLogs);
                 case FAILED, FAILED_RECENTLY -> reportRuns(PoolCheck.JOB_FAILED, text, standing, seeRuns);
@@ -455,7 +456,9 @@ public final class PoolFindings {
                     found.warn(
                             PoolCheck.JOB_NOT_RUN,
                             text,
-                            (pool.live() == 0 ? start : "run the same jobs on all instances of a pool, or use one pool for each job")
+                            (pool.live() == 0
+                                            ? start
+                                            : "run the same jobs on all instances of a pool, or use one pool for each job")
                                     + "; if the job was removed: " + clear);
                 case DIFFERS -> found.warn(PoolCheck.JOB_DIFFERS, text, DIFFERS_REMEDY);
                 case PAUSE_IGNORED ->

@@ -12,7 +12,8 @@ final class WorkCodec {
     private WorkCodec() {}
 
     static StoredWork encode(WorkFacts work) {
-        StoredWork.Builder out = StoredWork.newBuilder().setAwaitedJob(work.awaitedJob()).setInstalled(work.installed());
+        StoredWork.Builder out =
+                StoredWork.newBuilder().setAwaitedJob(work.awaitedJob()).setInstalled(work.installed());
         work.startedEpoch().ifPresent(out::setStartedEpoch);
         work.failure().ifPresent(failure -> out.setFailure(encode(failure)));
         work.failingParts()
@@ -30,7 +31,8 @@ final class WorkCodec {
                 CodecSupport.decodeList(
                         in.getFailingPartsList(),
                         part -> new BrokenPart(part.getJob(), part.getName(), part.getReason())),
-                in.getAwaitedJob(), in.getInstalled());
+                in.getAwaitedJob(),
+                in.getInstalled());
     }
 
     static StoredWork.Failure encode(TermFailure failure) {
