@@ -26,7 +26,8 @@ final class ScenarioWork {
             return new WorkFacts(work.startedEpoch(), work.failure(), parts);
         }
         if (clause.accept("waits", "for")) {
-            return new WorkFacts(work.startedEpoch(), work.failure(), work.failingParts(), clause.take("a job"), work.installed());
+            return new WorkFacts(
+                    work.startedEpoch(), work.failure(), work.failingParts(), clause.take("a job"), work.installed());
         }
         if (clause.accept("installed")) {
             return work.withInstalled(true);

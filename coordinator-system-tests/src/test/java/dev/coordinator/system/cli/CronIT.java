@@ -52,7 +52,7 @@ final class CronIT {
                 * * * * * * read -r a; read -r b; echo "[$GREETING] $a $b 5\\% $PWD $PATH ${BASH_VERSION:+bash}" >&2%one%two
                 # name: long
                 * * * * * * trap 'exit 0' TERM; echo waits; /bin/sleep 600 & wait
-                """);
+                """, "--wait-for-jobs=0s");
         awaitLog("shell", "a", "greet: [ two words ] one two 5% /usr /nowhere bash");
         awaitLog("shell", "a", "long: waits");
 
@@ -194,7 +194,7 @@ final class CronIT {
                 # name: paused
                 0 0 0 29 2 * true
                 """.formatted(go);
-        Process cron = cron("restart", "a", text, "--wait-for-jobs=10m");
+        Process cron = cron("restart", "a", text);
         awaitOutput(" runs, the oldest due", "jobs", "show", "cron/restart/tasks");
         awaitOutput("Paused job", "jobs", "pause", "cron/restart/paused");
 
@@ -263,6 +263,28 @@ final class CronIT {
         assertThat(cluster.file("replacednew.log")).content().doesNotContain("Job purge", "hunter2");
         awaitOutput("Paused ", "jobs", "show", "cron/replaced/" + name);
         fresh.destroy();
+    }
+
+    @Test
+    void anEditedLineRunsOnceWhileTheHostsHaveDifferentFiles() throws Exception {
+        Path runs = cluster.file("edited-runs");
+        String old = "* * * * * * echo $COORDINATOR_DUE $COORDINATOR_INSTANCE >>" + runs;
+        Process first = cron("edited", "a", old + "\n");
+        awaitLog("edited", "a", "Starting the run");
+        Process second = cron("edited", "b", old + "\n");
+        awaitLog("edited", "b", "Standby; a is primary");
+
+        Files.writeString(file("edited", "b"), old + " 2>&1\n");
+        awaitLog("edited", "b", "is skipped, because a has another version of the crontab");
+        awaitOutput("runs are skipped", "pool", "cron/edited");
+        Files.writeString(file("edited", "a"), old + " 2>&1\n");
+
+        await("a run of the new line").until(() -> Files.readString(runs).contains(" b"));
+        first.destroy();
+        second.destroy();
+        assertThat(Files.readAllLines(runs))
+                .map(line -> line.substring(0, line.indexOf(' ')))
+                .doesNotHaveDuplicates();
     }
 
     @Test

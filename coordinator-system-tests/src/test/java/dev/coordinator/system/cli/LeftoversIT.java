@@ -257,6 +257,7 @@ final class LeftoversIT {
                         "--id=a",
                         "--lease-ttl=" + LEASE_TTL.toSeconds() + "s",
                         "--stop-timeout=2s",
+                        "--wait-for-jobs=0s",
                         "--state-dir=" + folder.resolve("state"),
                         crontab.toString())
                 .directory(folder.toFile())

@@ -120,7 +120,12 @@ final class RunCheckpointsIT {
         assertThat(cluster.run("doctor")).isEqualTo(1);
         assertThat(cluster.output()).contains("job backup is overdue");
         String[] schedule = {
-            "--schedule=0 0 29 2 *", "--time-zone=Asia/Tokyo", "--job=backup", "--repeat-interrupted", "--lease-ttl=20s"
+            "--schedule=0 0 29 2 *",
+            "--time-zone=Asia/Tokyo",
+            "--job=backup",
+            "--repeat-interrupted",
+            "--lease-ttl=20s",
+            "--wait-for-jobs=0s"
         };
         String time = Instant.ofEpochSecond(due).toString();
 

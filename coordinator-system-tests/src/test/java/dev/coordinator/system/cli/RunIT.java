@@ -221,13 +221,14 @@ class RunIT {
     }
 
     @Test
-    void aDaemonThatStaysIsNamedUntilItEnds() throws Exception {
+    void anUndeclaredDaemonOfAnInstalledProgramStaysAndIsNamedUntilItEnds() throws Exception {
         // The hook ends when the daemon is a shell, and that becomes another program when the test says so.
         Path idFile = cluster.file("daemon.pid");
         String hook = """
                 setsid -f sh -c 'echo $$ >"$0"; for i in $(seq 1800); do [ -e "$0" ] || exec sleep 600; sleep 0.1; done' '%1$s'
                 for i in $(seq 1800); do [ -s '%1$s' ] && break; sleep 0.1; done""".formatted(idFile);
-        Process coordctl = cluster.startRun(pool, "a", List.of("--on-primary", hook));
+        Process coordctl =
+                cluster.startRun(Map.of("COORDCTL_INSTALLED", "1"), pool, "a", List.of("--on-primary", hook));
         cluster.awaitProgram(pool, 0);
         String daemon = Files.readString(idFile).strip();
         awaitFinding("process " + daemon + " (sh)");

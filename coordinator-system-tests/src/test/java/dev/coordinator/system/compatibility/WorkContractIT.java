@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("alone")
 final class WorkContractIT {
 
-    private static final List<WorkColumn> COLUMNS = Stream.of(LibraryColumns.ALL, SpringColumns.ALL)
+    private static final List<WorkColumn> COLUMNS = Stream.of(LibraryColumns.ALL, SpringColumns.ALL, CommandColumns.ALL)
             .flatMap(List::stream)
             .filter(column -> column.title().contains(System.getProperty("work.columns", "")))
             .toList();

@@ -28,7 +28,11 @@ final class WorkStage implements AutoCloseable {
     private final WorkColumn column;
     private final Launcher launcher;
     private final Path folder;
+    private final String name;
+
+    /** As in a URL. */
     private final String pool;
+
     private final List<Application> programs = new ArrayList<>();
     private final ExecutorService operator = Executors.newSingleThreadExecutor();
 
@@ -38,13 +42,14 @@ final class WorkStage implements AutoCloseable {
         this.column = column;
         this.launcher = launcher;
         this.folder = folder;
-        this.pool = String.valueOf(folder.getFileName());
+        this.name = String.valueOf(folder.getFileName());
+        this.pool = column.program().poolFor(name).replace("/", "%2F");
     }
 
     /** Starts the program with the arguments {@code WAY POOL NODE}, and then these. */
     void start(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(launcher.command());
-        command.addAll(List.of(column.way(), pool, column.program().usesHttp() ? node.url() : node.api()));
+        command.addAll(List.of(column.way(), name, column.program().usesHttp() ? node.url() : node.api()));
         command.addAll(List.of(arguments));
         programs.add(Application.start(command, launcher.variables(), folder));
     }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -133,12 +134,25 @@ public final class ClusterFixture implements AutoCloseable {
 
     public Process startRun(String pool, String instance, List<String> options, String... programArguments)
             throws IOException {
+        return startRun(Map.of(), pool, instance, options, programArguments);
+    }
+
+    /** The same with further variables. */
+    public Process startRun(
+            Map<String, String> variables,
+            String pool,
+            String instance,
+            List<String> options,
+            String... programArguments)
+            throws IOException {
+        Map<String, String> environment = new HashMap<>(variables);
+        environment.put("COORDCTL_ENDPOINTS", nodes.endpointList());
         List<String> arguments = new ArrayList<>(List.of("run", "--pool", pool, "--id", instance));
         arguments.addAll(List.of("--state-dir", state().toString()));
         arguments.addAll(options);
         arguments.addAll(List.of("--", program().toString()));
         arguments.addAll(List.of(programArguments));
-        return coordctl("run-" + instance + ".log", arguments);
+        return coordctl("run-" + instance + ".log", environment, arguments);
     }
 
     /** Starts a command that continues, and writes to a file of this name. */

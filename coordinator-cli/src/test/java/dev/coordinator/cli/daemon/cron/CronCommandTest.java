@@ -56,6 +56,27 @@ final class CronCommandTest {
     }
 
     @Test
+    void checkRefusesTwoBackslashesInACommand() throws IOException {
+        CliRunner.Result two = cli.run("cron", "--check", file("@daily list | grep -v '\\\\.keep$' | purge"));
+        CliRunner.Result one = cli.run("cron", "--check", file("@daily grep -v '\\.keep$'%input with \\\\"));
+
+        assertThat(two.status()).isEqualTo(2);
+        assertThat(two.err()).contains("line 1: ", "Debian", "cronie");
+        assertThat(one.status()).isZero();
+        assertThat(one.err()).isEmpty();
+    }
+
+    @Test
+    void checkWarnsOfAPercentSignWithinQuotes() throws IOException {
+        assertThat(cli.run("cron", "--check", file("@daily bash -c 'sleep $((RANDOM % 300)) && job'"))
+                        .err())
+                .contains("% ends the command");
+        assertThat(cli.run("cron", "--check", file("@daily report \"it's\" \\' %input"))
+                        .err())
+                .isEmpty();
+    }
+
+    @Test
     void onlyRootRunsJobsOfOtherUsers() {
         String line = "www:x:33:34::/var/www:/bin/false";
 
@@ -129,7 +150,8 @@ final class CronCommandTest {
                 false,
                 user -> Account.parse(user, "", "0"),
                 (name, line) -> {},
-                new JobSpecs.RunOptions(Optional.empty(), Daemons.UNDECLARED, 0, false),
+                new JobSpecs.RunOptions(
+                        Optional.empty(), Daemons.UNDECLARED, 0, false, new SystemVariables(folder, name -> false)),
                 new ManualTime());
         Dialect dialect = new Dialect(false, true, ZoneOffset.UTC);
 

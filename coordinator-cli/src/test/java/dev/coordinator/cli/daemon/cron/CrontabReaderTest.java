@@ -34,7 +34,12 @@ final class CrontabReaderTest {
             false,
             user -> new Account(user, "1", "1", "/", false),
             (name, line) -> {},
-            new JobSpecs.RunOptions(Optional.empty(), Daemons.UNDECLARED, 0, false, new SystemVariables(Path.of("/nonexistent"), name -> false)),
+            new JobSpecs.RunOptions(
+                    Optional.empty(),
+                    Daemons.UNDECLARED,
+                    0,
+                    false,
+                    new SystemVariables(Path.of("/nonexistent"), name -> false)),
             new ManualTime());
 
     private static final String ANSIBLE = "#Ansible: invoices\n@daily send\n";

@@ -111,7 +111,12 @@ final class JobSpecsTest {
                 false,
                 user -> new Account(user, "33", "33", "/var/www", true),
                 (name, line) -> lines.add(line),
-                new JobSpecs.RunOptions(Optional.empty(), Daemons.UNDECLARED, 0, false, new SystemVariables(Path.of("/nonexistent"), name -> false)),
+                new JobSpecs.RunOptions(
+                        Optional.empty(),
+                        Daemons.UNDECLARED,
+                        0,
+                        false,
+                        new SystemVariables(Path.of("/nonexistent"), name -> false)),
                 Time.system());
         Crontab crontab = CrontabParser.parse(text, new Dialect(false, hasUserColumn, ZoneOffset.UTC));
         return specs.of(crontab, Path.of("crontab")).specs().values().iterator().next();

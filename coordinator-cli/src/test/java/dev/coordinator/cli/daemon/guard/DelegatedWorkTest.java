@@ -2,6 +2,8 @@ package dev.coordinator.cli.daemon.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,5 +41,13 @@ final class DelegatedWorkTest {
             })
     void passesOtherCommands(String command) {
         assertThat(DelegatedWork.warningFor(command)).isEmpty();
+    }
+
+    @Test
+    void onlyTheClientItselfIsARisk() {
+        assertThat(List.of("docker", "/usr/bin/podman", "docker-compose", "systemctl"))
+                .allMatch(program -> DelegatedWork.riskOf(program).isPresent());
+        assertThat(List.of("dockerd", "/opt/docker/report", "sh", "my-docker"))
+                .allMatch(program -> DelegatedWork.riskOf(program).isEmpty());
     }
 }

@@ -109,6 +109,23 @@ final class GuardTest {
     /** What needs the adoption of orphans, or two processes. */
     abstract static class NativeContract extends Contract {
 
+        /** Only root could give the guard a negative score, so it has a positive one. */
+        @ParameterizedTest
+        @CsvSource({"oom-score 0, 0", "stop-time 1, 900"})
+        void aProgramInheritsTheOomScoreUnlessItIsReset(String command, String expected) throws Exception {
+            Process guard = guard().start(new ProcessBuilder());
+            try (GuardPipes pipes = GuardPipes.open(guard, Time.system())) {
+                pipes.send(command);
+                Files.writeString(Path.of("/proc/" + guard.pid() + "/oom_score_adj"), "900");
+                long deadline = clock.hundredths() + LONG;
+
+                pipes.send("argument cat\0argument /proc/self/oom_score_adj\0start " + deadline + " " + deadline);
+
+                assertThat(guard.inputReader().readLine()).isEqualTo(expected);
+                guard.waitFor();
+            }
+        }
+
         @Test
         void aDaemonStaysAndIsNamedWhileOtherLeftoversAreWork() throws Exception {
             GuardedProcess process = start(DETACH + "until [ -e go ]; do sleep 0.01; done & exit");
@@ -330,6 +347,7 @@ final class GuardTest {
                     "stop-signal -9",
                     "mark 4096",
                     "daemons some",
+                    "oom-score 1",
                     "lock a\0lock b"
                 })
         void anInvalidRequestStartsNothing(String request) throws Exception {

@@ -8,6 +8,7 @@ import dev.coordinator.job.internal.JobRecord.RunResult;
 import dev.coordinator.job.internal.PendingRequests;
 import dev.coordinator.testing.SearchDepth;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -64,6 +65,73 @@ final class JobPlannerTest {
         assertThat(runAt(START + 2 * HOUR + 61)).isEmpty();
         assertThat(reports).containsExactly("missed the run for 2024-10-04T02:00:00Z");
         assertThat(runAt(START + 3 * HOUR)).containsExactly(START + 3 * HOUR);
+    }
+
+    @Test
+    void dailyJobRunsOnceADayWhateverTheZoneOfItsPrimary() {
+        job = dailyAt(3, "+01:00");
+        runAt(START);
+        assertThat(runAt(START + 2 * HOUR)).containsExactly(START + 2 * HOUR);
+
+        job = dailyAt(3, "Z");
+        assertThat(runAt(START + 2 * HOUR + 5)).isEmpty();
+        assertThat(runAt(START + 3 * HOUR)).as("the same day").isEmpty();
+        assertThat(runAt(START + DAY + 2 * HOUR + 5)).isEmpty();
+
+        job = dailyAt(3, "+01:00");
+        assertThat(runAt(START + DAY + 2 * HOUR + 10)).as("made up").containsExactly(START + DAY + 2 * HOUR);
+        assertThat(runAt(START + DAY + 3 * HOUR)).isEmpty();
+        assertThat(reports).isEmpty();
+    }
+
+    @Test
+    void runThatIsDueInAFailoverRunsOnceInTheNewZone() {
+        job = dailyAt(3, "+01:00");
+        runAt(START);
+
+        job = dailyAt(3, "Z");
+
+        assertThat(runAt(START + 2 * HOUR + 60)).isEmpty();
+        assertThat(runAt(START + 3 * HOUR)).containsExactly(START + 3 * HOUR);
+    }
+
+    @Test
+    void anEditOfTheScheduleTakesEffectAtOnceAlsoWithAnotherZone() {
+        job = dailyAt(2, "Z");
+        runAt(START);
+        runAt(START + 2 * HOUR);
+
+        job = dailyAt(11, "+09:00");
+        assertThat(runAt(START + 20 * HOUR)).as("the same moment of the day").isEmpty();
+
+        job = dailyAt(6, "+09:00");
+        runAt(START + 20 * HOUR);
+        assertThat(runAt(START + 21 * HOUR)).containsExactly(START + 21 * HOUR);
+    }
+
+    private static JobDefinition dailyAt(int hour, String zone) {
+        JobSchedule schedule = new JobSchedule.LocalTimes(
+                time -> time.toLocalDate()
+                        .plusDays(time.getHour() < hour ? 0 : 1)
+                        .atTime(hour, 0),
+                ZoneId.of(zone),
+                JobSchedule.DaylightSaving.RUN_ONCE);
+        return job(schedule, DAY, false);
+    }
+
+    @Test
+    void skippedRunIsNeitherMadeUpNorCounted() {
+        runAt(START);
+        runAt(START + HOUR);
+        JobRecord before = record();
+        startAt(START + 2 * HOUR);
+
+        stored = Optional.of(JobPlanner.skip(record(), before).toJson());
+
+        assertThat(runAt(START + 2 * HOUR + 5)).isEmpty();
+        assertThat(record().run()).isEqualTo(before.run());
+        assertThat(runAt(START + 3 * HOUR)).containsExactly(START + 3 * HOUR);
+        assertThat(reports).isEmpty();
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.coordinator.server.api.job;
 import static dev.coordinator.server.api.TestNode.checkIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.RulesVersion;
@@ -19,6 +20,7 @@ import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.Job;
 import dev.coordinator.v1.JobResult;
 import dev.coordinator.v1.Pool;
+import dev.coordinator.v1.Severity;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -100,6 +102,28 @@ final class JobFindingsTest {
 
         assertThat(pool.getFindingsList()).extracting(Finding::getCheck).containsExactly("job-failed");
         assertThat(pool.getFindings(0).getText()).contains("job broken has 2 failed runs");
+    }
+
+    @Test
+    void onlyALastRunThatHasGoneWrongIsAProblem() {
+        String missed = "\"missed\":1,\"missedAt\":%d,\"runs\":[[1700000000,%d,\"a\",0,\"ok\",1,0]]";
+        long lastWeek = now - 7 * 86_400;
+
+        assertThat(severityOf(record(600, "failed", "\"failures\":1"))).isEqualTo(Severity.SEVERITY_PROBLEM);
+        assertThat(severityOf(record(600, "interrupted", "\"epoch\":1"))).isEqualTo(Severity.SEVERITY_PROBLEM);
+        assertThat(severityOf(record(600, "ok", missed.formatted(lastWeek, lastWeek - 1))))
+                .isEqualTo(Severity.SEVERITY_PROBLEM);
+
+        assertThat(severityOf(record(600, "ok", "\"failed\":1,\"failedAt\":" + now)))
+                .isEqualTo(Severity.SEVERITY_WARNING);
+        assertThat(severityOf(record(600, "ok", "\"interrupted\":1,\"interruptedAt\":" + now)))
+                .isEqualTo(Severity.SEVERITY_WARNING);
+        assertThat(severityOf(record(600, "ok", missed.formatted(now, now)))).isEqualTo(Severity.SEVERITY_WARNING);
+    }
+
+    private Severity severityOf(String record) {
+        return Iterables.getOnlyElement(write(Map.of("job/backup", record)).getFindingsList())
+                .getSeverity();
     }
 
     @Test

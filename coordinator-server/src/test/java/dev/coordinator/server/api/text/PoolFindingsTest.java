@@ -124,6 +124,16 @@ final class PoolFindingsTest {
     }
 
     @Test
+    void stoppedHostsAreStillMissingAfterTheRetentionTime() {
+        node.log.finalizeUpgrade();
+        stopInstalled("a", 11);
+
+        node.log.pass(3 * 86_400_000L);
+
+        assertThat(checks()).contains("hosts-stopped");
+    }
+
+    @Test
     void aDrainedOrUninstalledHostIsNotMissing() {
         stopInstalled("b", 12);
         stopInstalled("a", 11);

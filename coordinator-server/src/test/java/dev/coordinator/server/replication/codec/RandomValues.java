@@ -445,7 +445,8 @@ public final class RandomValues {
                 bool() ? OptionalLong.empty() : OptionalLong.of(number()),
                 maybe(this::termFailure),
                 list(3, () -> new WorkFacts.BrokenPart(bool(), text(), text())),
-                text(), bool());
+                text(),
+                bool());
     }
 
     private WorkFacts.TermFailure termFailure() {

@@ -1,0 +1,183 @@
+package dev.coordinator.cli.daemon.cron;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.reflect.Reflection;
+import dev.coordinator.cli.command.Risk;
+import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
+import dev.coordinator.client.Epoch;
+import dev.coordinator.client.KnownPrimary;
+import dev.coordinator.client.Member;
+import dev.coordinator.client.MemberRole;
+import dev.coordinator.client.MemberStatus;
+import dev.coordinator.client.Membership;
+import dev.coordinator.job.internal.JobLabels;
+import dev.coordinator.v1.Instance;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** Hosts with different files under one prefix. This host is b, and a is the primary of the hosts' pool. */
+final class HostFilesTest {
+
+    private static final Member HOST = Member.of("cron", "b").label(JobLabels.FILE, "mine");
+
+    private final FakeCluster cluster = new FakeCluster();
+    private final List<String> alerts = new ArrayList<>();
+    private final EditedLines edits = new EditedLines(membership(HOST), () -> cluster, Runnable::run, alerts::add);
+
+    @Test
+    void theNewVersionOfALineWaitsForTheDecidingHost() {
+        cluster.hasFile("theirs").has("old", "a").hasHad("old", "b").has("new", "b");
+
+        assertThat(skips("new")).isTrue();
+        assertThat(edits.problem()).isPresent();
+    }
+
+    @Test
+    void theOldVersionEndsWhenTheDecidingHostHasTheNewOne() {
+        cluster.hasFile("theirs").hasHad("old", "a").has("old", "b").has("new", "a");
+
+        assertThat(skips("old")).isTrue();
+    }
+
+    @Test
+    void anUnchangedLineRunsBesideAnEditedOne() {
+        cluster.hasFile("theirs")
+                .has("same", "a")
+                .has("same", "b")
+                .has("old", "a")
+                .has("new", "b");
+
+        assertThat(skips("same")).isFalse();
+        assertThat(edits.problem()).isEmpty();
+        assertThat(skips("new")).isTrue();
+    }
+
+    @Test
+    void aLineThatWasOnlyAddedRuns() {
+        cluster.hasFile("theirs").has("same", "a").has("same", "b").has("new", "b");
+
+        assertThat(skips("new")).isFalse();
+    }
+
+    @Test
+    void theJobsOfAnUnrelatedFileRun() {
+        cluster.hasFile("theirs").has("report", "a").has("backup", "b");
+
+        assertThat(skips("backup")).isFalse();
+    }
+
+    @Test
+    void aLineRunsAsSoonAsTheFilesAgree() {
+        cluster.hasFile("mine").has("old", "a").hasHad("old", "b").has("new", "b");
+
+        assertThat(skips("new")).isFalse();
+    }
+
+    @Test
+    void aHostThatMayNotReadRunsItsLinesAndSaysSo() {
+        EditedLines blind = new EditedLines(
+                membership(HOST),
+                () -> {
+                    throw new IllegalStateException("denied");
+                },
+                Runnable::run,
+                alerts::add);
+
+        assertThat(blind.against(membership(HOST.inPool("cron/new"))).join()).isEmpty();
+        assertThat(alerts).singleElement().asString().contains("may run in both versions");
+    }
+
+    @Test
+    void aNewHostIsRefusedOnlyIfItsFileHasNothingInCommonWithThatOfTheOthers() {
+        Crontab crontab = CrontabParser.parse(
+                "# name: backup\n@daily dump\n@hourly purge", new Dialect(false, false, ZoneOffset.UTC));
+        assertThat(OtherCrontab.find(crontab, HOST, cluster))
+                .as("the first host")
+                .isEmpty();
+
+        cluster.hasFile("theirs").has("backup", "a");
+        assertThat(OtherCrontab.find(crontab, HOST, cluster).map(Risk::describe).orElseThrow())
+                .contains("a runs another crontab", "--pool-prefix", "--accept other-crontab");
+
+        cluster.hasFile(crontab.fingerprint());
+        assertThat(OtherCrontab.find(crontab, HOST, cluster))
+                .as("the same file")
+                .isEmpty();
+
+        cluster.hasFile("theirs").has("purge-" + Crontab.digest("\0purge\0"), "a");
+        assertThat(OtherCrontab.find(crontab, HOST, cluster))
+                .as("a common line")
+                .isEmpty();
+    }
+
+    private boolean skips(String job) {
+        edits.setOwnPools(cluster.poolsOf("b"));
+        return edits.against(membership(HOST.inPool("cron/" + job))).join().isPresent();
+    }
+
+    private static Membership membership(Member member) {
+        Optional<KnownPrimary> primary = Optional.of(
+                new KnownPrimary("a", new Epoch(1), Instant.EPOCH, "", Map.of(JobLabels.FILE, "theirs"), true));
+        return Reflection.newProxy(Membership.class, (proxy, method, arguments) -> switch (method.getName()) {
+            case "member" -> member;
+            case "primary" -> primary;
+            case "status" -> new MemberStatus(MemberRole.STANDBY, "", primary, List.of(), false, Optional.empty());
+            default -> throw new UnsupportedOperationException(method.getName());
+        });
+    }
+
+    private static final class FakeCluster implements EditedLines.ClusterView {
+
+        private final Map<String, Map<String, Instance>> pools = new HashMap<>();
+
+        FakeCluster hasFile(String fingerprint) {
+            return put(
+                    "cron",
+                    Instance.newBuilder().setInstanceId("a").setLive(true).putLabels(JobLabels.FILE, fingerprint));
+        }
+
+        FakeCluster has(String job, String host) {
+            return put("cron/" + job, Instance.newBuilder().setInstanceId(host));
+        }
+
+        FakeCluster hasHad(String job, String host) {
+            return put("cron/" + job, Instance.newBuilder().setInstanceId(host).setLeft(true));
+        }
+
+        private FakeCluster put(String pool, Instance.Builder instance) {
+            pools.computeIfAbsent(pool, name -> new HashMap<>()).put(instance.getInstanceId(), instance.build());
+            return this;
+        }
+
+        Set<String> poolsOf(String host) {
+            return pools.keySet().stream()
+                    .filter(pool -> instancesOf(pool).values().stream()
+                            .anyMatch(instance -> instance.getInstanceId().equals(host) && !instance.getLeft()))
+                    .collect(Collectors.toSet());
+        }
+
+        @Override
+        public Set<String> jobPoolsBelow(String prefix) {
+            return pools.keySet().stream()
+                    .filter(pool -> pool.startsWith(prefix))
+                    .collect(Collectors.toSet());
+        }
+
+        @Override
+        public Map<String, Instance> instancesOf(String pool) {
+            return pools.getOrDefault(pool, Map.of());
+        }
+
+        @Override
+        public void close() {}
+    }
+}
