@@ -25,6 +25,13 @@ final class ScenarioWork {
             parts.add(new BrokenPart(clause.accept("job"), clause.take("a name"), ""));
             return new WorkFacts(work.startedEpoch(), work.failure(), parts);
         }
+        if (clause.accept("waits", "for")) {
+            return new WorkFacts(
+                    work.startedEpoch(), work.failure(), work.failingParts(), clause.take("a job"), work.installed());
+        }
+        if (clause.accept("installed")) {
+            return work.withInstalled(true);
+        }
         if (clause.accept("is", "well")) {
             return WorkFacts.NONE;
         }

@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.cron;
 
 import com.google.common.base.Preconditions;
 import com.google.common.collect.Iterables;
+import dev.coordinator.cli.command.AcceptOption;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.TzVariable;
@@ -13,12 +14,16 @@ import dev.coordinator.cli.daemon.run.JobHost;
 import dev.coordinator.cli.daemon.run.RunLog;
 import dev.coordinator.cli.daemon.run.RunSettings;
 import dev.coordinator.cli.daemon.run.UnitCommand;
+import dev.coordinator.cli.daemon.run.UnitLabels;
+import dev.coordinator.cli.daemon.run.WaitForJobsOption;
 import dev.coordinator.cli.daemon.state.StateOptions;
 import dev.coordinator.cli.join.MemberOptions;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.internal.OwnSite;
 import dev.coordinator.client.internal.job.JobDefinition;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -58,7 +63,7 @@ import picocli.CommandLine.Parameters;
             "  coordctl cron --check /etc/billing.cron",
             "  coordctl cron /etc/billing.cron",
             "  coordctl cron --user-column --pool-prefix cron/web /etc/web/cron.d",
-            "  coordctl cron --wait-for-jobs 10m --error-lines 5 /etc/billing.cron",
+            "  coordctl cron --time-limit 2h --error-lines 5 /etc/billing.cron",
         })
 public final class CronCommand extends CliCommand implements UnitCommand {
 
@@ -137,13 +142,8 @@ public final class CronCommand extends CliCommand implements UnitCommand {
     @Nullable
     private Duration stopTimeout;
 
-    @Option(
-            names = "--wait-for-jobs",
-            order = 16,
-            paramLabel = "DURATION",
-            description = "On TERM or INT, let running jobs finish for at most this long before they are stopped. "
-                    + "Another signal ends the wait. Default: 0s.")
-    private Duration jobPatience = Duration.ZERO;
+    @Mixin
+    private final WaitForJobsOption waitForJobs = new WaitForJobsOption();
 
     @Option(
             names = "--time-limit",
@@ -184,10 +184,16 @@ public final class CronCommand extends CliCommand implements UnitCommand {
     private final DaemonsOption daemons = new DaemonsOption();
 
     @Mixin
+    private final AcceptOption accept = new AcceptOption();
+
+    @Mixin
     private final StateOptions stateOptions = new StateOptions();
 
     /** The host's name and the time of the crontab, as the start has found them. Both may appear late in a boot. */
     private Optional<String> hostAtStart = Optional.empty();
+
+    /** What {@code --check} has read. */
+    private Optional<Crontab> checked = Optional.empty();
 
     @Override
     public Integer call() throws InterruptedException {
@@ -203,16 +209,30 @@ public final class CronCommand extends CliCommand implements UnitCommand {
                     user -> Account.find(user, context.time()),
                     log::output,
                     new JobSpecs.RunOptions(
-                            Optional.ofNullable(timeLimit), daemons.declaration(), errorLines, showsCommands),
+                            Optional.ofNullable(timeLimit),
+                            daemons.declaration(),
+                            errorLines,
+                            showsCommands,
+                            systemVariables()),
                     context.time());
             return check ? check(dialect, specs) : runJobs(dialect, specs, log);
         }
     }
 
+    /** The variables of a unit are meant for coordctl itself, as JAVA_HOME is. */
+    private SystemVariables systemVariables() {
+        return new SystemVariables(
+                context.root(),
+                name -> !FailedUnit.isShippedUnit(context)
+                        && !context.environmentVariable(name).isEmpty());
+    }
+
     /** The unit names the crontab last. The parser may have taken the value of a mistyped option for it. */
     @Override
     public Member failedMember(List<String> commandLine) {
-        return memberOptions.memberIgnoringErrors(hostPool(Path.of(Iterables.getLast(commandLine))), instanceId());
+        return UnitLabels.addTo(
+                memberOptions.memberIgnoringErrors(hostPool(Path.of(Iterables.getLast(commandLine))), instanceId()),
+                context);
     }
 
     @Override
@@ -239,9 +259,23 @@ public final class CronCommand extends CliCommand implements UnitCommand {
         }
     }
 
+    /** Refuses the prefix of an unrelated crontab. Call it after {@link #validate}, for a host that is new to this one. */
+    public void requireOwnPrefix() {
+        try (ClusterReads cluster = new ClusterReads(context)) {
+            accept.require(OtherCrontab.find(checked.orElseThrow(), member(), cluster).stream()
+                    .toList());
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() != Status.Code.PERMISSION_DENIED) {
+                throw e;
+            }
+            warn("The token may not read the pools " + hostPool(path)
+                    + "/*. Make sure that no other crontab uses them.");
+        }
+    }
+
     private void requireRanges() {
         CommonOptions.requireRange("--catch-up", catchUp, JobDefinition.MIN_CATCH_UP, JobDefinition.MAX_CATCH_UP);
-        CommonOptions.requireRange("--wait-for-jobs", jobPatience, Duration.ZERO, RunSettings.MAX_TIME_LIMIT);
+        Duration unusedPatience = waitForJobs.patience();
         if (stopTimeout != null) {
             CommonOptions.requireRange("--stop-timeout", stopTimeout, Duration.ZERO, Duration.ofHours(1));
         }
@@ -273,9 +307,11 @@ public final class CronCommand extends CliCommand implements UnitCommand {
             }
             crontabs = CrontabSet.ofFile(file, specs, log, context.time());
         }
-        CronDaemon.DaemonOptions options =
-                new CronDaemon.DaemonOptions(dialect, toolNames, Optional.ofNullable(stopTimeout), jobPatience);
-        return new CronDaemon(context, log, crontabs, specs.host(), options).run(stateRoot);
+        CronDaemon.DaemonOptions options = new CronDaemon.DaemonOptions(
+                dialect, toolNames, Optional.ofNullable(stopTimeout), waitForJobs.patience());
+        // Only in the pool of the hosts, so that a missing host is one finding, and the pool of a removed job ends.
+        Member host = FailedUnit.isShippedUnit(context) ? UnitLabels.addTo(specs.host(), context) : specs.host();
+        return new CronDaemon(context, log, crontabs, host, options).run(stateRoot);
     }
 
     /** At the first start on a host, a file that is missing or has only wrong lines is a mistake in the command line. */
@@ -315,8 +351,9 @@ public final class CronCommand extends CliCommand implements UnitCommand {
         } else {
             crontabs.put("", check(new CrontabFile(path, context.time()), dialect, specs));
         }
-        CrontabListing listing = new CrontabListing(
-                Crontab.merge(crontabs), specs, context.time().instant());
+        checked = Optional.of(Crontab.merge(crontabs));
+        CrontabListing listing =
+                new CrontabListing(checked.get(), specs, context.time().instant());
         context.printResult(listing::json, () -> context.print(listing.text()));
         return 0;
     }
@@ -326,6 +363,9 @@ public final class CronCommand extends CliCommand implements UnitCommand {
         String text = requireValid(file.path(), file::read);
         Crontab unused = requireValid(file.path(), () -> CrontabParser.parse(text, dialect));
         Crontab crontab = readerForCheck(dialect, specs).parse(text, specs);
+        if (!crontab.ambiguousLines().isEmpty()) {
+            throw new UsageException(file + ": " + Crontab.describe(crontab.ambiguousLines()) + ".");
+        }
         crontab.warnings().forEach(warning -> warn(file + ": " + warning + "."));
         specs.of(crontab, file.path())
                 .crontab()

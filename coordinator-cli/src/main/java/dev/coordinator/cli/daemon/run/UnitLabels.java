@@ -1,9 +1,12 @@
 package dev.coordinator.cli.daemon.run;
 
 import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.Risk;
 import dev.coordinator.client.ConnectionFile;
 import dev.coordinator.client.Member;
 import dev.coordinator.v1.internal.GroupLabels;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /** Labels that an instance gets in a unit of {@code deploy/systemd}. */
 public final class UnitLabels {
@@ -19,9 +22,12 @@ public final class UnitLabels {
     /** The unit of a group exists only by {@code install}, which has put its connection file here in every release. */
     private static final String FOLDER_OF_GROUPS = "/etc/coordinator/service/";
 
+    /** The unit of a crontab can also be set up by hand, but only {@code install} puts a connection file here. */
+    private static final String FOLDER_OF_CRONTABS = "/etc/coordinator/cron/";
+
     private UnitLabels() {}
 
-    static Member addTo(Member given, CommandContext context) {
+    public static Member addTo(Member given, CommandContext context) {
         int labels = given.labels().size();
         Member member = given;
         if (labels <= MAX_LABELS_BESIDE_HOST && !given.labels().containsKey(GroupLabels.HOST)) {
@@ -33,8 +39,18 @@ public final class UnitLabels {
         return member;
     }
 
-    private static boolean isInstalled(CommandContext context) {
+    /** Names the risks for {@code doctor}, if there is room. */
+    static Member withUndeclared(Member member, List<Risk> risks) {
+        return risks.isEmpty() || member.labels().size() > MAX_LABELS_BESIDE_HOST
+                ? member
+                : member.label(
+                        GroupLabels.UNDECLARED, risks.stream().map(Risk::name).collect(Collectors.joining(" ")));
+    }
+
+    static boolean isInstalled(CommandContext context) {
+        String connection = context.environmentVariable(ConnectionFile.VARIABLE);
         return !context.environmentVariable(INSTALLED_VARIABLE).isEmpty()
-                || context.environmentVariable(ConnectionFile.VARIABLE).startsWith(FOLDER_OF_GROUPS);
+                || connection.startsWith(FOLDER_OF_GROUPS)
+                || connection.startsWith(FOLDER_OF_CRONTABS);
     }
 }
