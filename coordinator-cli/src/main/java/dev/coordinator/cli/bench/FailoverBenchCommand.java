@@ -116,8 +116,8 @@ public final class FailoverBenchCommand extends CliCommand {
             this.environment = environment;
             this.trigger = trigger;
             this.moves = moves;
-            this.one = environment.commandContext().membershipClientBuilder().connect();
-            this.other = environment.commandContext().membershipClientBuilder().connect();
+            this.one = environment.commandContext().trialClientBuilder().connect();
+            this.other = environment.commandContext().trialClientBuilder().connect();
         }
 
         /** Ends the benchmark after the current failover. Thread-safe. */

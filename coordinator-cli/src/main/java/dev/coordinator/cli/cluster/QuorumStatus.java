@@ -116,7 +116,7 @@ public record QuorumStatus(
             boolean isTrial = nodes == 1 && clusters.get(0).equals(TRIAL_ID) && leader.equals(TRIAL_ID);
             return cluster + leader + " is the leader in term " + term + "; " + answered + "."
                     + (isTrial
-                            ? " This is the single node that the package starts. For another cluster, use --connection."
+                            ? " This is the trial node of the package. For another cluster, use --connection."
                             : "");
         }
         return cluster + (leader.isEmpty() ? "there is no leader" : "no quorum confirmed for leader " + leader) + "; "

@@ -112,9 +112,17 @@ public final class CommandContext {
     /**
      * Returns the client library's builder for a connection to this cluster, for memberships.
      *
-     * @throws UsageException when the endpoints or files are invalid
+     * @throws UsageException when the endpoints or files are invalid, or the cluster may be reached by accident
      */
     public CoordinatorBuilder membershipClientBuilder() {
+        if (!hasEndpoints()) {
+            DefaultEndpoint.requireIntended(!environmentVariable("COORDCTL_SHIPPED_UNIT").isEmpty(), root());
+        }
+        return trialClientBuilder();
+    }
+
+    /** The same for memberships without real work, which any cluster may have. */
+    public CoordinatorBuilder trialClientBuilder() {
         CoordinatorBuilder builder = ClientTime.set(Coordinator.to(endpoints()), time());
         try {
             resolved.tls().ifPresent(builder::tls);
