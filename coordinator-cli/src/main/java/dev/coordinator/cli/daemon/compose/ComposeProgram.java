@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.compose;
 
+import dev.coordinator.cli.daemon.service.ErrorCauses;
 import dev.coordinator.cli.daemon.service.ContainerEngine;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
@@ -80,7 +81,7 @@ final class ComposeProgram {
                 throw failure;
             }
             throw new UnsafeServiceException(
-                    "Compose can't read the project " + folder + DiscreetCommands.causeIn(failure.errors())
+                    "Compose can't read the project " + folder + ErrorCauses.causeIn(failure.errors())
                             + "; 'docker compose config' shows the reason",
                     failure);
         }

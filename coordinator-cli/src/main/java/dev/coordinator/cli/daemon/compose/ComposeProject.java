@@ -28,7 +28,6 @@ import java.util.stream.Stream;
 
 /**
  * Project of Docker Compose: the containers with its label. Its slice has the gate, and a unit runs {@code up} and {@code stop}.
- * The messages of its exceptions may leave the host: see {@link DiscreetCommands}.
  */
 public final class ComposeProject implements GroupMember {
 
@@ -64,9 +63,9 @@ public final class ComposeProject implements GroupMember {
     public ComposeProject(Path folder, Path root, HostCommands commands) {
         this.folder = folder;
         this.root = root;
-        this.commands = new DiscreetCommands(commands);
+        this.commands = commands;
         this.slice = ContainerEngine.sliceOf(String.valueOf(folder.getFileName()));
-        this.compose = new ComposeProgram(folder, this.commands);
+        this.compose = new ComposeProgram(folder, commands);
         this.ungated = new UngatedContainers(slice, runtimeFolder().resolve(UNGATED_IDS), root);
         this.health = new ProjectHealth(this.commands);
     }

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.compose;
 
+import dev.coordinator.cli.daemon.service.ErrorCauses;
 import dev.coordinator.cli.daemon.service.EngineData;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.time.Time;
@@ -110,7 +111,7 @@ final class ProjectHealth {
             return "exits with " + container.probeStatus();
         }
         String output = container.lastProbe().text("Output");
-        return output.contains("exec failed") ? "can't be run" + DiscreetCommands.causeIn(output) : "doesn't complete";
+        return output.contains("exec failed") ? "can't be run" + ErrorCauses.causeIn(output) : "doesn't complete";
     }
 
     private boolean awaitsProbe(ProjectContainer container) {
@@ -179,7 +180,7 @@ final class ProjectHealth {
         return (container.status().equals("created")
                         ? "has not started"
                         : "has exited with status " + container.exitStatus())
-                + (state.isTrue("OOMKilled") ? ": out of memory" : DiscreetCommands.causeIn(state.text("Error")));
+                + (state.isTrue("OOMKilled") ? ": out of memory" : ErrorCauses.causeIn(state.text("Error")));
     }
 
     private static String about(ProjectContainer container, String fault) {

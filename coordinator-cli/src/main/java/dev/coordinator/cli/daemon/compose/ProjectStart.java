@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.compose;
 
+import dev.coordinator.cli.daemon.service.ErrorCauses;
 import com.google.common.collect.Streams;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.UnitControl;
@@ -121,7 +122,7 @@ final class ProjectStart {
                     "--output=cat");
             return Streams.findLast(
                             log.lines().filter(line -> !PROGRESS.matcher(line).matches()))
-                    .map(line -> "Compose has failed" + DiscreetCommands.causeIn(line)
+                    .map(line -> "Compose has failed" + ErrorCauses.causeIn(line)
                             + ". See on that host: journalctl --unit " + unit);
         } catch (InterruptedIOException e) {
             throw e;

@@ -1,5 +1,7 @@
 package dev.coordinator.cli.daemon.group;
 
+import dev.coordinator.cli.daemon.service.ErrorCauses;
+import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.daemon.group.GroupFacts.HandicapKind;
 import dev.coordinator.cli.daemon.group.GroupFacts.HostHandicap;
 import dev.coordinator.cli.daemon.group.GroupFacts.MemberFacts;
@@ -121,12 +123,13 @@ final class SystemdGroupHost implements GroupHost {
         return errorOf(() -> prepared.start(member));
     }
 
-    private static Optional<String> errorOf(StartCommand command) {
+    private Optional<String> errorOf(StartCommand command) {
         try {
             command.run();
             return Optional.empty();
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
-            return Optional.of(String.valueOf(e.getMessage()));
+ErrorCauses.withheldFrom(e).ifPresent(errors -> reporter.accept("The start has failed: " + SanitizedText.of(errors) + "."));
+return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 

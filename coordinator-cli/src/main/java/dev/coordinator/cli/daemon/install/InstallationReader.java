@@ -201,7 +201,7 @@ final class InstallationReader {
         } catch (HostCommands.CommandFailedException failure) {
             if (failure.couldNotRun()) {
                 throw new UnsafeServiceException(
-                        "--health-command can't run: " + failure.getMessage(), "Correct it, or install its program");
+                        "--health-command can't run: " + failure.errors(), "Correct it, or install its program");
             }
         } catch (InterruptedIOException e) {
             throw e;

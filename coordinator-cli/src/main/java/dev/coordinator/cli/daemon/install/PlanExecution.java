@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.install;
 
+import dev.coordinator.cli.daemon.service.ErrorCauses;
 import com.google.common.base.Throwables;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
@@ -96,15 +97,7 @@ final class PlanExecution {
     private static String describe(IOException e) {
         return e instanceof FileSystemException file && file.getReason() == null
                 ? e.getMessage() + ": " + e.getClass().getSimpleName()
-                : e.getMessage() + withheldFrom(e);
+                : e.getMessage() + ErrorCauses.withheldFrom(e).map(errors -> ": " + errors).orElse("");
     }
 
-    /** What Docker and Compose print is kept out of messages, which may reach the cluster. The operator of this host may see it. */
-    private static String withheldFrom(IOException e) {
-        Throwable source = Throwables.getRootCause(e);
-        return source instanceof CommandFailedException failure
-                        && !String.valueOf(e.getMessage()).contains(failure.errors())
-                ? ": " + failure.errors()
-                : "";
-    }
 }

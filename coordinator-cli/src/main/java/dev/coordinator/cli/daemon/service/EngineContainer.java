@@ -78,7 +78,7 @@ public final class EngineContainer implements GroupMember {
             }
         } catch (HostCommands.CommandFailedException failure) {
             ContainerEngine.requireMissing(failure);
-            throw new UnsafeServiceException("This host has no container " + name + ": " + failure.errors(), failure);
+            throw new UnsafeServiceException("This host has no container " + name, failure);
         }
         isChecked = mayAsk;
         int seconds = stopSeconds.orElseThrow();
@@ -230,7 +230,7 @@ public final class EngineContainer implements GroupMember {
                 engine.command("container", "inspect", "--format", String.join("|", templates), name));
         List<String> values = Splitter.on('|').splitToList(shown.strip());
         if (values.size() != templates.length) {
-            throw new IOException(engine.program() + " describes " + name + " in an unknown way: " + shown.strip());
+            throw new IOException(engine.program() + " describes " + name + " in an unknown way");
         }
         return values;
     }

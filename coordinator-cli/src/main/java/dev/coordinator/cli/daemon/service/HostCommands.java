@@ -30,7 +30,7 @@ public interface HostCommands {
         return run(QUICK, List.of(command));
     }
 
-    /** Failure that a program has reported itself. */
+    /** Failure that a program has reported itself. Its message has only our own words, so it may leave the host. */
     final class CommandFailedException extends IOException {
 
         private static final long serialVersionUID = 1;
@@ -46,24 +46,13 @@ public interface HostCommands {
             this.errors = message;
         }
 
-        CommandFailedException(String program, int status, String errors) {
-            super(program + " has exited with " + status + ": " + errors);
-            this.status = status;
-            this.errors = errors;
-        }
+        public CommandFailedException(String program, int status, String errors) {
+super(program + " has exited with " + status + ErrorCauses.causeIn(errors));
+this.status = status;
+this.errors = errors;
+}
 
-        private CommandFailedException(String message, CommandFailedException original) {
-            super(message);
-            this.status = original.status;
-            this.errors = original.errors;
-        }
-
-        /** Returns the same failure with a message that may leave the host. */
-        public CommandFailedException withMessage(String message) {
-            return new CommandFailedException(message, this);
-        }
-
-        /** Whether a shell has not found its program, or may not run it. */
+/** Whether a shell has not found its program, or may not run it. */
         public boolean couldNotRun() {
             return status == 126 || status == 127;
         }
@@ -72,7 +61,7 @@ public interface HostCommands {
             return status >= FIRST_STATUS_OF_SIGNAL;
         }
 
-        /** What the program has printed. */
+        /** What the program has printed. It must stay on this host. */
         public String errors() {
             return errors;
         }

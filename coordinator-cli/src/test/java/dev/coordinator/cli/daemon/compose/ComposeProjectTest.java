@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.compose;
 
+import dev.coordinator.cli.daemon.service.HostCommands.CommandFailedException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -284,7 +285,7 @@ final class ComposeProjectTest {
             @Override
             public String run(Duration limit, List<String> command) throws IOException {
                 if (String.join(" ", command).contains(failing)) {
-                    throw new CommandFailedException("unterminated value 'hunter2: Permission denied");
+                    throw new CommandFailedException("docker", 1, "unterminated value 'hunter2: Permission denied");
                 }
                 return host.run(limit, command);
             }
