@@ -25,6 +25,11 @@ public interface SupervisedWork {
     /** Notes that the guard may have reported something. Any thread may call it. */
     default void wake() {}
 
+    /** Names a job of the work that is running now, such as the service of a timer. A planned stop waits for its end. */
+    default Optional<String> runningJob() {
+        return Optional.empty();
+    }
+
     /** Notes the end of the term. It has a failure if it has ended because the work has failed on this host. */
     void endTerm(Optional<String> failure);
 }
