@@ -115,9 +115,7 @@ public record QuorumStatus(
         if (hasQuorum()) {
             boolean isTrial = nodes == 1 && clusters.get(0).equals(TRIAL_ID) && leader.equals(TRIAL_ID);
             return cluster + leader + " is the leader in term " + term + "; " + answered + "."
-                    + (isTrial
-                            ? " This is the trial node of the package. For another cluster, use --connection."
-                            : "");
+                    + (isTrial ? " This is the trial node of the package. For another cluster, use --connection." : "");
         }
         return cluster + (leader.isEmpty() ? "there is no leader" : "no quorum confirmed for leader " + leader) + "; "
                 + answered + ".";

@@ -116,7 +116,8 @@ public final class CommandContext {
      */
     public CoordinatorBuilder membershipClientBuilder() {
         if (!hasEndpoints()) {
-            DefaultEndpoint.requireIntended(!environmentVariable("COORDCTL_SHIPPED_UNIT").isEmpty(), root());
+            DefaultEndpoint.requireIntended(
+                    !environmentVariable("COORDCTL_SHIPPED_UNIT").isEmpty(), root());
         }
         return trialClientBuilder();
     }

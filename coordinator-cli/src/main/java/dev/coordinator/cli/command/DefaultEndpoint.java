@@ -2,9 +2,10 @@ package dev.coordinator.cli.command;
 
 import dev.coordinator.client.ConnectionFile;
 import dev.coordinator.client.Endpoint;
-import java.nio.file.Files;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+
 /** Check before an instance joins a pool at the default endpoint. If each host has a node there, each becomes its own primary. */
 final class DefaultEndpoint {
 

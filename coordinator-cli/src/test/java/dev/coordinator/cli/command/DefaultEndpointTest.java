@@ -1,12 +1,13 @@
 package dev.coordinator.cli.command;
 
-import java.nio.file.Files;
-import java.io.IOException;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class DefaultEndpointTest {
 
@@ -49,7 +50,8 @@ final class DefaultEndpointTest {
     }
 
     private void startNode() throws IOException {
-        Files.createSymbolicLink(folder("run/systemd/units").resolve("invocation:coordinator-server.service"), Path.of("id"));
+        Files.createSymbolicLink(
+                folder("run/systemd/units").resolve("invocation:coordinator-server.service"), Path.of("id"));
     }
 
     private Path folder(String name) throws IOException {

@@ -1,7 +1,7 @@
 package dev.coordinator.cli.daemon.compose;
 
-import dev.coordinator.cli.daemon.service.ErrorCauses;
 import dev.coordinator.cli.daemon.service.ContainerEngine;
+import dev.coordinator.cli.daemon.service.ErrorCauses;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import java.io.IOException;

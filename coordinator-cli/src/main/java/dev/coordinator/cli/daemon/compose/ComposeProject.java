@@ -430,7 +430,7 @@ public final class ComposeProject implements GroupMember {
         }
     }
 
-    /** A container that fails is only reported, because it may be unimportant. It is left to its restart policy. */
+    /** A container that fails is left to its restart policy, and ends no term: it may be unimportant. */
     @Override
     public ServiceState state() throws IOException {
         ServiceState ofUnit = new UnitControl(unit(), commands).state();
@@ -439,13 +439,12 @@ public final class ComposeProject implements GroupMember {
         }
         Optional<String> docker = ContainerEngine.invocationOfDocker(commands);
         if (docker.isEmpty()) {
-            return new ServiceState(false, false, ofUnit.restarts(), ofUnit.detail(), List.of(ContainerEngine.STOPPED));
+            return new ServiceState(false, false, false, ofUnit.detail(), List.of(ContainerEngine.STOPPED), List.of());
         }
         ProjectHealth.ProjectLook look = health.look(config(), docker.get());
         ungated.observe(look.containers(), inspected.orElseThrow(), cgroupTree.orElseThrow());
         boolean isBetweenRuns = look.containers().stream().anyMatch(ProjectContainer::awaitsNextRun);
-        return new ServiceState(
-                false, look.isReady(), isBetweenRuns, ofUnit.restarts(), ofUnit.detail(), look.faults());
+        return new ServiceState(false, look.isReady(), isBetweenRuns, ofUnit.detail(), look.faults(), look.runs());
     }
 
     @Override

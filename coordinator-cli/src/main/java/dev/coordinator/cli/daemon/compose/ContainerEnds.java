@@ -1,6 +1,7 @@
 package dev.coordinator.cli.daemon.compose;
 
 import dev.coordinator.cli.daemon.service.ContainerEngine;
+import dev.coordinator.cli.daemon.service.ContainerRuns;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import java.io.IOException;
 import java.util.Collection;
@@ -12,9 +13,6 @@ import java.util.Set;
 
 /** Record of why containers have ended. One that exits with 0 on TERM looks like one that has finished its work. */
 final class ContainerEnds {
-
-    /** HUP, USR1, USR2 and WINCH, with which an operator asks for a reload. */
-    private static final List<String> OTHER_SIGNALS = List.of("kill 1", "kill 10", "kill 12", "kill 28");
 
     /** One run of a container. */
     private record ContainerRun(String id, String startedAt) {
@@ -71,6 +69,6 @@ final class ContainerEnds {
                 "--filter=container=" + run.id(),
                 "--filter=event=kill",
                 "--filter=event=stop");
-        return commands.run(HostCommands.QUICK, events).lines().anyMatch(event -> !OTHER_SIGNALS.contains(event));
+        return commands.run(HostCommands.QUICK, events).lines().anyMatch(event -> !ContainerRuns.isReload(event));
     }
 }

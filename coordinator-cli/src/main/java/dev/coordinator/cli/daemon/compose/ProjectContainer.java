@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.base.Splitter;
 import dev.coordinator.cli.daemon.service.ContainerEngine;
+import dev.coordinator.cli.daemon.service.ContainerRuns;
 import dev.coordinator.cli.daemon.service.EngineData;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import java.io.IOException;
@@ -144,7 +145,7 @@ record ProjectContainer(EngineData data) {
         return restartPolicy().equals("always");
     }
 
-    private String restartPolicy() {
+    String restartPolicy() {
         return data.text("HostConfig", "RestartPolicy", "Name");
     }
 
@@ -163,10 +164,6 @@ record ProjectContainer(EngineData data) {
         return exitStatus() == ContainerEngine.STATUS_OF_KILL
                 && !data.isTrue("State", "OOMKilled")
                 && Instant.parse(data.text("State", "FinishedAt")).isAfter(time);
-    }
-
-    int restarts() {
-        return data.number("RestartCount");
     }
 
     /** "starting", "healthy" or "unhealthy"; empty without a health check, or if it doesn't run. */
@@ -189,12 +186,19 @@ record ProjectContainer(EngineData data) {
         return probes.isEmpty() ? data.at("State", "Health", "Log") : probes.get(probes.size() - 1);
     }
 
-    /** A clock that was set back must not make it young again. */
+    ContainerRuns.ContainerLook look() {
+        return new ContainerRuns.ContainerLook(
+                id(),
+                isRunning(),
+                exitStatus(),
+                data.number("RestartCount"),
+                restartPolicy(),
+                ContainerRuns.timeOf(data.text("State", "StartedAt")),
+                ContainerRuns.timeOf(data.text("State", "FinishedAt")));
+    }
+
     Duration uptime(Instant now) {
-        return isRunning()
-                ? Duration.between(Instant.parse(data.text("State", "StartedAt")), now)
-                        .abs()
-                : Duration.ZERO;
+        return look().uptime(now);
     }
 
     List<ProjectMount> mounts() {

@@ -1,8 +1,9 @@
 package dev.coordinator.cli.daemon.compose;
 
-import dev.coordinator.cli.daemon.service.ErrorCauses;
 import dev.coordinator.cli.daemon.service.EngineData;
+import dev.coordinator.cli.daemon.service.ErrorCauses;
 import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.PartRuns;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,7 +30,7 @@ final class ProjectHealth {
     private final ContainerEnds ends;
     private final HostCommands commands;
     private final Time time;
-    private final Map<String, CrashHistory> histories = new HashMap<>();
+    private final Map<String, ContainerHistory> histories = new HashMap<>();
     private final Map<String, Long> absentSinceNanos = new HashMap<>();
 
     /** The one-shot services that have succeeded. {@code prune} removes their containers. */
@@ -54,7 +55,7 @@ final class ProjectHealth {
      * @param faults a clause for each container that doesn't work
      * @param containers all that have the label of the project
      */
-    record ProjectLook(boolean isReady, List<String> faults, List<ProjectContainer> containers) {}
+    record ProjectLook(boolean isReady, List<String> faults, List<PartRuns> runs, List<ProjectContainer> containers) {}
 
     /** @param invocationOfDocker changes whenever Docker starts */
     synchronized ProjectLook look(ComposeConfig config, String invocationOfDocker) throws IOException {
@@ -72,10 +73,8 @@ final class ProjectHealth {
         boolean isReady = true;
         for (ProjectContainer container : containers) {
             if (container.isUp() && services.contains(container.service())) {
-                CrashHistory history = histories.computeIfAbsent(container.id(), id -> new CrashHistory());
-                history.observe(container, commands);
-                history.fault().or(() -> faultOf(container)).ifPresent(fault -> faults.add(about(container, fault)));
-                isReady &= history.isSteady() && !awaitsProbe(container);
+                faultOf(container).ifPresent(fault -> faults.add(about(container, fault)));
+                isReady &= historyOf(container).observe(container) && !awaitsProbe(container);
             }
         }
         Map<String, String> absences = absences(config, containers);
@@ -83,7 +82,28 @@ final class ProjectHealth {
         isReady &= faults.isEmpty() && absences.isEmpty();
         hasBeenReady |= isReady;
         knownIds = isReady ? all.stream().map(ProjectContainer::id).toList() : List.of();
-        return new ProjectLook(isReady, faults, all);
+        return new ProjectLook(isReady, faults, runsOf(containers, services), all);
+    }
+
+    private ContainerHistory historyOf(ProjectContainer container) {
+        return histories.computeIfAbsent(container.id(), id -> new ContainerHistory(commands));
+    }
+
+    private List<PartRuns> runsOf(List<ProjectContainer> containers, List<String> services) throws IOException {
+        List<PartRuns> runs = new ArrayList<>();
+        for (ProjectContainer container : containers) {
+            if (!services.contains(container.service())) {
+                continue;
+            }
+            if (container.isUp()) {
+                runs.add(historyOf(container).report(container, PartRuns.Restarts.EAGERLY));
+            } else if (container.status().equals("exited")
+                    && container.exitStatus() != 0
+                    && !ends.wasStopped(container)) {
+                runs.add(historyOf(container).report(container, PartRuns.Restarts.NOT_AFTER_CRASH));
+            }
+        }
+        return runs;
     }
 
     /** While all is well, most looks need only one process. */

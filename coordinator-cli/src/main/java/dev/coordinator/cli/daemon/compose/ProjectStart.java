@@ -1,7 +1,7 @@
 package dev.coordinator.cli.daemon.compose;
 
-import dev.coordinator.cli.daemon.service.ErrorCauses;
 import com.google.common.collect.Streams;
+import dev.coordinator.cli.daemon.service.ErrorCauses;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.UnitControl;
 import dev.coordinator.common.text.DurationText;
@@ -33,7 +33,10 @@ final class ProjectStart {
     private static final Pattern PROGRESS = Pattern.compile(
             "\\s*((Container|Network|Volume) \\S+ +\\w+|\\w+ \\S+ +\\.\\.\\..*|.*level=warning.*|.*Encountered errors while.*)?\\s*");
 
-    private final String unit;
+    /** A container with this many restarts is crashing, and not recovering. */
+private static final int MAX_RESTARTS = 3;
+
+private final String unit;
     private final ComposeProgram compose;
     private final ComposeConfig config;
     private final HostCommands commands;
@@ -88,7 +91,7 @@ final class ProjectStart {
     /** The health of a container can only be the cause if another one waits for it. */
     private boolean mayRecover(ProjectContainer container) {
         return container.lacksHealth()
-                && container.restarts() < CrashHistory.MAX_CRASHES
+                && container.look().restarts() < MAX_RESTARTS
                 && config.isHealthAwaited(container.service());
     }
 

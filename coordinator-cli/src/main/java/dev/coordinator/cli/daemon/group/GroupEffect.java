@@ -22,8 +22,8 @@ sealed interface GroupEffect {
     /** Runs the liveness check, if there is one, until the guard stops. */
     record WatchLiveness(long attempt) implements GroupEffect {}
 
-    /** Runs the backstop. */
-    record StopStrayWork() implements GroupEffect {}
+    /** Runs the backstop. It has the time of a planned stop, unless another host is primary. */
+    record StopStrayWork(boolean isPlanned) implements GroupEffect {}
 
     /** Lets the supervisor stop the group, and hand the lease over. */
     record FailTerm(String reason) implements GroupEffect {}
@@ -39,6 +39,7 @@ sealed interface GroupEffect {
      * @param slowStart how long the start may take in all, while it is only slow
      * @param veto makes the host unelectable
      * @param partsDown what doesn't work although this host is primary
+     * @param failingParts for which the cluster lets another host try
      * @param refusal why it would refuse a start
      * @param doubts why a start may fail
      * @param failedTerm keeps a failback away
@@ -50,6 +51,7 @@ sealed interface GroupEffect {
             Optional<Duration> slowStart,
             Optional<String> veto,
             List<String> partsDown,
+            List<FailingMember> failingParts,
             Optional<String> refusal,
             List<String> doubts,
             Optional<String> failedTerm,

@@ -32,6 +32,9 @@ sealed interface GroupEvent {
 
     record LivenessPassed(long attempt) implements GroupEvent {}
 
+    /** It says why a check that has not passed yet can't run; empty if it can. */
+    record LivenessProbed(Optional<String> defect) implements GroupEvent {}
+
     record LivenessFailed(long attempt, String reason) implements GroupEvent {}
 
     /** It says what remains if the end is not proven. */

@@ -18,6 +18,11 @@ interface GroupHost {
         return false;
     }
 
+    /** The service of a timer that runs now. It never hangs. */
+    default Optional<String> runningJob() {
+        return Optional.empty();
+    }
+
     /** Inspects the group again, just before its start. Returns the error. */
     Optional<String> prepareStart();
 
@@ -28,5 +33,5 @@ interface GroupHost {
     Optional<ServiceState> stateOf(int member);
 
     /** Returns why the end is not proven. */
-    Optional<String> stopStrayWork();
+    Optional<String> stopStrayWork(boolean isPlanned);
 }

@@ -17,9 +17,11 @@ import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.ElectionVeto;
 import dev.coordinator.client.internal.WorkReporter;
 import dev.coordinator.client.internal.job.JobChannel;
+import dev.coordinator.v1.FailingPart;
 import dev.coordinator.v1.HostProblemKind;
 import dev.coordinator.v1.internal.GroupLabels;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -78,7 +80,16 @@ final class GroupMembership {
         setProblems(HostProblemKind.HOST_PROBLEM_KIND_RAN_ON_STANDBY, report.strayWork().stream());
         readiness.setDoubtsOfGroup(
                 report.doubts().stream().map(SanitizedText::of).toList());
-        WorkReporter.of(membership).startedIn(report.workingEpoch());
+        List<FailingPart> failing = report.failingParts().stream()
+                .map(part -> FailingPart.newBuilder()
+                        .setMember(part.name())
+                        .setReason(part.reason())
+                        .build())
+                .toList();
+        WorkReporter.of(membership)
+                .update(work -> work.setStartedEpoch(report.workingEpoch())
+                        .clearFailingParts()
+                        .addAllFailingParts(failing));
         labels.setStillStarting(report.slowStart());
         labels.setText(GroupLabels.PART_DOWN, String.join("; ", report.partsDown()));
         labels.set(GroupLabels.STARTED_EPOCH, Long.toString(report.startedEpoch()));

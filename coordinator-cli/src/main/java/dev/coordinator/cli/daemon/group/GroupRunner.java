@@ -139,6 +139,7 @@ public final class GroupRunner implements SupervisedWork {
         step(new LookDue());
         joined.get().describe(group);
         checks.preference().ifPresent(check -> check.start(this::wake));
+        checks.liveness().onDefect(defect -> post(new GroupEvent.LivenessProbed(defect)));
         Registration changes = membership.onPrimaryChange(primary -> wake());
         threads.execute(this::loop);
         return () -> {
@@ -191,8 +192,8 @@ public final class GroupRunner implements SupervisedWork {
             threads.execute(() -> post(new MemberResponded(question.member(), host.stateOf(question.member()))));
         } else if (effect instanceof WatchLiveness watch) {
             watchLiveness(watch.attempt(), current.orElseThrow());
-        } else if (effect instanceof StopStrayWork) {
-            threads.execute(() -> post(new BackstopEnded(host.stopStrayWork())));
+        } else if (effect instanceof StopStrayWork stop) {
+            threads.execute(() -> post(new BackstopEnded(host.stopStrayWork(stop.isPlanned()))));
         } else if (effect instanceof FailTerm failure) {
             Consumer<String> supervisor = current.orElseThrow().onFailure();
             threads.execute(() -> supervisor.accept(failure.reason())); // It may be waiting for this monitor.
@@ -255,6 +256,11 @@ public final class GroupRunner implements SupervisedWork {
         step(new GuardStops());
         current.ifPresent(start -> start.endsWithStop().forEach(Registration::close));
         current = Optional.empty();
+    }
+
+    @Override
+    public Optional<String> runningJob() {
+        return host.runningJob();
     }
 
     /** The report of a failure leaves before the release of the lease. */

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Part of the {@link GroupStateMachine} that follows the latest start of the group: its commands with their deadlines, its
@@ -52,6 +53,7 @@ final class GroupStart {
     private List<WatchedMember> members = List.of();
 
     private boolean hasPassedCheck;
+    private Optional<String> defectOfCheck = Optional.empty();
     private Optional<String> failure = Optional.empty();
 
     GroupStart(GroupOutline group, Consumer<GroupEffect> effects) {
@@ -65,6 +67,7 @@ final class GroupStart {
         commandsBegun = 0;
         members = List.of();
         hasPassedCheck = group.timeToPass().isEmpty();
+        defectOfCheck = Optional.empty();
         failure = Optional.empty();
         if (!group.hasProject()) {
             effects.accept(new WatchLiveness(attempt));
@@ -137,6 +140,7 @@ final class GroupStart {
     /** Whether it has lasted longer than usual, and no part has failed. */
     boolean isOnlySlow(Duration now) {
         return !isComplete()
+                && defectOfCheck.isEmpty()
                 && Elapsed.atLeast(WatchedMember.USUAL_START, since, now)
                 && members.stream().noneMatch(member -> member.hasFault(now));
     }
@@ -146,14 +150,19 @@ final class GroupStart {
         return limits.whole().plus(group.timeToPass().orElse(Duration.ZERO)).plus(GRACE);
     }
 
-    /** A liveness check that is yet to pass is none of them: its start period may be long on a healthy host. */
+    /** A liveness check that is yet to pass is none of them, unless it can't run: its start period may be long on a healthy host. */
     List<String> partsDown(Duration now) {
         if (members.isEmpty() && Elapsed.atLeast(WatchedMember.USUAL_START, since, now)) {
             return List.of(group.subject() + " " + ReportedWork.STILL_STARTING + " after "
                     + DurationText.write(WatchedMember.USUAL_START));
         }
+        return Stream.concat(members.stream().flatMap(member -> member.partsDown(now).stream()), defectOfCheck.stream())
+                .toList();
+    }
+
+    List<FailingMember> failingParts(Duration now) {
         return members.stream()
-                .flatMap(member -> member.partsDown(now).stream())
+                .flatMap(member -> member.failingParts(now).stream())
                 .toList();
     }
 
@@ -168,6 +177,10 @@ final class GroupStart {
         if (Objects.equals(openQuestions.remove(member), attempt)) {
             members.get(member).responded(state);
         }
+    }
+
+    void livenessProbed(Optional<String> defect) {
+        defectOfCheck = defect;
     }
 
     void livenessPassed(long ofAttempt) {

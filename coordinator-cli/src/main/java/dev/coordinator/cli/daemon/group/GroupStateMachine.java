@@ -146,6 +146,8 @@ final class GroupStateMachine {
             start.memberResponded(response.member(), response.state());
         } else if (event instanceof LivenessPassed check) {
             start.livenessPassed(check.attempt());
+        } else if (event instanceof GroupEvent.LivenessProbed check) {
+            start.livenessProbed(check.defect());
         } else if (event instanceof LivenessFailed check) {
             start.livenessFailed(check.attempt(), check.reason());
         } else if (event instanceof BackstopEnded end) {
@@ -207,8 +209,8 @@ final class GroupStateMachine {
 
     private void noteInspection(Duration now, Optional<StartObstacle> found) {
         if (!found.equals(obstacle)) {
-            alert(found.map(each -> "The program may fail to start on this host: " + each.text() + ".")
-                    .orElse("Nothing stands in the way of starting the program any more."));
+            alert(found.map(each -> "The start of " + group.subject() + " may fail on this host: " + each.text() + ".")
+                    .orElse("Nothing stands in the way of starting " + group.subject() + " any more."));
         }
         obstacle = found;
         inspectingSince = Optional.empty();
@@ -236,7 +238,7 @@ final class GroupStateMachine {
                     + facts.pool().primary() + " was primary";
             strayWork = Optional.of(new TimedText(text, now));
         }
-        effects.add(new StopStrayWork());
+        effects.add(new StopStrayWork(facts.pool().owner() == LeaseOwner.THIS_HOST));
     }
 
     /** @param epoch empty until a guard starts */
@@ -284,14 +286,19 @@ final class GroupStateMachine {
                 isOnlySlow ? Optional.of(start.allowedTime(facts.startLimits())) : Optional.empty(),
                 givingWay.veto(),
                 partsDown,
+                hasWork() ? start.failingParts(now) : List.of(),
                 obstacle.filter(StartObstacle::isCertain).map(StartObstacle::text),
                 doubts,
                 failedTerm,
                 recent(strayWork, now));
     }
 
+    private boolean hasWork() {
+        return phase == GroupPhase.STARTING || phase == GroupPhase.RUNNING;
+    }
+
     private List<String> partsDown(Duration now) {
-        if (phase != GroupPhase.STARTING && phase != GroupPhase.RUNNING) {
+        if (!hasWork()) {
             return List.of();
         }
         List<String> parts = new ArrayList<>(givingWay.lasting());

@@ -1,7 +1,5 @@
 package dev.coordinator.cli.daemon.group;
 
-import dev.coordinator.cli.daemon.service.ErrorCauses;
-import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.cli.daemon.group.GroupFacts.HandicapKind;
 import dev.coordinator.cli.daemon.group.GroupFacts.HostHandicap;
 import dev.coordinator.cli.daemon.group.GroupFacts.MemberFacts;
@@ -9,6 +7,7 @@ import dev.coordinator.cli.daemon.group.GroupFacts.PoolFacts;
 import dev.coordinator.cli.daemon.guard.GuardedService;
 import dev.coordinator.cli.daemon.liveness.HealthChecker;
 import dev.coordinator.cli.daemon.service.EngineContainer;
+import dev.coordinator.cli.daemon.service.ErrorCauses;
 import dev.coordinator.cli.daemon.service.FloatingAddress;
 import dev.coordinator.cli.daemon.service.GatedUnit;
 import dev.coordinator.cli.daemon.service.GroupMember;
@@ -16,6 +15,7 @@ import dev.coordinator.cli.daemon.service.MemberPlan;
 import dev.coordinator.cli.daemon.service.ServicePlan;
 import dev.coordinator.cli.daemon.service.ServiceState;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
+import dev.coordinator.cli.text.SanitizedText;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -88,6 +88,9 @@ final class SystemdGroupHost implements GroupHost {
             } finally {
                 lookOutsideGate();
             }
+            for (GroupMember member : guarded.service().members()) {
+                member.prepare();
+            }
             return guarded.service().doubts().stream().findFirst().map(doubt -> new StartObstacle(doubt, false));
         } catch (IOException | RuntimeException | OutOfMemoryError e) { // Java reports a lack of threads as this error.
             return Optional.of(new StartObstacle(String.valueOf(e.getMessage()), e instanceof UnsafeServiceException));
@@ -103,6 +106,13 @@ final class SystemdGroupHost implements GroupHost {
                 // The earlier look stays. The inspection reports the daemon.
             }
         }
+    }
+
+    @Override
+    public Optional<String> runningJob() {
+        return guarded.plan().members().stream()
+                .flatMap(member -> member.runningJob().stream())
+                .findFirst();
     }
 
     @Override
@@ -128,8 +138,9 @@ final class SystemdGroupHost implements GroupHost {
             command.run();
             return Optional.empty();
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
-ErrorCauses.withheldFrom(e).ifPresent(errors -> reporter.accept("The start has failed: " + SanitizedText.of(errors) + "."));
-return Optional.of(String.valueOf(e.getMessage()));
+            ErrorCauses.withheldFrom(e)
+                    .ifPresent(errors -> reporter.accept("The start has failed: " + SanitizedText.of(errors) + "."));
+            return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 
@@ -141,15 +152,16 @@ return Optional.of(String.valueOf(e.getMessage()));
     @Override
     public Optional<ServiceState> stateOf(int member) {
         try {
-            return Optional.of(guarded.service().members().get(member).state());
+            List<String> accepted = guarded.service().declarations();
+            return Optional.of(guarded.service().members().get(member).state().declaredBy(accepted));
         } catch (IOException | RuntimeException | OutOfMemoryError daemonDoesNotRespond) {
             return Optional.empty();
         }
     }
 
     @Override
-    public Optional<String> stopStrayWork() {
-        boolean hasEnded = guarded.runBackstop();
+    public Optional<String> stopStrayWork(boolean isPlanned) {
+        boolean hasEnded = isPlanned ? guarded.runPlannedBackstop() : guarded.runBackstop();
         // The backstop doesn't wait for a single container outside its slice.
         for (EngineContainer container : guarded.service().members(EngineContainer.class)) {
             try {

@@ -1,12 +1,17 @@
 package dev.coordinator.cli.daemon.group;
 
 import dev.coordinator.cli.daemon.group.GroupFacts.MemberFacts;
+import dev.coordinator.cli.daemon.service.PartRuns;
 import dev.coordinator.cli.daemon.service.ServiceState;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.internal.ReportedWork;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** One member after its start: when to ask for its state, and what the responses have shown. */
 final class WatchedMember {
@@ -24,6 +29,9 @@ final class WatchedMember {
     private final String subject;
     private final Duration start;
     private final ServiceVerdict verdict = new ServiceVerdict();
+
+    /** By the subjects of its parts. */
+    private final Map<String, RunVerdict> runs = new TreeMap<>();
 
     private Duration askedAt;
     private Optional<String> askedProcesses = Optional.empty();
@@ -59,7 +67,12 @@ final class WatchedMember {
             return QUICK_INTERVAL;
         }
         boolean isUnchanged = askedProcesses.isPresent() && askedProcesses.equals(facts.processes());
-        return hasStarted() && isSound() && isUnchanged ? IDLE_INTERVAL : USUAL_INTERVAL;
+        return hasStarted()
+                        && isSound()
+                        && isUnchanged
+                        && runs.values().stream().allMatch(RunVerdict::isSettled)
+                ? IDLE_INTERVAL
+                : USUAL_INTERVAL;
     }
 
     /** @param state empty if the daemon has not responded */
@@ -78,7 +91,8 @@ final class WatchedMember {
         } else {
             failure = verdict.observe(now.minus(start), isAlive(facts));
         }
-        return failure.map(text -> subject + " " + text);
+        return failure.map(text -> subject + " " + text)
+                .or(() -> ofRuns(RunVerdict::failure).stream().findFirst());
     }
 
     private void noteResponse(Duration now, MemberFacts facts) {
@@ -86,9 +100,30 @@ final class WatchedMember {
             readyLooks = isAlive(facts) && isSound() ? readyLooks + 1 : 0;
         }
         latest.ifPresent(state -> {
-            partsDown = state.partsDown();
+            noteRuns(now, state.runs());
+            partsDown = Stream.concat(state.partsDown().stream(), ofRuns(RunVerdict::fault).stream())
+                    .toList();
             unreadySince = Elapsed.since(!state.isReady(), unreadySince, now);
         });
+    }
+
+    private void noteRuns(Duration now, List<PartRuns> parts) {
+        runs.keySet().retainAll(parts.stream().map(PartRuns::subject).toList());
+        parts.forEach(part -> runs.computeIfAbsent(part.subject(), any -> new RunVerdict(part))
+                .observe(now, part));
+    }
+
+    private <T> List<T> ofRuns(Function<RunVerdict, Optional<T>> question) {
+        return runs.values().stream()
+                .flatMap(part -> question.apply(part).stream())
+                .toList();
+    }
+
+    /** While a project starts, its containers may crash until their database has recovered. A move would only repeat that. */
+    List<FailingMember> failingParts(Duration now) {
+        return hasStarted() || Elapsed.atLeast(USUAL_START, start, now)
+                ? ofRuns(RunVerdict::reasonToGiveWay)
+                : List.of();
     }
 
     private boolean isAlive(MemberFacts facts) {

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.guard;
 
+import com.google.common.collect.Comparators;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
@@ -44,6 +45,7 @@ public final class GuardedService {
     private final String notifySocket;
     private final Path backstopGuard;
     private final Path backstopRequest;
+    private final Path plannedRequest;
     private final Path addressScript;
     private final List<String> addresses;
 
@@ -61,6 +63,7 @@ public final class GuardedService {
         this.notifySocket = notifySocket;
         this.backstopGuard = runtime.resolve(ProgramGuard.NAME);
         this.backstopRequest = runtime.resolve("request");
+        this.plannedRequest = runtime.resolve("planned-request");
         this.addressScript = runtime.resolve(FloatingAddress.SCRIPT);
         this.addresses = service.members(FloatingAddress.class).stream()
                 .map(FloatingAddress::subject)
@@ -140,6 +143,11 @@ public final class GuardedService {
         }
         replace(backstopRequest.resolveSibling(STRAY_WORK_MARK), new byte[0]);
         replace(backstopRequest, request(List.of(), stopTime).forBackstop());
+        Duration planned = StopTimeBudget.of(Optional.empty(), ServiceStopTime.wanted(guarded), Optional.empty())
+                .planned();
+        replace(
+                plannedRequest,
+                request(List.of(), Comparators.max(stopTime, planned)).forBackstop());
         Path next = backstopGuard.resolveSibling("next");
         Files.move(Files.createSymbolicLink(next, guard.backstopFile()), backstopGuard, StandardCopyOption.ATOMIC_MOVE);
         return request(
@@ -244,8 +252,17 @@ public final class GuardedService {
 
     /** Returns whether it has proven the end. The wait needs no time limit, because the backstop has its own. */
     public boolean runBackstop() {
+        return runBackstop(backstopRequest);
+    }
+
+    /** The same with the time of a planned stop, for work beside which no other host is primary. */
+    public boolean runPlannedBackstop() {
+        return runBackstop(plannedRequest);
+    }
+
+    private boolean runBackstop(Path request) {
         try {
-            return new ProcessBuilder(backstopGuard.toString(), "--backstop", backstopRequest.toString())
+            return new ProcessBuilder(backstopGuard.toString(), "--backstop", request.toString())
                             .inheritIO()
                             .redirectInput(new File("/dev/null"))
                             .start()

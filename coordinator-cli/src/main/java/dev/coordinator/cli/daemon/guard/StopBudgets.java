@@ -19,6 +19,7 @@ public final class StopBudgets {
 
     private Optional<LeaseSettings> settings;
     private Optional<Duration> latestLength = Optional.empty();
+    private boolean hasReadingFailed;
 
     /**
      * @param asked the user's time
@@ -58,9 +59,21 @@ public final class StopBudgets {
             return known();
         }
         if (isNew) {
-            background.execute(() -> reader.get().ifPresent(this::learn));
+            background.execute(() -> reader.get().ifPresentOrElse(this::learn, this::noteFailedReading));
         }
         return StopTimeBudget.of(asked, usual.get(), Optional.empty());
+    }
+
+    /** A node has responded, so a reading that has failed is worth repeating. */
+    public synchronized void noteRenewal() {
+        if (hasReadingFailed) {
+            hasReadingFailed = false;
+            latestLength = Optional.empty();
+        }
+    }
+
+    private synchronized void noteFailedReading() {
+        hasReadingFailed = true;
     }
 
     private synchronized void learn(LeaseSettings read) {

@@ -11,6 +11,8 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** Look at a group that was started without a lease. No cluster has its report, so this asks the members. */
@@ -21,6 +23,10 @@ final class ForcedStartLook implements Supplier<GroupSighting> {
 
     private final ServicePlan plan;
     private final Time time;
+
+    /** The parts that have crashed since their members were last ready. */
+    private final Map<String, MemberPlan> crashed = new TreeMap<>();
+
     private long lastUnreadyNanos;
 
     ForcedStartLook(ServicePlan plan, Time time) {
@@ -38,10 +44,18 @@ final class ForcedStartLook implements Supplier<GroupSighting> {
             ServiceState state = stateOf(each);
             isReady &= state.isReady();
             down.addAll(state.partsDown());
-            if (state.hasEnded() || (!state.isReady() && state.restarts() > 0)) {
+            state.runs().stream()
+                    .filter(part ->
+                            part.ended().stream().anyMatch(run -> run.crash().isPresent()))
+                    .forEach(part -> crashed.put(part.subject(), each));
+            if (state.isReady()) {
+                crashed.values().removeIf(each::equals);
+            }
+            if (state.hasEnded()) {
                 down.add(each.member().subject() + " doesn't run (" + state.detail() + ")");
             }
         }
+        crashed.keySet().forEach(part -> down.add(part + " has crashed"));
         if (isReady && down.isEmpty()) {
             return new GroupSighting(wasSteady ? SightedState.RUNNING : SightedState.STARTING, "");
         }

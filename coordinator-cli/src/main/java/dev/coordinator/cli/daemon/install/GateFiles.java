@@ -5,6 +5,7 @@ import dev.coordinator.cli.daemon.service.GatedUnit;
 import dev.coordinator.cli.daemon.service.GroupMember;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
+import dev.coordinator.cli.daemon.service.RunRecord;
 import dev.coordinator.cli.daemon.service.UnitProperties;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import java.io.IOException;
@@ -138,6 +139,7 @@ final class GateFiles {
                 plan.remove(folder + "/" + rule.getKey());
             }
             plan.remove(ProjectSteps.dropInOf(rule.getKey()));
+            plan.remove(RunRecord.dropInOf(rule.getKey()));
             plan.remove(rule.getValue());
         }
         return !rules.isEmpty();

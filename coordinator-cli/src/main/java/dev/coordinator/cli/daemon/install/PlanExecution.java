@@ -1,12 +1,10 @@
 package dev.coordinator.cli.daemon.install;
 
-import dev.coordinator.cli.daemon.service.ErrorCauses;
-import com.google.common.base.Throwables;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.install.HostPlan.HostStep;
-import dev.coordinator.cli.daemon.service.HostCommands.CommandFailedException;
+import dev.coordinator.cli.daemon.service.ErrorCauses;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.common.io.ProcessUser;
@@ -97,7 +95,9 @@ final class PlanExecution {
     private static String describe(IOException e) {
         return e instanceof FileSystemException file && file.getReason() == null
                 ? e.getMessage() + ": " + e.getClass().getSimpleName()
-                : e.getMessage() + ErrorCauses.withheldFrom(e).map(errors -> ": " + errors).orElse("");
+                : e.getMessage()
+                        + ErrorCauses.withheldFrom(e)
+                                .map(errors -> ": " + errors)
+                                .orElse("");
     }
-
 }

@@ -26,6 +26,9 @@ public interface HangDetector {
         return Optional.empty();
     }
 
+    /** Sets who learns, on another thread, why a check that has not passed yet can't run. It receives empty when it runs again. */
+    default void onDefect(Consumer<Optional<String>> listener) {}
+
     /** What it needs in order to work, so that the start check reports a lack of it. */
     default List<StartNeed> needs() {
         return List.of();
@@ -40,6 +43,11 @@ public interface HangDetector {
                         .map(each -> each.watch(epoch, onPass, onHang))
                         .toList();
                 return () -> watches.forEach(Registration::close);
+            }
+
+            @Override
+            public void onDefect(Consumer<Optional<String>> listener) {
+                detectors.forEach(each -> each.onDefect(listener));
             }
 
             @Override

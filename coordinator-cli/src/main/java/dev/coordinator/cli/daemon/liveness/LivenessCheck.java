@@ -37,6 +37,8 @@ final class LivenessCheck implements HangDetector, StartNeed {
     /** Why the latest probe had no verdict; empty if it had one. */
     private volatile Optional<String> defect = Optional.empty();
 
+    private volatile Consumer<Optional<String>> defectListener = text -> {};
+
     /** @param subject names the probe in messages: "the command" */
     LivenessCheck(
             String subject,
@@ -70,6 +72,11 @@ final class LivenessCheck implements HangDetector, StartNeed {
     public Optional<Duration> timeToPass() {
         Duration failures = timing.interval().plus(timing.timeout()).multipliedBy(timing.failures() + 1L);
         return Optional.of(Comparators.min(timing.startPeriod().plus(failures), LONGEST_TIME_TO_PASS));
+    }
+
+    @Override
+    public void onDefect(Consumer<Optional<String>> listener) {
+        defectListener = listener;
     }
 
     @Override
@@ -147,7 +154,7 @@ final class LivenessCheck implements HangDetector, StartNeed {
             time.sleep(left);
         }
 
-        /** Returns the failure. A probe without a verdict has no effect, so it doesn't hold up the start either. */
+        /** Returns the failure. A probe without a verdict has neither failed nor passed. */
         private Optional<String> attempt() throws InterruptedException {
             Optional<String> failure = Optional.empty();
             hasVerdict = false;
@@ -160,7 +167,10 @@ final class LivenessCheck implements HangDetector, StartNeed {
             } catch (RuntimeException | OutOfMemoryError e) { // Java reports a lack of threads as this error.
                 noteDefect("can't be run: " + e);
             }
-            if (failure.isEmpty() && !hasPassed) {
+            if (!hasPassed) {
+                defectListener.accept(defect);
+            }
+            if (hasVerdict && failure.isEmpty() && !hasPassed) {
                 hasPassed = true;
                 onPass.run();
             }

@@ -54,6 +54,7 @@ final class ProgramWork implements SupervisedWork {
             labels = Optional.of(new OwnLabels(membership, alerts));
             reporter = WorkReporter.of(membership);
             reportPass(0);
+            detector.onDefect(this::noteDefect);
         }
         return () -> {};
     }
@@ -71,6 +72,20 @@ final class ProgramWork implements SupervisedWork {
         awaited = Optional.of(epoch);
         labels.ifPresent(own -> own.setStillStarting(detector.timeToPass()));
         return detector.watch(epoch, () -> notePass(epoch), onFailure);
+    }
+
+    /** The program continues, but a command must not wait for a pass that can't come. */
+    private synchronized void noteDefect(Optional<String> defect) {
+        if (awaited.isPresent()) {
+            reportDefect(defect);
+            labels.ifPresent(own -> own.setStillStarting(detector.timeToPass().filter(time -> defect.isEmpty())));
+        }
+    }
+
+    private void reportDefect(Optional<String> defect) {
+        channel.setProblems(
+                HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN,
+                defect.map(SanitizedText::of).stream().toList());
     }
 
     private synchronized void notePass(Epoch epoch) {
@@ -97,6 +112,7 @@ final class ProgramWork implements SupervisedWork {
 
     private void stopWaiting() {
         awaited = Optional.empty();
+        reportDefect(Optional.empty());
         labels.ifPresent(own -> own.setStillStarting(Optional.empty()));
     }
 

@@ -4,6 +4,7 @@ import dev.coordinator.cli.daemon.guard.StopBudgets;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.StopDeadlines;
 import dev.coordinator.client.Epoch;
+import dev.coordinator.client.Lease;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.internal.LeaseTerms;
 import java.time.Duration;
@@ -21,6 +22,7 @@ final class TermStopTimes {
 
     private StopTimeBudget budget;
     private Optional<Duration> leaseLength;
+    private Optional<Duration> lastRemaining = Optional.empty();
 
     /** @param first fits the lease with which the term begins, and which has this length */
     TermStopTimes(
@@ -40,9 +42,15 @@ final class TermStopTimes {
     StopDeadlines ofLease(long now) {
         // Before the lease is read: the budget of a longer lease must not meet the rest of a short one.
         StopTimeBudget current = currentBudget();
-        return Supervisor.held(membership, epoch)
-                .map(lease -> current.deadlines(now, lease.remaining()))
-                .orElse(new StopDeadlines(now, now));
+        Optional<Duration> remaining = Supervisor.held(membership, epoch).map(Lease::remaining);
+        if (remaining.isPresent()
+                && lastRemaining
+                        .filter(last -> last.compareTo(remaining.get()) < 0)
+                        .isPresent()) {
+            budgets.noteRenewal();
+        }
+        lastRemaining = remaining;
+        return remaining.map(time -> current.deadlines(now, time)).orElse(new StopDeadlines(now, now));
     }
 
     /** Time from TERM to KILL after a failure. */

@@ -27,6 +27,9 @@ public enum ContainerEngine {
 
     private static final int SHORT_ID_LENGTH = 12;
 
+    /** By default, Podman keeps its events in the journal, which may drop them. A container keeps this option of its start. */
+    private static final String PODMAN_EVENTS = "--events-backend=file";
+
     private final ImmutableList<String> localOptions;
 
     ContainerEngine(List<String> localOptions) {
@@ -49,13 +52,19 @@ public enum ContainerEngine {
      * guard kills, unless it is called from a unit. So it is called from a scope of its own.
      */
     List<String> startCommand(String container) {
-        List<String> unit = switch (this) {
-            case DOCKER -> List.of();
+        return switch (this) {
+            case DOCKER -> command("start", container);
             case PODMAN ->
-                List.of("systemd-run", "--scope", "--quiet", "--collect", "--description=Monitor of " + container);
+                Stream.concat(
+                                Stream.of(
+                                        "systemd-run",
+                                        "--scope",
+                                        "--quiet",
+                                        "--collect",
+                                        "--description=Monitor of " + container),
+                                command(PODMAN_EVENTS, "start", container).stream())
+                        .toList();
         };
-        return Stream.concat(unit.stream(), command("start", container).stream())
-                .toList();
     }
 
     /** The slice of a container or project. A further dash would put it inside that of another one. */
@@ -117,7 +126,7 @@ public enum ContainerEngine {
      *
      * @param id of the container. A name would also match each container whose name begins with it
      */
-    public List<Integer> lastExits(String id, int count, HostCommands commands) throws IOException {
+    List<Integer> lastExits(String id, int count, HostCommands commands) throws IOException {
         List<String> events = switch (this) {
             case DOCKER ->
                 command(
@@ -129,6 +138,7 @@ public enum ContainerEngine {
                         "--filter=event=die");
             case PODMAN ->
                 command(
+                        PODMAN_EVENTS,
                         "events",
                         "--since=5m",
                         "--stream=false",

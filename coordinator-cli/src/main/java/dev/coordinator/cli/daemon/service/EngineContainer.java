@@ -31,7 +31,7 @@ public final class EngineContainer implements GroupMember {
     private volatile boolean isChecked;
     private volatile Map<String, String> images = Map.of();
     private volatile Map<String, String> contents = Map.of();
-    private volatile ContainerRestarts restarts = new ContainerRestarts();
+    private volatile Optional<ContainerRuns> runs = Optional.empty();
 
     /** The folder in {@code /proc} of its process, if the latest look has found that outside the slice. */
     private volatile Optional<Path> ungatedProcess = Optional.empty();
@@ -240,7 +240,7 @@ public final class EngineContainer implements GroupMember {
         if (!isChecked) {
             check(engine());
         }
-        restarts = new ContainerRestarts();
+        runs = Optional.empty();
         commands.run("systemctl", "start", "--", ContainerEngine.sliceOf(name));
         commands.run(START_TIMEOUT, engine().startCommand(name));
     }
@@ -250,21 +250,43 @@ public final class EngineContainer implements GroupMember {
         if (engine().isStopped(commands)) {
             throw new IOException(ContainerEngine.STOPPED); // With live-restore, the container still runs.
         }
-        List<String> now = show(engine(), "{{.State.Status}}", "{{.RestartCount}}", "{{.State.ExitCode}}", "{{.Id}}");
+        List<String> now = show(
+                engine(),
+                "{{.State.Status}}",
+                "{{.Id}}",
+                "{{.State.ExitCode}}",
+                "{{.RestartCount}}",
+                "{{.HostConfig.RestartPolicy.Name}}",
+                "{{json .State.StartedAt}}",
+                "{{json .State.FinishedAt}}");
+        String status = now.get(0);
+        ContainerRuns.ContainerLook look = new ContainerRuns.ContainerLook(
+                now.get(1),
+                status.equals("running"),
+                Objects.requireNonNullElse(Ints.tryParse(now.get(2)), 0),
+                Objects.requireNonNullElse(Ints.tryParse(now.get(3)), 0),
+                now.get(4),
+                ContainerRuns.timeOf(now.get(5)),
+                ContainerRuns.timeOf(now.get(6)));
+        ContainerRuns history = runs.orElse(new ContainerRuns(engine(), commands));
+        runs = Optional.of(history);
         // After short runs, Docker waits up to a minute before the next one.
-        boolean awaitsRestart = now.get(0).equals("restarting") && now.get(2).equals("0");
-        int crashes = restarts.crashes(
-                Objects.requireNonNullElse(Ints.tryParse(now.get(1)), 0),
-                count -> engine().lastExits(now.get(3), count, commands));
+        boolean awaitsRestart = status.equals("restarting") && look.exitStatus() == 0;
         // While Compose replaces a container, it is "removing" and then "created".
         return new ServiceState(
                 !List.of("running", "restarting", "paused", "stopping", "removing", "created")
-                        .contains(now.get(0)),
-                now.get(0).equals("running") || awaitsRestart,
+                        .contains(status),
+                look.isRunning() || awaitsRestart,
                 awaitsRestart,
-                crashes,
-                "status " + now.get(2),
-                List.of());
+                "status " + look.exitStatus(),
+                List.of(),
+                List.of(new PartRuns(
+                        name,
+                        subject(),
+                        PartRuns.PartRole.WHOLE,
+                        history.observe(look),
+                        look.uptime(commands.time().instant()),
+                        PartRuns.Restarts.EAGERLY)));
     }
 
     @Override

@@ -1,9 +1,10 @@
 package dev.coordinator.cli.daemon.service;
 
+import com.google.common.base.Throwables;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import com.google.common.base.Throwables;
+
 /**
  * The causes of errors that may leave the host. What another program prints can quote a command or a variable, and no pattern can
  * tell which of it is secret. So the cluster gets a text from this list, and never that of the error.

@@ -10,8 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -35,6 +37,9 @@ public final class FloatingAddress implements GroupMember {
     private final int prefix;
     private final Path root;
     private final HostCommands commands;
+
+    /** Of its unit, at the last look. */
+    private final AtomicInteger restarts = new AtomicInteger();
 
     /** Given, or found by the first inspection. {@code install} stores it, because a link that is down may lose its addresses. */
     private volatile Optional<String> device;
@@ -248,11 +253,26 @@ public final class FloatingAddress implements GroupMember {
 
     @Override
     public void start(MemberPlan plan, boolean isLast) throws IOException {
+        restarts.set(Integer.MAX_VALUE);
         new UnitControl(unit(), commands).start();
     }
 
     @Override
     public ServiceState state() throws IOException {
-        return new UnitControl(unit(), commands).state();
+        UnitProperties now = new UnitControl(unit(), commands).properties();
+        // The script never ends by itself, so each restart follows a crash.
+        int crashes = Math.max(0, now.count("NRestarts") - restarts.getAndSet(now.count("NRestarts")));
+        List<PartRuns.EndedRun> ended =
+                Collections.nCopies(crashes, new PartRuns.EndedRun(Duration.ZERO, Optional.of("an unknown status")));
+        return UnitControl.stateBy(now)
+                .with(
+                        List.of(),
+                        List.of(new PartRuns(
+                                name(),
+                                subject(),
+                                PartRuns.PartRole.WHOLE,
+                                ended,
+                                Duration.ZERO,
+                                PartRuns.Restarts.PACED)));
     }
 }

@@ -93,6 +93,9 @@ public interface GroupMember {
         return List.of();
     }
 
+    /** Does what can be done before its start, also on a standby. It needs an inspection, and is safe to repeat. */
+    default void prepare() throws IOException {}
+
     /**
      * Starts it behind the open gate.
      *

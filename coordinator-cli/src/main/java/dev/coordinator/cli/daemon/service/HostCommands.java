@@ -47,12 +47,12 @@ public interface HostCommands {
         }
 
         public CommandFailedException(String program, int status, String errors) {
-super(program + " has exited with " + status + ErrorCauses.causeIn(errors));
-this.status = status;
-this.errors = errors;
-}
+            super(program + " has exited with " + status + ErrorCauses.causeIn(errors));
+            this.status = status;
+            this.errors = errors;
+        }
 
-/** Whether a shell has not found its program, or may not run it. */
+        /** Whether a shell has not found its program, or may not run it. */
         public boolean couldNotRun() {
             return status == 126 || status == 127;
         }

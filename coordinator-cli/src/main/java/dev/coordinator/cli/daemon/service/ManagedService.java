@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.service;
 
 import com.google.common.collect.Lists;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,7 +143,26 @@ public final class ManagedService {
 
     /** A file by which {@code install} asks the running coordctl to inspect the group at once. */
     public Path inspectionRequest() {
-        return root.resolve(RUNTIME_FOLDERS.substring(1) + key() + "/inspect");
+        return path(runtimeFolder() + "inspect");
+    }
+
+    /** It exists while the unit of coordctl runs. */
+    String runtimeFolder() {
+        return RUNTIME_FOLDERS + key() + "/";
+    }
+
+    Path path(String absolute) {
+        return root.resolve(absolute.substring(1));
+    }
+
+    /** The file with the values of {@code --accept}, one in a line. It isn't among the settings, so a change needs no restart. */
+    public String declarationsFile() {
+        return "/etc/coordinator/service/" + key() + ".accepted";
+    }
+
+    public List<String> declarations() throws IOException {
+        Path file = path(declarationsFile());
+        return Files.exists(file) ? Files.readAllLines(file) : List.of();
     }
 
     /** The {@linkplain GroupMember#doubt doubts} of the members. */

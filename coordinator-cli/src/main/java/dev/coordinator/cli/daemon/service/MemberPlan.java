@@ -39,6 +39,14 @@ public record MemberPlan(
         return needsNoProcess() || member.livesOutsideGate() || units.stream().anyMatch(GatedUnit::hasProcess);
     }
 
+    /** The service of a timer, while that has a process. It reads only files of the kernel. */
+    public Optional<String> runningJob() {
+        return units.stream()
+                .filter(unit -> unit.isOnDemand() && member.subject().endsWith(".timer") && unit.hasProcess())
+                .map(GatedUnit::name)
+                .findFirst();
+    }
+
     /** True for a timer or socket. */
     public boolean needsNoProcess() {
         return units.stream().anyMatch(unit -> unit.cgroup().isEmpty());

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.service;
 
+import java.util.Collection;
 import java.util.List;
 
 /**
@@ -8,22 +9,30 @@ import java.util.List;
  * @param hasEnded whether it doesn't run, and won't be restarted
  * @param isReady whether it has completed its start, and still runs
  * @param isBetweenRuns whether a run has ended with success, and it waits for its restart. It needs no process then
- * @param restarts counts the automatic restarts after a crash
  * @param detail how it has ended, for people
  * @param partsDown a clause for each part that doesn't work, such as a container of a project. They are only reported
+ * @param runs of its services and containers
  */
 public record ServiceState(
-        boolean hasEnded, boolean isReady, boolean isBetweenRuns, int restarts, String detail, List<String> partsDown) {
+        boolean hasEnded,
+        boolean isReady,
+        boolean isBetweenRuns,
+        String detail,
+        List<String> partsDown,
+        List<PartRuns> runs) {
 
     public ServiceState {
         partsDown = List.copyOf(partsDown);
+        runs = List.copyOf(runs);
     }
 
-    public ServiceState(boolean hasEnded, boolean isReady, int restarts, String detail, List<String> partsDown) {
-        this(hasEnded, isReady, false, restarts, detail, partsDown);
+    ServiceState with(List<String> partsDown, List<PartRuns> runs) {
+        return new ServiceState(hasEnded, isReady, isBetweenRuns, detail, partsDown, runs);
     }
 
-    public ServiceState(boolean hasEnded, boolean isReady, int restarts, String detail) {
-        this(hasEnded, isReady, restarts, detail, List.of());
+    /** Applies the values of {@code --accept}. */
+    public ServiceState declaredBy(Collection<String> accepted) {
+        return with(
+                partsDown, runs.stream().map(part -> part.declaredBy(accepted)).toList());
     }
 }

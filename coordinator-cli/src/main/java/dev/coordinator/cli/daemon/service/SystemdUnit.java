@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.service;
 
 import dev.coordinator.common.text.DurationText;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,14 +24,21 @@ final class SystemdUnit implements GroupMember {
     /** A quicker stop has met no unit's own limit, so its handover needn't wait for a question. */
     private static final Duration SHORTEST_STOP_LIMIT = Duration.ofSeconds(1);
 
+    /** A service that asks for such a pause before its restart is a poller. */
+    private static final Duration POLLING_PAUSE = Duration.ofSeconds(10);
+
+    /** A connection that the service of a socket has left waiting starts it again sooner. */
+    private static final Duration IDLE_PAUSE = Duration.ofSeconds(1);
+
     private final String unit;
     private final HostCommands commands;
-    private final UnitCrashes crashes;
+
+    /** Of its own service, or of the one that it starts, unless that is a member too. An inspection finds it. */
+    private volatile Optional<RunRecord> record = Optional.empty();
 
     SystemdUnit(String unit, HostCommands commands) {
         this.unit = unit;
         this.commands = commands;
-        this.crashes = new UnitCrashes(unit, commands);
     }
 
     @Override
@@ -41,6 +49,10 @@ final class SystemdUnit implements GroupMember {
     @Override
     public String name() {
         return unit.substring(0, unit.lastIndexOf('.'));
+    }
+
+    private boolean isTimer() {
+        return unit.endsWith(".timer");
     }
 
     boolean isService() {
@@ -60,6 +72,7 @@ final class SystemdUnit implements GroupMember {
         }
         GatedUnit service = inspectService(loaded, cgroups, false);
         requireLastingProcess(loaded);
+        recordRunsOf(unit, group);
         return plan(List.of(service), sockets(loaded, group), loaded);
     }
 
@@ -102,7 +115,14 @@ final class SystemdUnit implements GroupMember {
         }
         SystemdUnit service = new SystemdUnit(triggered.get(0), commands);
         UnitProperties ofService = service.load();
+        recordRunsOf(service.unit, group);
         return plan(List.of(trigger, service.inspectService(ofService, cgroups, true)), List.of(), ofService);
+    }
+
+    private synchronized void recordRunsOf(String service, ManagedService group) {
+        if (record.filter(present -> present.unit().equals(service)).isEmpty()) {
+            record = Optional.of(new RunRecord(service, group, commands));
+        }
     }
 
     private MemberPlan plan(List<GatedUnit> units, List<String> sockets, UnitProperties service) throws IOException {
@@ -214,7 +234,23 @@ final class SystemdUnit implements GroupMember {
     }
 
     @Override
+    public void prepare() throws IOException {
+        if (record.isPresent()) {
+            record.get().prepare();
+        }
+    }
+
+    @Override
     public void start(MemberPlan plan, boolean isLast) throws IOException {
+        try {
+            if (record.isPresent()) {
+                record.get().begin();
+            }
+        } catch (InterruptedIOException e) {
+            throw e;
+        } catch (IOException noRecord) {
+            // The service matters more than the count of its crashes. The next inspection reports this.
+        }
         // The sockets come first, because systemd starts no socket of a running service.
         for (String socket : plan.sockets()) {
             new UnitControl(socket, commands).queueStart();
@@ -229,7 +265,34 @@ final class SystemdUnit implements GroupMember {
 
     @Override
     public ServiceState state() throws IOException {
-        return new UnitControl(unit, commands).state(crashes);
+        UnitProperties now = new UnitControl(unit, commands).properties();
+        return UnitControl.stateBy(now)
+                .with(
+                        willNeverFire(now) ? List.of(unit + " has elapsed, and will never start its job") : List.of(),
+                        record.isPresent() ? List.of(runsIn(record.get(), now)) : List.of());
+    }
+
+    private PartRuns runsIn(RunRecord service, UnitProperties own) throws IOException {
+        RunRecord.Reading reading = service.read();
+        boolean isPaced = isService()
+                ? own.time("RestartUSec").orElse(POLLING_PAUSE).compareTo(POLLING_PAUSE) >= 0
+                : isTimer() || reading.longestPause().compareTo(IDLE_PAUSE) >= 0;
+        return new PartRuns(
+                service.unit(),
+                service.unit(),
+                isTimer() ? PartRuns.PartRole.JOB : PartRuns.PartRole.WHOLE,
+                reading.ended(),
+                reading.uptime(),
+                isPaced ? PartRuns.Restarts.PACED : PartRuns.Restarts.EAGERLY);
+    }
+
+    /** A timer that has started its job once in this term may be meant to do no more. */
+    private boolean willNeverFire(UnitProperties timer) throws IOException {
+        return timer.is("SubState", "elapsed")
+                && record.isPresent()
+                && UnitProperties.of(commands, record.get().unit(), "InactiveExitTimestampMonotonic")
+                                .timestamp("InactiveExitTimestampMonotonic")
+                        <= timer.timestamp("ActiveEnterTimestampMonotonic");
     }
 
     @Override

@@ -91,35 +91,27 @@ public final class UnitControl {
         }
     }
 
-    /** Count of the automatic restarts that have followed a crash. Only its increase matters. */
-    @FunctionalInterface
-    interface CrashCount {
-
-        int of(UnitProperties now);
-    }
-
-    /** For a unit of our own, each restart of which follows a crash. */
+    /** Without its runs. */
     public ServiceState state() throws IOException {
-        return state(now -> now.count("NRestarts"));
+        return stateBy(properties());
     }
 
-    ServiceState state(CrashCount crashes) throws IOException {
-        UnitProperties now = properties();
+    static ServiceState stateBy(UnitProperties now) {
         boolean isBetweenRuns = now.get("SubState").contains("auto-restart") && now.is("Result", "success");
         return new ServiceState(
                 now.is("ActiveState", "inactive", "failed") && now.is("Job", "", "0") && !isBetweenRuns,
                 now.is("ActiveState", "active") || isBetweenRuns,
                 isBetweenRuns,
-                crashes.of(now),
                 now.is("Result", "success") ? "it is inactive" : endOf(now),
+                List.of(),
                 List.of());
     }
 
-    private UnitProperties properties() throws IOException {
+    UnitProperties properties() throws IOException {
         return UnitProperties.of(
                 commands,
                 unit,
-                "ActiveState,SubState,Job,Restart,NRestarts,Result,ExecMainStatus,ExecMainStartTimestampMonotonic",
+                "ActiveState,SubState,Job,RestartUSec,NRestarts,Result,ExecMainStatus,ActiveEnterTimestampMonotonic",
                 "ExecStartPre,ExecStart,ExecStartPost");
     }
 

@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -69,6 +70,11 @@ public final class UnitProperties {
     /** Returns 0 if the property is missing. */
     int count(String name) {
         return Objects.requireNonNullElse(Ints.tryParse(get(name)), 0);
+    }
+
+    /** Reads a property whose name ends with {@code TimestampMonotonic}. Returns 0 if that has never happened. */
+    long timestamp(String name) {
+        return Objects.requireNonNullElse(Longs.tryParse(get(name)), 0L);
     }
 
     /** systemctl quotes a word that has a backslash, as in the name of a mount. */

@@ -1,12 +1,12 @@
 package dev.coordinator.cli.daemon.compose;
 
-import dev.coordinator.cli.daemon.service.HostCommands.CommandFailedException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.coordinator.cli.daemon.group.ServiceOptions;
 import dev.coordinator.cli.daemon.service.FakeHost;
 import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.HostCommands.CommandFailedException;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.MemberPlan;
 import dev.coordinator.cli.daemon.service.ServicePlan;

@@ -3,6 +3,7 @@ package dev.coordinator.cli.daemon.compose;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.daemon.service.FakeHost;
+import dev.coordinator.cli.daemon.service.PartRuns;
 import dev.coordinator.cli.daemon.service.ServiceState;
 import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
@@ -38,7 +39,6 @@ final class ProjectHealthTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        RestartCount: 3, State: {Status: restarting, ExitCode: 2} | keeps crashing with status 2
         State: {Status: exited, ExitCode: 137, OOMKilled: true} | has exited with status 137: out of memory
         State: {Status: exited}, HostConfig: {RestartPolicy: {Name: always}} | has exited with status 0
         State: {Status: exited}, HostConfig: {PortBindings: {80: []}} | has exited with status 0
@@ -56,21 +56,37 @@ final class ProjectHealthTest {
         assertThat(state.partsDown()).singleElement().asString().startsWith("the container shop-web-1 " + fault);
         assertThat(state.isReady()).isFalse();
         assertThat(state.hasEnded()).isFalse();
-        assertThat(state.restarts()).isZero();
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 1, 1", "1, 0, 0", "1, '', 1", "40, 1, 1", "40, 0, 0", "3600, 1, 0"})
-    void crashesCountAlthoughEachLookFindsTheContainerRunning(int seconds, String status, int faults)
-            throws IOException {
+    @CsvSource({"1, 1", "0, 0", "'', 0"})
+    void aCrashIsFoundAlthoughEachLookFindsTheContainerRunning(String status, int crashes) throws IOException {
         host.answer("--filter=event=die", status);
-        for (int restarts = 1; restarts <= 3; restarts++) {
-            assertThat(after(seconds).partsDown()).isEmpty();
-            docker.container("web", "RestartCount: " + restarts);
-        }
+        after(40);
+        docker.container("web", "RestartCount: 1");
 
-        assertThat(after(1).partsDown()).hasSize(faults);
-        assertThat(after(90).isReady()).isTrue();
+        ServiceState state = after(5);
+
+        assertThat(state.runs())
+                .flatMap(PartRuns::ended)
+                .hasSize(1)
+                .allMatch(run -> run.length().toSeconds() == 40)
+                .filteredOn(run -> run.crash().isPresent())
+                .hasSize(crashes);
+        assertThat(state.isReady()).isEqualTo(crashes == 0);
+        assertThat(after(5).isReady()).isTrue();
+        assertThat(after(5).runs()).flatMap(PartRuns::ended).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, '', 1", "143, kill 15, 0", "0, '', 0"})
+    void onlyAContainerThatHasFailedByItselfIsLeftCrashed(int status, String events, int crashed) throws IOException {
+        host.answer("--filter=event=stop", events);
+        docker.container("web", "State: {Status: exited, ExitCode: " + status + "}");
+
+        assertThat(after(5).runs())
+                .filteredOn(part -> part.restarts() == PartRuns.Restarts.NOT_AFTER_CRASH)
+                .hasSize(crashed);
     }
 
     @ParameterizedTest

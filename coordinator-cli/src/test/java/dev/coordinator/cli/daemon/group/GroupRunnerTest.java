@@ -185,7 +185,7 @@ final class GroupRunnerTest {
         }
 
         @Override
-        public Optional<String> stopStrayWork() {
+        public Optional<String> stopStrayWork(boolean isPlanned) {
             return Optional.empty();
         }
     }

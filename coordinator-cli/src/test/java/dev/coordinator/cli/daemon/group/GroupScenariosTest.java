@@ -202,6 +202,49 @@ final class GroupScenariosTest {
 
         assertThat(h2.runsWithoutLease()).isFalse();
         assertThat(h2.client.delivered().strayWork().orElseThrow()).endsWith("while h1 was primary");
+        assertThat(h2.wasStopPlanned).isFalse();
+    }
+
+    @Test
+    void theEndOfAForcedStartIsAPlannedStopIfNoOtherHostIsPrimary() {
+        inject(GroupFault.NO_CLUSTER, 30, h1, h2, h3);
+        h1.forceStart();
+
+        h1.faults.clear();
+        pool.pass(Duration.ofSeconds(30));
+
+        requireService(h1, 0);
+        assertThat(h1.wasStopPlanned).isTrue();
+    }
+
+    @Test
+    void aWorkerThatGivesUpWithStatus0GivesWayWithoutAFailedTerm() {
+        h1.givesUp = true;
+
+        requireService(h2, 100);
+        requireTermsAfterALongTime(2);
+        assertThat(pool.failedTerms).isZero();
+    }
+
+    @Test
+    void aWorkerThatGivesUpIsNotStoppedWithoutASuccessor() {
+        inject(GroupFault.NO_CLUSTER, 30, h2, h3);
+        h1.givesUp = true;
+
+        requireTermsAfterALongTime(1);
+        assertThat(h1.client.delivered().partsDown()).singleElement().asString().contains("--accept short-runs=web");
+
+        h1.givesUp = false;
+        pool.pass(Duration.ofSeconds(7));
+        assertThat(h1.claimsToRun()).isTrue();
+    }
+
+    @Test
+    void aLivenessCheckThatCannotRunIsReportedAndStopsNothing() {
+        h1.breakLivenessCheck();
+
+        requireTermsAfterALongTime(1);
+        assertThat(h1.client.delivered().partsDown()).containsExactly("the check can't be run");
     }
 
     @Test

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.daemon.service.ServiceState;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class ServiceVerdictTest {
 
-    private static final Optional<ServiceState> ENDED = Optional.of(new ServiceState(true, false, 0, "status 1"));
+    private static final Optional<ServiceState> ENDED =
+            Optional.of(new ServiceState(true, false, false, "status 1", List.of(), List.of()));
     private static final Optional<ServiceState> NO_RESPONSE = Optional.empty();
 
     private final ServiceVerdict verdict = new ServiceVerdict();
@@ -24,16 +26,8 @@ final class ServiceVerdictTest {
     void aRestartByHandIsNoFailure() {
         for (int second = 1; second < 20; second += 2) {
             assertThat(look(second, false, ENDED)).isEmpty();
-            assertThat(look(second + 1, true, running(0))).isEmpty();
+            assertThat(look(second + 1, true, running())).isEmpty();
         }
-    }
-
-    @Test
-    void threeCrashesWithinFiveMinutesAreAFailure() {
-        assertThat(look(1, true, running(7))).isEmpty();
-        assertThat(look(10, true, running(9))).isEmpty();
-        assertThat(look(311, true, running(11))).isEmpty();
-        assertThat(look(400, true, running(12))).hasValue("has crashed 3 times within 5m");
     }
 
     @Test
@@ -47,8 +41,8 @@ final class ServiceVerdictTest {
         return verdict.observe(Duration.ofSeconds(second), hasProcess, state);
     }
 
-    private static Optional<ServiceState> running(int restarts) {
-        return Optional.of(new ServiceState(false, true, restarts, ""));
+    private static Optional<ServiceState> running() {
+        return Optional.of(new ServiceState(false, true, false, "", List.of(), List.of()));
     }
 
     @Test

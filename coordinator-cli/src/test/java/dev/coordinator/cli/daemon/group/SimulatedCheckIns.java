@@ -150,9 +150,13 @@ final class SimulatedCheckIns {
     private InstanceAttributes attributes() {
         String reason = isElectable() ? "" : report.flatMap(PublishReport::veto).orElse(restReason);
         long workingEpoch = report.map(PublishReport::workingEpoch).orElse(0L);
+        List<WorkFacts.BrokenPart> failing = report.stream()
+                .flatMap(latest -> latest.failingParts().stream())
+                .map(part -> new WorkFacts.BrokenPart(false, part.name(), part.reason()))
+                .toList();
         Map<String, String> labels = Map.of("site", rank.site());
         return new InstanceAttributes(isElectable(), reason, rank.priority(), "", new TreeMap<>(labels), Info.NONE)
-                .withWork(new WorkFacts(OptionalLong.of(workingEpoch), Optional.empty(), List.of()));
+                .withWork(new WorkFacts(OptionalLong.of(workingEpoch), Optional.empty(), failing));
     }
 
     PoolFacts facts() {

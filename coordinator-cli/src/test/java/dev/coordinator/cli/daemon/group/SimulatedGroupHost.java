@@ -23,6 +23,7 @@ import dev.coordinator.cli.daemon.group.GroupFacts.HostHandicap;
 import dev.coordinator.cli.daemon.group.GroupFacts.MemberFacts;
 import dev.coordinator.cli.daemon.group.GroupStateMachine.GroupPhase;
 import dev.coordinator.cli.daemon.group.PoolSetup.HostRank;
+import dev.coordinator.cli.daemon.service.PartRuns;
 import dev.coordinator.cli.daemon.service.ServiceState;
 import dev.coordinator.cli.daemon.service.StartLimits;
 import java.time.Duration;
@@ -85,6 +86,12 @@ final class SimulatedGroupHost {
 
     Duration projectStart = USUAL_COMMAND;
     Duration startTimeout = START_TIMEOUT;
+    /** Whether each run of "web" ends at once, with status 0. */
+    boolean givesUp;
+
+    /** Of the latest stop of work without a lease. */
+    boolean wasStopPlanned;
+
     int questions;
     int inspections;
     int lateErrors;
@@ -101,6 +108,7 @@ final class SimulatedGroupHost {
     private boolean hasTerm;
     private boolean isGateOpen;
     private int restarts;
+    private int reportedRestarts;
 
     SimulatedGroupHost(SimulatedPool pool, String id, HostRank rank) {
         this.pool = pool;
@@ -145,6 +153,11 @@ final class SimulatedGroupHost {
 
     boolean has(GroupFault fault) {
         return faults.contains(fault);
+    }
+
+    void breakLivenessCheck() {
+        liveness = Optional.empty();
+        step(new GroupEvent.LivenessProbed(Optional.of("the check can't be run")));
     }
 
     void forceStart() {
@@ -295,7 +308,8 @@ final class SimulatedGroupHost {
                     () -> new MemberResponded(member, Optional.of(stateOf(member))));
         } else if (effect instanceof WatchLiveness watch) {
             liveness = pool.setup.startPeriod().map(period -> new SimulatedLiveness(watch.attempt(), pool.now, period));
-        } else if (effect instanceof StopStrayWork) {
+        } else if (effect instanceof StopStrayWork stop) {
+            wasStopPlanned = stop.isPlanned();
             run(USUAL_COMMAND, () -> false, this::runBackstop);
         } else if (effect instanceof FailTerm failed) {
             failure = Optional.of(failed.reason());
@@ -313,7 +327,24 @@ final class SimulatedGroupHost {
     private ServiceState stateOf(int member) {
         boolean crashes = member == WEB && has(GroupFault.CONTAINER_CRASHES);
         List<String> partsDown = crashes ? List.of("a container crashes") : List.of();
-        return new ServiceState(!hasProcess[member], hasProcess[member], restartsOf(member), "status 1", partsDown);
+        List<PartRuns.EndedRun> ended = new ArrayList<>();
+        if (member == WEB) {
+            for (; reportedRestarts < restarts; reportedRestarts++) {
+                ended.add(new PartRuns.EndedRun(Duration.ofMinutes(1), Optional.of("status 1")));
+            }
+            if (givesUp) {
+                ended.add(new PartRuns.EndedRun(Duration.ZERO, Optional.empty()));
+            }
+        }
+        String name = MEMBERS.get(member);
+        PartRuns runs = new PartRuns(
+                name,
+                name,
+                PartRuns.PartRole.WHOLE,
+                ended,
+                ended.isEmpty() ? Duration.ofMinutes(1) : Duration.ZERO,
+                PartRuns.Restarts.EAGERLY);
+        return new ServiceState(!hasProcess[member], hasProcess[member], false, "status 1", partsDown, List.of(runs));
     }
 
     private GroupEvent runBackstop() {

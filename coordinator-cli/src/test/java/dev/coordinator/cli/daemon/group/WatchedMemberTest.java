@@ -36,7 +36,8 @@ final class WatchedMemberTest {
             Duration now = Duration.ofSeconds(second);
             if (worker.beginQuestion(now, NO_PROCESS)) {
                 questions++;
-                worker.responded(Optional.of(new ServiceState(false, hasSucceeded, hasSucceeded, 0, "", List.of())));
+                worker.responded(
+                        Optional.of(new ServiceState(false, hasSucceeded, hasSucceeded, "", List.of(), List.of())));
             }
             failure = worker.judge(now, NO_PROCESS);
         }

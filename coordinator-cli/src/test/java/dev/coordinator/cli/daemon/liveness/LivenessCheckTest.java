@@ -27,6 +27,7 @@ class LivenessCheckTest {
     private final ManualTime time = new ManualTime();
     private final AtomicInteger attempts = new AtomicInteger();
     private final List<Integer> passedAt = new CopyOnWriteArrayList<>();
+    private final List<Optional<String>> defects = new CopyOnWriteArrayList<>();
     private final CompletableFuture<String> hang = new CompletableFuture<>();
 
     @Test
@@ -58,9 +59,10 @@ class LivenessCheckTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"?", "!"})
-    void aCheckWithoutEffectDoesNotHoldUpTheStart(String noVerdict) {
-        assertHangsAtTheLastOf(noVerdict + "------");
-        assertThat(passedAt).containsExactly(1);
+    void aCheckThatCannotRunHasNotPassed(String noVerdict) {
+        assertHangsAtTheLastOf(noVerdict + "+" + noVerdict + "---");
+        assertThat(passedAt).containsExactly(2);
+        assertThat(defects).map(Optional::isPresent).containsExactly(true, false);
     }
 
     @Test
@@ -120,7 +122,8 @@ class LivenessCheckTest {
             case '!' -> throw new IllegalStateException();
             default -> throw new NoVerdictException("can't be run");
         };
-        return new LivenessCheck("the command", epoch -> probe, timing, line -> {}, time)
-                .watch(new Epoch(7), () -> passedAt.add(attempts.get()), hang::complete);
+        LivenessCheck check = new LivenessCheck("the command", epoch -> probe, timing, line -> {}, time);
+        check.onDefect(defects::add);
+        return check.watch(new Epoch(7), () -> passedAt.add(attempts.get()), hang::complete);
     }
 }

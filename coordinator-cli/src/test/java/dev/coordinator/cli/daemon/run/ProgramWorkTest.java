@@ -19,6 +19,7 @@ final class ProgramWorkTest implements HangDetector {
 
     private final FakeMembership pool = new FakeMembership();
     private final List<Runnable> passes = new ArrayList<>();
+    private Consumer<Optional<String>> defects = defect -> {};
 
     @Test
     void aProgramWithACheckReportsTheEpochInWhichItHasPassed() {
@@ -33,6 +34,17 @@ final class ProgramWorkTest implements HangDetector {
 
         passes.get(1).run();
         assertThat(pool.labels()).isEqualTo(Map.of("coordinator/passed-epoch", "7"));
+    }
+
+    @Test
+    void aCommandDoesNotWaitForACheckThatCannotRun() {
+        join(new ProgramWork(this, Optional.empty(), text -> {}))
+                .run(new Epoch(7), reason -> {})
+                .close();
+
+        defects.accept(Optional.of("it can't be run"));
+
+        assertThat(pool.labels()).isEqualTo(Map.of("coordinator/passed-epoch", "0"));
     }
 
     @Test
@@ -56,5 +68,10 @@ final class ProgramWorkTest implements HangDetector {
     @Override
     public Optional<Duration> timeToPass() {
         return Optional.of(Duration.ofMinutes(20));
+    }
+
+    @Override
+    public void onDefect(Consumer<Optional<String>> listener) {
+        defects = listener;
     }
 }

@@ -73,7 +73,7 @@ final class TermStopTimesTest {
     }
 
     @Test
-    void settingsThatCannotBeReadAreAskedForOnce() {
+    void settingsThatCannotBeReadAreAskedForAgainAtTheNextRenewal() {
         TermStopTimes times = begin(120);
         renew(5);
         settings = Optional.empty();
@@ -82,7 +82,15 @@ final class TermStopTimesTest {
         finishReading();
 
         assertThat(times.ofLease(0)).isEqualTo(provisional);
+        remaining = Duration.ofSeconds(3);
+        StopDeadlines unused = times.ofLease(0);
         assertThat(readings).isEmpty();
+
+        renew(5);
+        assertThat(times.ofLease(0)).isEqualTo(provisional);
+        assertThat(times.ofLease(0)).isEqualTo(provisional);
+        finishReading();
+        assertThat(times.ofLease(0)).isEqualTo(new StopDeadlines(325, 425));
     }
 
     private TermStopTimes begin(int ttlSeconds) {

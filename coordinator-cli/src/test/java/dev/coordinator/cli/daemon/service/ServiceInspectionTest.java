@@ -178,13 +178,46 @@ final class ServiceInspectionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"docker, die, 0 0 0, 0", "docker, die, 1 0 2 0, 1", "docker, die, '', 3", "podman, died, 0 3 0, 1"})
-    void onlyARunThatHasFailedIsACrash(String engine, String event, String statuses, int crashes) throws IOException {
-        host.addContainer(engine, ".State.Status=running", ".RestartCount=3", ".State.ExitCode=0", ".Id=4f1e")
+    @CsvSource({
+        "docker, die, always, 0 0 0, 0",
+        "docker, die, always, 1 0 2 0, 1",
+        "docker, die, always, '', 0",
+        "docker, die, on-failure, '', 3",
+        "podman, died, always, 0 3 0, 1"
+    })
+    void onlyARunThatHasFailedIsACrash(String engine, String event, String policy, String statuses, int crashes)
+            throws IOException {
+        host.addContainer(
+                        engine,
+                        ".State.Status=running",
+                        ".RestartCount=3",
+                        ".HostConfig.RestartPolicy.Name=" + policy,
+                        ".Id=4f1e")
                 .respond("--filter=container=4f1e --filter=event=" + event, command -> statuses.replace(' ', '\n'));
 
-        assertThat(host.service("--container", "web").members().get(0).state().restarts())
-                .isEqualTo(crashes);
+        assertThat(host.service("--container", "web")
+                        .members()
+                        .get(0)
+                        .state()
+                        .runs()
+                        .get(0)
+                        .ended())
+                .hasSize(3)
+                .filteredOn(run -> run.crash().isPresent())
+                .hasSize(crashes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"die 3, 1", "kill 1;die 3, 1", "kill 15;die 143, 0", "die 0, 0"})
+    void aCrashCountsAlsoIfACommandStartsTheContainerAgain(String events, int crashes) throws IOException {
+        host.addContainer("docker", ".State.Status=running", ".State.StartedAt=2026-01-01T00:00:00Z")
+                .answer("--filter=event=kill", events.replace(';', '\n'));
+        GroupMember web = host.service("--container", "web").members().get(0);
+        assertThat(web.state().runs().get(0).ended()).isEmpty();
+
+        host.addContainer("docker", ".State.Status=running", ".State.StartedAt=2026-01-01T00:01:00Z");
+
+        assertThat(web.state().runs().get(0).ended()).hasSize(crashes);
     }
 
     @ParameterizedTest

@@ -1,8 +1,8 @@
 package dev.coordinator.cli.daemon.service;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.coordinator.testing.FullTier;
 import dev.coordinator.time.Time;
@@ -25,11 +25,12 @@ final class SystemCommandsTest {
         assertThatIOException().isThrownBy(() -> commands.run("/echo")).withMessage("/echo is not installed");
     }
 
-
-@Test
-void whatAProgramPrintsIsNotInTheMessageOfItsFailure() {
-assertThatThrownBy(() -> commands.run("sh", "-c", "echo work --password hunter2: Permission denied >&2; exit 3"))
- .hasMessage("sh has exited with 3 (permission denied)")
- .satisfies(error -> assertThat(ErrorCauses.withheldFrom(error)).hasValue("work --password hunter2: Permission denied"));
-}
+    @Test
+    void whatAProgramPrintsIsNotInTheMessageOfItsFailure() {
+        assertThatThrownBy(
+                        () -> commands.run("sh", "-c", "echo work --password hunter2: Permission denied >&2; exit 3"))
+                .hasMessage("sh has exited with 3 (permission denied)")
+                .satisfies(error -> assertThat(ErrorCauses.withheldFrom(error))
+                        .hasValue("work --password hunter2: Permission denied"));
+    }
 }

@@ -3,62 +3,115 @@ package dev.coordinator.cli.daemon.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What systemd and its journal say about the runs of a service. */
+/** What systemd and the record of a unit say about the runs of a service. */
 final class UnitStateTest {
 
     private static final String UNIT = "worker.service";
 
     private final FakeHost host;
     private final GroupMember worker;
-    private final StringBuilder journal = new StringBuilder();
-    private long micros = 1_000;
-    private int restarts;
+    private final Path root;
 
     UnitStateTest(@TempDir Path root) throws IOException {
-        host = new FakeHost(root)
-                .addService(UNIT, "ActiveState=active", "Result=success", "Restart=always", "NRestarts=0")
-                .respond("journalctl", command -> journal.toString());
-        worker = host.service("--unit=worker").members().get(0);
+        this.root = root;
+        host = new FakeHost(root).addService(UNIT, "ActiveState=active", "Result=success", "RestartUSec=100ms");
+        Files.writeString(Files.createDirectories(root.resolve("proc")).resolve("uptime"), "100.00 7.00\n");
+        worker = started("worker");
     }
 
     @Test
-    void onlyARunThatFailsIsACrash() throws IOException {
-        endRun(false); // In an earlier term.
-        restarts = 0;
-        host.set(UNIT, "NRestarts=0", "ExecMainStartTimestampMonotonic=" + micros);
-        assertThat(worker.state().restarts()).isZero();
+    void eachEndOfARunIsReportedOnceAndARequestedStopIsNone() throws IOException {
+        record(
+                "worker",
+                "10.00 started\n18.50 success 0\n19.00 started\n20.00 exit-code 3\n21.00 started\n22.00 stopped 143\n23.00 exec-condition\n97.00 started\n99.");
 
-        endRun(true);
-        endRun(true);
-        assertThat(worker.state().restarts()).isZero();
+        PartRuns runs = worker.state().runs().get(0);
 
-        endRun(false);
-        endRun(true);
-        endRun(false);
-        assertThat(worker.state().restarts()).isEqualTo(2);
+        assertThat(runs.ended())
+                .containsExactly(
+                        new PartRuns.EndedRun(Duration.ofMillis(8_500), Optional.empty()),
+                        new PartRuns.EndedRun(Duration.ofSeconds(1), Optional.of("status 3")));
+        assertThat(runs.uptime()).hasSeconds(3);
+        record("worker", "00 signal KILL\n");
+        assertThat(worker.state().runs().get(0).ended())
+                .containsExactly(new PartRuns.EndedRun(Duration.ofSeconds(2), Optional.of("status KILL")));
+        assertThat(host.changes()).noneMatch(command -> command.contains("journalctl"));
+    }
 
-        endRun(true);
-        assertThat(worker.state().restarts()).isEqualTo(2);
+    @Test
+    void theRecordDoesNotGrowForEver() throws IOException {
+        for (int look = 0; look < 10; look++) {
+            record("worker", "10.00 started\n10.01 success 0\n".repeat(1_000));
+            assertThat(worker.state().runs().get(0).ended()).hasSize(1_000);
+        }
+        assertThat(recordOf("worker")).size().isLessThan(64 * 1024);
     }
 
     @ParameterizedTest
-    @CsvSource({"always, false", "on-failure, true"})
-    void withoutWordOfASuccessEachRestartIsACrash(String policy, boolean hasJournal) throws IOException {
-        host.set(UNIT, "Restart=" + policy);
-        assertThat(worker.state().restarts()).isZero();
+    @CsvSource({
+        "9s, '', EAGERLY",
+        "10s, '', PACED",
+        "100ms, short-runs=worker.service, PACED",
+        "100ms, short-runs=other.service, EAGERLY"
+    })
+    void onlyAPollerNeedsNoDeclaration(String pause, String accepted, PartRuns.Restarts restarts) throws IOException {
+        host.set(UNIT, "RestartUSec=" + pause);
 
-        endRun(true);
-        journal.setLength(hasJournal ? journal.length() : 0);
+        assertThat(worker.state().declaredBy(List.of(accepted)).runs().get(0).restarts())
+                .isEqualTo(restarts);
+    }
 
-        assertThat(worker.state().restarts()).isOne();
+    @ParameterizedTest
+    @CsvSource({"98.02, EAGERLY", "99.50, PACED"})
+    void theServiceOfASocketIsIdleIfNoConnectionStartsItAgain(String nextStart, PartRuns.Restarts restarts)
+            throws IOException {
+        host.set("worker.socket", "Id=worker.socket", "LoadState=loaded", "Triggers=" + UNIT);
+        GroupMember socket = started("worker.socket");
+
+        record("orders.shop", "97.00 started\n98.00 success 0\n" + nextStart + " started\n");
+
+        assertThat(socket.state().runs())
+                .singleElement()
+                .extracting(PartRuns::name, PartRuns::role, PartRuns::restarts)
+                .containsExactly(UNIT, PartRuns.PartRole.WHOLE, restarts);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"waiting, 0, 0", "elapsed, 40, 1", "elapsed, 60, 0"})
+    void aTimerThatElapsesWithoutARunIsDown(String state, int lastRun, int partsDown) throws IOException {
+        host.set(
+                        "worker.timer",
+                        "Id=worker.timer",
+                        "LoadState=loaded",
+                        "Triggers=" + UNIT,
+                        "SubState=" + state,
+                        "ActiveEnterTimestampMonotonic=50")
+                .set(UNIT, "InactiveExitTimestampMonotonic=" + lastRun);
+
+        assertThat(started("worker.timer").state().partsDown()).hasSize(partsDown);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"worker.timer, true", "worker.socket, false", "worker.service, false"})
+    void onlyTheServiceOfATimerIsARunningJob(String member, boolean isJob) throws IOException {
+        host.set(member, "Id=" + member, "LoadState=loaded", "Triggers=" + UNIT);
+        MemberPlan plan = host.service("--unit=" + member).inspect().members().get(0);
+        assertThat(plan.runningJob()).isEmpty();
+
+        host.populate("system.slice/" + UNIT);
+
+        assertThat(plan.runningJob()).isEqualTo(Optional.of(UNIT).filter(any -> isJob));
     }
 
     @ParameterizedTest
@@ -84,15 +137,17 @@ final class UnitStateTest {
                 .isEqualTo(List.of("worker.service, by systemd at its TimeoutStopSec= of 90s"));
     }
 
-    private void endRun(boolean succeeds) {
-        if (!succeeds) {
-            log("d9b373ed55a64feb8242e02dbe79a49c");
-        }
-        log("5eb03494b6584870a536b337290809b3");
-        host.set(UNIT, "NRestarts=" + ++restarts);
+    private GroupMember started(String unit) throws IOException {
+        ServicePlan plan = host.service("--unit=" + unit).inspect();
+        plan.start();
+        return plan.members().get(0).member();
     }
 
-    private void log(String id) {
-        journal.append("__CURSOR=s=1\n__MONOTONIC_TIMESTAMP=%d\nMESSAGE_ID=%s\n\n".formatted(++micros, id));
+    private void record(String group, String lines) throws IOException {
+        Files.writeString(recordOf(group), lines, StandardOpenOption.APPEND);
+    }
+
+    private Path recordOf(String group) {
+        return root.resolve("run/coordctl-service/" + group + "/worker.service.runs");
     }
 }
