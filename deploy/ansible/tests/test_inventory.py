@@ -40,6 +40,7 @@ class InventoryTest(unittest.TestCase):
     def test_other_keys_become_options(self) -> None:
         table: list[tuple[dict[str, Any], list[str]]] = [
             ({"lease_ttl": "10s"}, ["--lease-ttl=10s"]),
+            ({"accept": ["timer=a.timer", "local-data=/b"]}, ["--accept=timer=a.timer", "--accept=local-data=/b"]),
             ({"accept_changes": True}, ["--accept-changes"]),
             ({"accept_changes": False}, ["--accept-changes=false"]),
             ({"labels": {"tier": 1}}, ["--label=tier=1"]),

@@ -10,7 +10,7 @@ from .errors import SiteError, suggestion
 from .site import Site, Work
 
 # `install` keeps these for itself, and passes the others on to `run` or `cron`.
-GROUP_OPTIONS = ("--start-timeout", "--accept-changes", "--optional-mount")
+GROUP_OPTIONS = ("--start-timeout", "--accept", "--accept-changes", "--optional-mount")
 CRONTAB_OPTIONS = ("--user",)
 
 

@@ -30,7 +30,10 @@ public final class GroupLabels {
     /** What can start without the lease, for people. The host also reports it as a doubt, for clusters whose lease rules are below version 8. */
     public static final String OUTSIDE_GATE = "coordinator/outside-gate";
 
-    /** Set by a unit that {@code install} has written, also for a program. {@code uninstall} takes it back. */
+    /** The values of {@code --accept} that its installation lacks, separated by spaces. */
+public static final String UNDECLARED = "coordinator/undeclared";
+
+/** Set by a unit that {@code install} has written, also for a program. {@code uninstall} takes it back. */
     public static final String INSTALLED = "coordinator/installed";
 
     /** Why the program has failed, just before the instance leaves. Version 9 of the lease rules reads it. */

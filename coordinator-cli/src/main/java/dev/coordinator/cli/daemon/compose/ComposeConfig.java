@@ -2,6 +2,8 @@ package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
+import dev.coordinator.cli.daemon.service.ContainerMount;
 import dev.coordinator.cli.daemon.service.EngineData;
 import dev.coordinator.common.text.DurationText;
 import java.io.IOException;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Output of {@code docker compose config}: the project with its overrides and variables, in the same terms for Compose 1 and 2. */
@@ -107,23 +110,34 @@ final class ComposeConfig {
                 Maps.filterValues(service(name).entries("environment"), EngineData::has), EngineData::text);
     }
 
-    List<ProjectMount> mounts(String name) {
-        List<ProjectMount> mounts = new ArrayList<>();
+    List<ContainerMount> mounts(String name) {
+        List<ContainerMount> mounts = new ArrayList<>();
         for (EngineData entry : service(name).items("volumes")) {
             if (!entry.text().isEmpty()) {
                 mounts.add(shortMount(Splitter.on(':').splitToList(entry.text())));
             } else if (List.of("bind", "volume").contains(entry.text("type"))) {
-                mounts.add(new ProjectMount(
+                mounts.add(new ContainerMount(
                         sourceOf(entry.text("source")), entry.text("target"), !entry.isTrue("read_only")));
             }
         }
         return mounts;
     }
 
-    private ProjectMount shortMount(List<String> fields) {
+    /** The paths in its containers at which it mounts anything, including {@code tmpfs}. */
+    Set<String> targets(String name) {
+        EngineData tmpfs = service(name).at("tmpfs");
+        return Streams.concat(
+                        mounts(name).stream().map(ContainerMount::target),
+                        service(name).items("volumes").stream().map(entry -> entry.text("target")),
+                        Stream.concat(Stream.of(tmpfs), tmpfs.items().stream())
+                                .map(entry -> entry.text().replaceFirst(":.*", "")))
+                .collect(Collectors.toSet());
+    }
+
+    private ContainerMount shortMount(List<String> fields) {
         return fields.size() == 1
-                ? new ProjectMount("", fields.get(0), true)
-                : new ProjectMount(
+                ? new ContainerMount("", fields.get(0), true)
+                : new ContainerMount(
                         sourceOf(fields.get(0)),
                         fields.get(1),
                         !Splitter.on(',')

@@ -1,11 +1,13 @@
 package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.collect.Sets;
+import dev.coordinator.cli.command.Risk;
 import dev.coordinator.cli.daemon.service.CgroupTree;
 import dev.coordinator.cli.daemon.service.ContainerEngine;
 import dev.coordinator.cli.daemon.service.GatedUnit;
 import dev.coordinator.cli.daemon.service.GroupMember;
 import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.HostStorage;
 import dev.coordinator.cli.daemon.service.ListedContainer;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.MemberPlan;
@@ -119,7 +121,7 @@ public final class ComposeProject implements GroupMember {
     /** Returns the override file of coordctl, unless other hosts may share the folder. It needs no inspection. */
     public Optional<Path> unsharedOverride() throws IOException {
         Optional<Path> file = ComposeOverride.ownFile(folder, slice);
-        return file.isEmpty() || ProjectStorage.isShared(folder.toString(), commands) ? Optional.empty() : file;
+        return file.isEmpty() || HostStorage.isShared(folder.toString(), commands) ? Optional.empty() : file;
     }
 
     public void emptyOverride(Path file) throws IOException {
@@ -257,6 +259,19 @@ public final class ComposeProject implements GroupMember {
                 commands.run(limit, files.applyTo(command));
             }
         }
+        restoreRestartPolicies();
+    }
+
+    /** {@code uninstall} has turned them off, and Compose doesn't notice that. */
+    private void restoreRestartPolicies() throws IOException {
+        for (ProjectContainer container : ProjectContainer.of(config(), commands)) {
+            String wanted = config().service(container.service()).text("restart");
+            if (container.isIn(slice)
+                    && container.restartPolicy().equals("no")
+                    && wanted.matches("always|unless-stopped|on-failure.*")) {
+                commands.run(HostCommands.QUICK, DOCKER.command("update", "--restart=" + wanted, container.id()));
+            }
+        }
     }
 
     /**
@@ -391,7 +406,15 @@ public final class ComposeProject implements GroupMember {
 
     @Override
     public List<String> warnings() throws IOException {
-        return new ProjectWarnings(config(), slice, commands).collect(compose, inspected.orElseThrow());
+        return new ProjectWarnings(config(), slice, commands).collect(compose);
+    }
+
+    @Override
+    public List<Risk> risks() throws IOException {
+        if (DOCKER.isStopped(commands)) {
+            throw new IOException(ContainerEngine.STOPPED);
+        }
+        return ProjectRisks.of(inspected.orElseThrow(), slice, commands);
     }
 
     @Override

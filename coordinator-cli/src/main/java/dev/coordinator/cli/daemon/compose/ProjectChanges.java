@@ -1,13 +1,17 @@
 package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
+import dev.coordinator.cli.command.Risk;
 import dev.coordinator.cli.daemon.service.ContainerEngine;
+import dev.coordinator.cli.daemon.service.ContainerMount;
 import dev.coordinator.cli.daemon.service.EngineData;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +33,13 @@ public final class ProjectChanges {
     /** Compose adds these itself. */
     private static final Pattern ADDED_VARIABLE = Pattern.compile("(?i)(https?|ftp|no|all)_proxy|affinity:.*");
 
+    /** What a container may lose without harm. */
+    private static final Pattern SCRATCH = Pattern.compile(
+            "/(tmp|run|dev|var/(tmp|run|cache|log|lock)|(usr/)?sbin/docker-init)(/.*)?|.*/(__pycache__|\\.cache)(/.*)?|.*\\.pid");
+
+    private static final int MAX_NAMED_FILES = 3;
+
+    private final String slice;
     private final ComposeConfig config;
     private final HostCommands commands;
     private final List<ProjectContainer> own;
@@ -38,6 +49,7 @@ public final class ProjectChanges {
 
     /** @param isInstalled if so, stopped containers don't count: those of a standby are often older than the files */
     ProjectChanges(ComposeConfig config, String slice, boolean isInstalled, HostCommands commands) throws IOException {
+        this.slice = slice;
         this.config = config;
         this.commands = commands;
         List<ProjectContainer> all = ProjectContainer.ofAllProjects(commands).stream()
@@ -79,6 +91,46 @@ public final class ProjectChanges {
         return differences;
     }
 
+    /** One for each service whose container has written files outside its volumes, and must be created again to get the gate. */
+    public List<Risk> risks() throws IOException {
+        Map<String, Risk> risks = new TreeMap<>();
+        for (ProjectContainer container : own) {
+            List<String> files =
+                    container.isIn(slice) || !config.startedServices().contains(container.service())
+                            ? List.of()
+                            : writtenFiles(container);
+            if (!files.isEmpty()) {
+                risks.putIfAbsent(
+                        container.service(),
+                        new Risk(
+                                "discarded-files=" + container.service(),
+                                "The container " + container.name()
+                                        + " must be created again, and loses what it has written outside its volumes, such as "
+                                        + String.join(", ", Iterables.limit(files, MAX_NAMED_FILES)),
+                                "Move what it must keep into a volume; 'docker diff " + container.name()
+                                        + "' lists all files"));
+            }
+        }
+        return List.copyOf(risks.values());
+    }
+
+    /** Docker also lists each folder above a file, and the places of mounts. */
+    private List<String> writtenFiles(ProjectContainer container) throws IOException {
+        List<String> changes = commands.run(HostCommands.QUICK, ContainerEngine.DOCKER.command("diff", container.id()))
+                .lines()
+                .toList();
+        Set<String> noFiles = new HashSet<>(config.targets(container.service()));
+        container.mounts().forEach(mount -> noFiles.add(mount.target()));
+        changes.forEach(change -> noFiles.add(change.replaceFirst("^. (.*)/[^/]*$", "$1")));
+        return changes.stream()
+                .filter(change -> change.matches("[AC] /.*"))
+                .map(change -> change.substring(2))
+                .filter(path ->
+                        !noFiles.contains(path) && !SCRATCH.matcher(path).matches())
+                .sorted()
+                .toList();
+    }
+
     /** The commands that stop the containers with the former name for good. Otherwise two copies would use the same folders. */
     public List<List<String>> retirement() {
         return Stream.of(
@@ -91,8 +143,8 @@ public final class ProjectChanges {
     }
 
     private List<String> ofMounts(ProjectContainer container) {
-        Map<String, ProjectMount> present = byTarget(container.mounts());
-        Map<String, ProjectMount> wanted = byTarget(config.mounts(container.service()));
+        Map<String, ContainerMount> present = byTarget(container.mounts());
+        Map<String, ContainerMount> wanted = byTarget(config.mounts(container.service()));
         present.values()
                 .removeIf(mount -> !wanted.containsKey(mount.target()) && isImplied(mount, container.service()));
         return Sets.union(present.keySet(), wanted.keySet()).stream()
@@ -103,20 +155,20 @@ public final class ProjectChanges {
     }
 
     /** Whether a service gets it without an entry in {@code volumes:}. */
-    private boolean isImplied(ProjectMount mount, String service) {
+    private boolean isImplied(ContainerMount mount, String service) {
         return mount.source().isEmpty()
                 || config.service(service).has("volumes_from")
                 || config.mountedFiles().stream()
-                        .anyMatch(file -> ProjectMount.withoutLinks(file).equals(mount.source()));
+                        .anyMatch(file -> ContainerMount.withoutLinks(file).equals(mount.source()));
     }
 
-    private static Map<String, ProjectMount> byTarget(List<ProjectMount> mounts) {
-        Map<String, ProjectMount> byTarget = new TreeMap<>();
+    private static Map<String, ContainerMount> byTarget(List<ContainerMount> mounts) {
+        Map<String, ContainerMount> byTarget = new TreeMap<>();
         mounts.forEach(mount -> byTarget.put(mount.target(), mount.withoutLinks()));
         return byTarget;
     }
 
-    private static String describe(@Nullable ProjectMount mount) {
+    private static String describe(@Nullable ContainerMount mount) {
         return mount == null ? "no mount" : mount.describe();
     }
 

@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.base.Splitter;
 import dev.coordinator.cli.daemon.service.ContainerEngine;
+import dev.coordinator.cli.daemon.service.ContainerMount;
 import dev.coordinator.cli.daemon.service.ContainerRuns;
 import dev.coordinator.cli.daemon.service.EngineData;
 import dev.coordinator.cli.daemon.service.HostCommands;
@@ -201,15 +202,7 @@ record ProjectContainer(EngineData data) {
         return look().uptime(now);
     }
 
-    List<ProjectMount> mounts() {
-        return data.items("Mounts").stream()
-                .filter(mount -> List.of("bind", "volume").contains(mount.text("Type")))
-                .map(mount -> new ProjectMount(
-                        mount.text("Type").equals("bind")
-                                ? mount.text("Source")
-                                : mount.text("Name").replaceFirst("^\\p{XDigit}{64}$", ""),
-                        mount.text("Destination"),
-                        mount.isTrue("RW")))
-                .toList();
+    List<ContainerMount> mounts() {
+        return ContainerMount.allOf(data);
     }
 }

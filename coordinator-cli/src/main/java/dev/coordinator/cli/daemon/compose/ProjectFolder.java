@@ -1,6 +1,7 @@
 package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.base.Splitter;
+import dev.coordinator.cli.daemon.service.ContainerMount;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import java.io.File;
 import java.io.IOException;
@@ -110,11 +111,11 @@ record ProjectFolder(Path path, Path realPath, List<String> files, Map<String, S
         String name = new File(file).getName();
         return chosen.contains("$")
                 || read.map(each -> each.startsWith("/") ? each : path + "/" + each)
-                        .flatMap(each -> Stream.of(each, ProjectMount.withoutLinks(each)))
+                        .flatMap(each -> Stream.of(each, ContainerMount.withoutLinks(each)))
                         .anyMatch(each -> new File(each).getName().equals(name));
     }
 
     boolean isAt(String other) {
-        return other.startsWith("/") && ProjectMount.withoutLinks(other).equals(realPath.toString());
+        return other.startsWith("/") && ContainerMount.withoutLinks(other).equals(realPath.toString());
     }
 }

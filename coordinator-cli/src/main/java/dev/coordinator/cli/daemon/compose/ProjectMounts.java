@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.compose;
 
+import dev.coordinator.cli.daemon.service.ContainerMount;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.UnitControl;
 import dev.coordinator.cli.daemon.service.UnitProperties;
@@ -31,10 +32,10 @@ public final class ProjectMounts {
 
     /** The paths in this folder, also if a link leads to either. */
     public static List<String> below(Path folder, List<String> paths) {
-        String real = ProjectMount.withoutLinks(folder.toString());
+        String real = ContainerMount.withoutLinks(folder.toString());
         return paths.stream()
                 .filter(path -> (path + "/").startsWith(folder + "/")
-                        || (ProjectMount.withoutLinks(path) + "/").startsWith(real + "/"))
+                        || (ContainerMount.withoutLinks(path) + "/").startsWith(real + "/"))
                 .toList();
     }
 

@@ -34,9 +34,9 @@ final class ProjectStart {
             "\\s*((Container|Network|Volume) \\S+ +\\w+|\\w+ \\S+ +\\.\\.\\..*|.*level=warning.*|.*Encountered errors while.*)?\\s*");
 
     /** A container with this many restarts is crashing, and not recovering. */
-private static final int MAX_RESTARTS = 3;
+    private static final int MAX_RESTARTS = 3;
 
-private final String unit;
+    private final String unit;
     private final ComposeProgram compose;
     private final ComposeConfig config;
     private final HostCommands commands;

@@ -27,35 +27,12 @@ final class ProjectWarnings {
         this.commands = commands;
     }
 
-    List<String> collect(ComposeProgram compose, ComposeOverride override) throws IOException {
+    List<String> collect(ComposeProgram compose) throws IOException {
         List<ProjectContainer> containers = ProjectContainer.of(config, commands);
-        addList(
-                "This data stays on this host when the project moves",
-                new ProjectStorage(config, commands).localData(containers),
-                "The next primary has its own copy, which may be empty or old. Keep what must move on shared storage, such as NFS.");
         addList(
                 "These variables are empty, because the project doesn't get those of your shell",
                 compose.unsetVariables(),
                 "Set them in " + folder.resolve(".env") + ".");
-        addList(
-                "These services of inactive profiles can run on a standby",
-                override.leftOutside(),
-                "To prevent that, give each the line 'cgroup_parent: " + slice + "'.");
-        addList(
-                "These services mount the socket of Docker",
-                config.startedServices().stream().filter(this::controlsDocker).toList(),
-                "A container that they create has no gate, and continues after a move.");
-        addList(
-                "These services have pre_start, which runs outside the gate",
-                servicesWith("pre_start"),
-                "It also runs at an 'up' on a standby, and can outlive the lease. Use a one-shot service in its place, and name"
-                        + " that in depends_on, with 'condition: service_completed_successfully'.");
-        addList(
-                "These services have a provider, which runs outside the gate",
-                config.services().stream()
-                        .filter(service -> config.service(service).has("provider"))
-                        .toList(),
-                "It also runs at an 'up' on a standby, and what it starts continues after a move.");
         addList(
                 "These services have a pull_policy that replaces their image at a start",
                 ImageUpdates.servicesOf(config),
@@ -70,18 +47,6 @@ final class ProjectWarnings {
         if (!names.isEmpty()) {
             warnings.add(finding + ": " + String.join(", ", names) + ". " + advice);
         }
-    }
-
-    private List<String> servicesWith(String key) {
-        return config.startedServices().stream()
-                .filter(service -> config.service(service).has(key))
-                .toList();
-    }
-
-    private boolean controlsDocker(String service) {
-        return config.service(service).isTrue("use_api_socket")
-                || config.mounts(service).stream()
-                        .anyMatch(mount -> mount.source().matches("(/var)?/run(/docker\\.sock)?"));
     }
 
     private void addReplacement(ProjectContainer container, Map<String, String> images) {

@@ -3,6 +3,7 @@ package dev.coordinator.cli.daemon.group;
 import dev.coordinator.cli.daemon.group.GroupFacts.PoolFacts;
 import dev.coordinator.cli.daemon.service.ServiceState;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** Host of a group: its facts, and the commands of the effects. Safe for use by any thread. Each command may hang for ever. */
@@ -16,6 +17,11 @@ interface GroupHost {
     /** Whether {@code install} has asked for an inspection since the last call. It never hangs. */
     default boolean takeInspectionRequest() {
         return false;
+    }
+
+    /** Returns the values of {@code --accept} that the installation lacks; empty if that can't be told now. */
+    default Optional<List<String>> undeclaredRisks() {
+        return Optional.empty();
     }
 
     /** The service of a timer that runs now. It never hangs. */

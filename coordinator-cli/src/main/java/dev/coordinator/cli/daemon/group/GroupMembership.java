@@ -99,6 +99,14 @@ final class GroupMembership {
         channel.setProblems(kind, texts.map(SanitizedText::of).toList());
     }
 
+    void reportUndeclared(List<String> risks) {
+        if (risks.isEmpty()) {
+            labels.remove(GroupLabels.UNDECLARED);
+        } else {
+            labels.setText(GroupLabels.UNDECLARED, String.join(" ", risks));
+        }
+    }
+
     /** Reports what the hosts of a pool should have in common. */
     void describe(ManagedService group) {
         labels.set(GroupLabels.MEMBERS, group.subject());

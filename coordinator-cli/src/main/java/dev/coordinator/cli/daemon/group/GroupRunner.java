@@ -65,8 +65,8 @@ public final class GroupRunner implements SupervisedWork {
     /** For one interval after a report: a handover may be waiting for the response. */
     private static final Duration REPORT_INTERVAL = Duration.ofMillis(20);
 
-    /** The loop, the report of a failure, an inspection, a command of the start, and the backstop. */
-    private static final int THREADS_BESIDE_QUESTIONS = 5;
+    /** The loop, the report of a failure, an inspection, a command of the start, the backstop, and the search for risks. */
+    private static final int THREADS_BESIDE_QUESTIONS = 6;
 
     private final ManagedService group;
     private final GroupHost host;
@@ -81,6 +81,8 @@ public final class GroupRunner implements SupervisedWork {
 
     /** Results that wait for the loop. The thread of a command may be interrupted, and then can't read the facts. */
     private final Queue<GroupEvent> results = new ArrayDeque<>();
+
+    private final RiskSurvey survey = new RiskSurvey();
 
     private Optional<GroupMembership> joined = Optional.empty();
     private Optional<GuardedStart> current = Optional.empty();
@@ -178,7 +180,18 @@ public final class GroupRunner implements SupervisedWork {
                 .forEach(effect -> perform(effect, membership));
         if (event instanceof Inspected) {
             membership.describe(group);
+        } else if (event instanceof InspectionRequested) {
+            survey.request();
         }
+        // After an inspection, which has read the files of a project again.
+        if (event instanceof Inspected && survey.begin(now())) {
+            threads.execute(() -> noteRisks(host.undeclaredRisks()));
+        }
+    }
+
+    private synchronized void noteRisks(Optional<List<String>> undeclared) {
+        survey.end(now(), undeclared);
+        joined.ifPresent(membership -> undeclared.ifPresent(membership::reportUndeclared));
     }
 
     private void perform(GroupEffect effect, GroupMembership membership) {

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.group;
 
+import dev.coordinator.cli.command.Risk;
 import dev.coordinator.cli.daemon.group.GroupFacts.HandicapKind;
 import dev.coordinator.cli.daemon.group.GroupFacts.HostHandicap;
 import dev.coordinator.cli.daemon.group.GroupFacts.MemberFacts;
@@ -105,6 +106,19 @@ final class SystemdGroupHost implements GroupHost {
             } catch (IOException daemonDoesNotRespond) {
                 // The earlier look stays. The inspection reports the daemon.
             }
+        }
+    }
+
+    @Override
+    public Optional<List<String>> undeclaredRisks() {
+        try {
+            List<String> accepted = guarded.service().declarations();
+            return Optional.of(guarded.service().risks(guarded.plan()).stream()
+                    .map(Risk::name)
+                    .filter(name -> !accepted.contains(name))
+                    .toList());
+        } catch (IOException | RuntimeException | OutOfMemoryError daemonDoesNotRespond) {
+            return Optional.empty();
         }
     }
 

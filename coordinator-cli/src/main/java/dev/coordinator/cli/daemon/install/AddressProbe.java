@@ -1,10 +1,8 @@
 package dev.coordinator.cli.daemon.install;
 
-import com.google.common.base.Splitter;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.daemon.service.FloatingAddress;
 import dev.coordinator.cli.daemon.service.HostCommands;
-import dev.coordinator.cli.daemon.service.UnitProperties;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -12,7 +10,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Search for something outside the pool that has a floating address, or would take it. */
+/** Search for another machine that has a floating address. */
 final class AddressProbe {
 
     private static final int DISCARD_PORT = 9;
@@ -27,26 +25,6 @@ final class AddressProbe {
         this.context = context;
         this.commands = commands;
         this.address = address;
-    }
-
-    /** A keepalived in the state BACKUP doesn't have the address yet. */
-    Optional<String> keepalivedWarning() throws IOException {
-        String config = new HostPlan(context.root(), commands)
-                .read("/etc/keepalived/keepalived.conf")
-                .orElse("");
-        if (!Splitter.onPattern("[\\s/{}]").splitToList(config).contains(address.subject())) {
-            return Optional.empty();
-        }
-        UnitProperties unit = UnitProperties.of(commands, "keepalived.service", "ActiveState,UnitFileState");
-        return Optional.of("keepalived on this host manages " + address.subject()
-                        + " too. Remove the address from its configuration, or run: systemctl disable --now keepalived")
-                .filter(text -> unit.is("ActiveState", "active") || unit.is("UnitFileState", "enabled"));
-    }
-
-    Optional<String> neighbourWarning() throws InterruptedException {
-        return neighbour()
-                .map(found -> "A machine outside the pool has " + address.subject() + ": " + found
-                        + ". If keepalived runs there, stop it. Otherwise two hosts will have the address.");
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.coordinator.cli.daemon.service.GroupMember;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.RunRecord;
+import dev.coordinator.cli.daemon.service.TiedUnits;
 import dev.coordinator.cli.daemon.service.UnitProperties;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import java.io.IOException;
@@ -26,7 +27,10 @@ final class GateFiles {
     private final HostPlan plan;
     private final HostCommands commands;
 
-    GateFiles(HostPlan plan, HostCommands commands) {
+    private final FreedWork freed;
+
+    GateFiles(HostPlan plan, HostCommands commands, FreedWork freed) {
+        this.freed = freed;
         this.plan = plan;
         this.commands = commands;
     }
@@ -134,6 +138,7 @@ final class GateFiles {
 
     /** Removes these files, by their units. Returns whether there are any. */
     boolean remove(Map<String, String> rules) throws IOException {
+        freed.keepFromStarting(rules);
         for (Map.Entry<String, String> rule : rules.entrySet()) {
             for (String folder : plan.list(MASKS, "*.{wants,requires}")) {
                 plan.remove(folder + "/" + rule.getKey());

@@ -3,6 +3,7 @@ package dev.coordinator.cli.daemon.install;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Streams;
 import dev.coordinator.cli.command.CommandContext;
+import dev.coordinator.cli.command.Risk;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.daemon.compose.ComposeProject;
 import dev.coordinator.cli.daemon.compose.ProjectMounts;
@@ -10,12 +11,13 @@ import dev.coordinator.cli.daemon.guard.ServiceStopTime;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.LeaseSettings;
 import dev.coordinator.cli.daemon.install.Installation.InspectedService;
-import dev.coordinator.cli.daemon.install.TiedUnits.TiedUnit;
 import dev.coordinator.cli.daemon.service.FloatingAddress;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.MemberPlan;
 import dev.coordinator.cli.daemon.service.ServicePlan;
+import dev.coordinator.cli.daemon.service.TiedUnits;
+import dev.coordinator.cli.daemon.service.TiedUnits.TiedUnit;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.v1.internal.GroupLabels;
 import io.grpc.StatusRuntimeException;
@@ -29,7 +31,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What an operator must know before a group is installed. Each may be intended, so none prevents the installation. */
+/** What an operator must know before a group is installed. A warning prevents nothing, and a risk must be declared. */
 final class GroupWarnings {
 
     private final CommandContext cluster;
@@ -38,6 +40,7 @@ final class GroupWarnings {
     private final ServicePlan plan;
     private final ProjectOptions projectOptions;
     private final DaemonArguments arguments;
+    private final List<String> accepted;
     private final List<String> warnings = new ArrayList<>();
 
     GroupWarnings(
@@ -48,6 +51,7 @@ final class GroupWarnings {
         this.plan = inspected.plan();
         this.projectOptions = inspected.projectOptions();
         this.arguments = arguments;
+        this.accepted = inspected.accepted();
     }
 
     /** The connection file and the id, if that isn't the host name, are for the command that it suggests. */
@@ -82,23 +86,28 @@ final class GroupWarnings {
                                 + " If it may run without that, add: --optional-mount " + mount);
             }
         }
-        for (FloatingAddress address : group.members(FloatingAddress.class)) {
-            AddressProbe probe = new AddressProbe(cluster, commands, address);
-            probe.keepalivedWarning().ifPresent(warnings::add);
-            if (!Splitter.on(' ')
-                    .splitToList(primaryLabels.getOrDefault(GroupLabels.ADDRESSES, ""))
-                    .contains(address.subject())) {
-                probe.neighbourWarning().ifPresent(warnings::add);
-            }
-        }
-        replaced.stream()
-                .flatMap(earlier -> earlier.members().stream())
-                .filter(member -> !(member instanceof FloatingAddress)
-                        && !group.subjects().contains(member.subject()))
-                .forEach(member -> warnings.add("No lease controls " + member.subject()
-                        + " any more. It is stopped, but if it starts at boot, it can run on several hosts."));
         warnings.addAll(aboutOptions(group, option -> arguments.value(option).isPresent()));
         return warnings;
+    }
+
+    List<Risk> risks() throws IOException, InterruptedException {
+        List<Risk> risks = new ArrayList<>(group.risks(plan));
+        for (FloatingAddress address : group.members(FloatingAddress.class)) {
+            // A host may become primary during the probe.
+            Optional<String> neighbour =
+                    isOfPrimary(address) ? Optional.empty() : new AddressProbe(cluster, commands, address).neighbour();
+            if (neighbour.isPresent() && !isOfPrimary(address)) {
+                risks.add(address.riskOfUseBy(
+                        "The machine " + neighbour.get() + " has " + address.subject() + " outside the pool"));
+            }
+        }
+        return risks;
+    }
+
+    private boolean isOfPrimary(FloatingAddress address) {
+        return Splitter.on(' ')
+                .splitToList(labelsOfPrimary().getOrDefault(GroupLabels.ADDRESSES, ""))
+                .contains(address.subject());
     }
 
     /** A short limit, such as the 5 s of nginx, marks a service that may be killed, not one that needs time. */
@@ -111,8 +120,13 @@ final class GroupWarnings {
 
     private void addTies(Path file, Optional<String> ownId) throws IOException {
         List<TiedUnit> ties = TiedUnits.of(plan, commands);
-        ties.stream().map(GroupWarnings::describe).forEach(warnings::add);
-        List<TiedUnit> includable = ties.stream().filter(TiedUnit::canBeMember).toList();
+        ties.stream()
+                .filter(this::isAccepted)
+                .flatMap(tie -> aboutBoot(tie).stream())
+                .forEach(warnings::add);
+        List<TiedUnit> includable = ties.stream()
+                .filter(tie -> tie.canBeMember() && !isAccepted(tie))
+                .toList();
         if (includable.isEmpty()) {
             return;
         }
@@ -123,6 +137,7 @@ final class GroupWarnings {
                         members,
                         arguments.optionsBesideMembers("--id").stream(),
                         projectOptions.lasting(),
+                        accepted.stream().map(name -> "--accept=" + name),
                         ownId.map(id -> "--id=" + id).stream())
                 .map(word -> word.matches("[\\w./:@=,+-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
                 .collect(Collectors.joining(" "));
@@ -134,28 +149,15 @@ final class GroupWarnings {
         return ties.stream().filter(tie -> tie.isDependency() == ofDependencies).map(tie -> "--unit=" + tie.name());
     }
 
-    static String describe(TiedUnit tie) {
-        return risk(tie)
-                + tie.bootCommand()
-                        .filter(command -> tie.isDependency())
-                        .map(command ->
-                                " A standby doesn't start it at boot. If standbys need it, as for --health-command, run: "
-                                        + command)
-                        .orElse("");
+    private boolean isAccepted(TiedUnit tie) {
+        return accepted.contains(tie.risk().name());
     }
 
-    private static String risk(TiedUnit tie) {
-        if (tie.name().endsWith(".mount")) {
-            return tie.member() + " is tied to " + tie.name()
-                    + ", which no lease can control. It stays mounted after a move,"
-                    + " so two hosts mount it. That destroys a file system that only one host may mount, such as ext4 on a shared disk.";
-        }
-        return tie.isDependency()
-                ? tie.member() + " needs " + tie.name()
-                        + ", which is outside the lease. It continues on a host that is no longer primary."
-                : tie.name() + " depends on " + tie.member()
-                        + " or starts it, but is outside the lease. It can run on a standby," + " and if it stops with "
-                        + tie.member() + ", nothing starts it again.";
+    static Optional<String> aboutBoot(TiedUnit tie) {
+        return tie.bootCommand()
+                .filter(command -> tie.isDependency())
+                .map(command -> "A standby doesn't start " + tie.name()
+                        + " at boot. If standbys need it, as for --health-command, run: " + command);
     }
 
     private Map<String, String> labelsOfPrimary() {

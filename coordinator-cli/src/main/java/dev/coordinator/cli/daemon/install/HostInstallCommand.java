@@ -1,6 +1,7 @@
 package dev.coordinator.cli.daemon.install;
 
 import com.google.protobuf.util.Values;
+import dev.coordinator.cli.command.AcceptOption;
 import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ErrorReporter;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,6 +56,8 @@ import picocli.CommandLine.Unmatched;
             "Addresses, units and a project of Compose form one group, and move together. To add or remove a member, "
                     + "run the command again with all members.",
             "",
+            "What could run on two hosts, or lose its data at a move, is refused until you declare it with --accept.",
+            "",
             "A service or container that runs is stopped first. From then on it starts only on the primary, also if "
                     + "it is started by hand. A container must have been created with the option "
                     + "--cgroup-parent coordinator-NAME.slice, in which _ replaces each - of its name.",
@@ -61,7 +65,7 @@ import picocli.CommandLine.Unmatched;
             "Examples:",
             "  sudo coordctl install orders.connection --unit mosquitto.service",
             "  sudo coordctl install orders.connection --pool orders/shop \\",
-            "      --floating-ip 192.0.2.10/24 --unit nginx --unit report.timer",
+            "      --floating-ip 192.0.2.10/24 --unit nginx --unit worker",
             "  sudo coordctl install orders.connection --compose /srv/shop",
             "  sudo coordctl install orders.connection --container web --lease-ttl 20s",
             "  sudo coordctl install orders.connection --crontab ./nightly --dry-run",
@@ -85,6 +89,9 @@ public final class HostInstallCommand extends CliCommand {
 
     @Mixin
     private final ProjectOptions project = new ProjectOptions();
+
+    @Mixin
+    private final AcceptOption accept = new AcceptOption();
 
     @Option(
             names = "--pool",
@@ -139,15 +146,19 @@ public final class HostInstallCommand extends CliCommand {
             // Only this context knows that the endpoints are from the connection file.
             return new ErrorReporter(cluster).report(unavailable).code();
         }
-        List<HostStep> steps = new InstallPlanner(context.root(), commands)
-                .install(wanted, ShippedUnits.ofThisProcess())
-                .steps();
+        InstallPlanner planner = new InstallPlanner(context.root(), commands);
+        HostPlan plan = planner.install(wanted, ShippedUnits.ofThisProcess());
+        List<HostStep> steps = plan.steps();
         reader.warnings().forEach(this::warn);
+        accept.require(
+                Stream.concat(reader.risks().stream(), plan.risks().stream()).toList());
         InstalledInstances instances = new InstalledInstances(context, commands);
         LoggedKills kills = new LoggedKills(commands, wanted.unit());
         execution.carryOut(steps);
         instances.reportRemoved().forEach(this::warn);
         if (!work.isDryRun()) {
+            planner.freed().warnings().forEach(this::warn);
+            planner.freed().advice().ifPresent(this::warn);
             wanted.service().ifPresent(each -> requestInspection(each.service()));
         }
         JoinWait wait = new JoinWait(
@@ -188,6 +199,7 @@ public final class HostInstallCommand extends CliCommand {
                 project,
                 Optional.ofNullable(pool),
                 Optional.ofNullable(user),
+                accept.names(),
                 others);
     }
 

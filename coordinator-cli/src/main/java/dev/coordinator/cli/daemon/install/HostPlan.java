@@ -1,6 +1,7 @@
 package dev.coordinator.cli.daemon.install;
 
 import com.google.common.collect.Streams;
+import dev.coordinator.cli.command.Risk;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.common.io.DurableFiles;
 import java.io.IOException;
@@ -38,6 +39,7 @@ final class HostPlan {
     private final Path root;
     private final HostCommands commands;
     private final List<HostStep> steps = new ArrayList<>();
+    private final List<Risk> risks = new ArrayList<>();
 
     HostPlan(Path root, HostCommands commands) {
         this.root = root;
@@ -46,6 +48,15 @@ final class HostPlan {
 
     List<HostStep> steps() {
         return List.copyOf(steps);
+    }
+
+    /** Notes risks of its steps, which must be declared before the first one. */
+    void risk(List<Risk> more) {
+        risks.addAll(more);
+    }
+
+    List<Risk> risks() {
+        return List.copyOf(risks);
     }
 
     void add(String description, HostAction action) {

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Option;
         description = {
             "Undo 'coordctl install' on this host.",
             "If this host is primary, its work stops and a standby takes over. A service or container stays stopped, "
-                    + "but can be started again as before. Needs root.",
+                    + "also at a boot, and the command says how to enable it again. Needs root.",
         },
         footer = {
             "",
@@ -68,16 +69,16 @@ public final class HostUninstallCommand extends CliCommand {
                 .or(() -> work.crontab().map(HostUnit::ofCrontab))
                 .or(() -> Optional.ofNullable(pool).map(HostUnit::ofProgram))
                 .orElse(HostUnit.AGENT);
-        List<HostStep> steps = new InstallPlanner(context.root(), commands)
-                .uninstall(unit, service)
-                .steps();
+        InstallPlanner planner = new InstallPlanner(context.root(), commands);
+        List<HostStep> steps = planner.uninstall(unit, service).steps();
         boolean wasInstalled =
                 new HostPlan(context.root(), commands).read(unit.settingsFile()).isPresent();
         InstalledInstances instances = new InstalledInstances(context, commands);
         LoggedKills kills = new LoggedKills(commands, unit);
         execution.carryOut(steps);
         if (!work.isDryRun() && !steps.isEmpty()) {
-            kills.read().forEach(kill -> context.printDiagnostic("Warning: " + SanitizedText.of(kill)));
+            Stream.concat(kills.read().stream(), planner.freed().warnings().stream())
+                    .forEach(text -> context.printDiagnostic("Warning: " + SanitizedText.of(text)));
         }
         instances.reportRemoved().forEach(warning -> context.printDiagnostic("Warning: " + warning));
         String outcome =
@@ -88,7 +89,11 @@ public final class HostUninstallCommand extends CliCommand {
                 new JsonObjectBuilder(),
                 steps.isEmpty()
                         ? outcome
-                        : wasInstalled || service.isPresent() ? remarks(unit, service) : LEFTOVERS_REMOVED);
+                        : (wasInstalled || service.isPresent() ? remarks(unit, service) : LEFTOVERS_REMOVED)
+                                + planner.freed()
+                                        .advice()
+                                        .map(text -> " " + text)
+                                        .orElse(""));
         return 0;
     }
 
@@ -108,8 +113,7 @@ public final class HostUninstallCommand extends CliCommand {
     private static String remarks(ManagedService group) {
         return group.members(FloatingAddress.class).size() == group.members().size()
                 ? "This host no longer takes " + String.join(", ", group.subjects()) + "."
-                : "Removed the gate: " + group.subject() + " is stopped, but no lease controls it any more."
-                        + " If it starts at boot, it can run here beside the primary.";
+                : "Removed the gate: " + group.subject() + " is stopped.";
     }
 
     private static String remarks(HostUnit unit, Optional<ManagedService> service) {

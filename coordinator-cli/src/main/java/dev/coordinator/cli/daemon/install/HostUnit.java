@@ -18,8 +18,8 @@ record HostUnit(UnitKind kind, String name) {
 
     /** The units in {@code deploy/systemd}. */
     enum UnitKind {
-        SERVICE("service", "root", "RUN_OPTIONS", Duration.ofMinutes(2)),
-        PROGRAM("run", "coordinator-run", "RUN_OPTIONS", Duration.ofSeconds(30)),
+        SERVICE("service", "root", "RUN_OPTIONS", Duration.ofMinutes(12)),
+        PROGRAM("run", "coordinator-run", "RUN_OPTIONS", Duration.ofSeconds(630)),
         CRONTAB("cron", "root", "CRON_OPTIONS", Duration.ofSeconds(630)),
         AGENT("agent", "coordinator-agent", "AGENT_OPTIONS", Duration.ZERO);
 

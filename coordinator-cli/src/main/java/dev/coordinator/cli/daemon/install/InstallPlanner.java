@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /** Planner of one installation or its removal. It changes nothing, and plans nothing for a host that is as it should be. */
 final class InstallPlanner {
@@ -36,14 +37,21 @@ final class InstallPlanner {
 
     private final HostCommands commands;
     private final HostPlan plan;
+    private final FreedWork freed;
     private final GateFiles gates;
     private final InstalledGroups installed;
 
     InstallPlanner(Path root, HostCommands commands) throws IOException {
         this.commands = commands;
         this.plan = new HostPlan(root, commands);
-        this.gates = new GateFiles(plan, commands);
+        this.freed = new FreedWork(plan, commands);
+        this.gates = new GateFiles(plan, commands, freed);
         this.installed = new InstalledGroups(root, commands);
+    }
+
+    /** What its plan takes out of a lease. */
+    FreedWork freed() {
+        return freed;
     }
 
     HostPlan install(Installation wanted, ShippedUnits shipped) throws IOException {
@@ -73,6 +81,7 @@ final class InstallPlanner {
             placeCrontab(unit, wanted.crontab().get(), wanted.user());
         }
         if (wanted.service().isPresent()) {
+            writeDeclarations(wanted.service().get());
             unitsChange |= gates.write(
                     wanted.service().get(),
                     installed.all().stream()
@@ -108,6 +117,15 @@ final class InstallPlanner {
         }
         restartIfOutdated(unit, isActive, needsRestart);
         return plan;
+    }
+
+    private void writeDeclarations(InspectedService wanted) throws IOException {
+        String file = wanted.service().declarationsFile();
+        if (wanted.accepted().isEmpty()) {
+            plan.remove(file);
+        } else {
+            plan.write(file, String.join("\n", new TreeSet<>(wanted.accepted())) + "\n");
+        }
     }
 
     /** A mark outlives a command that ends between its changes and the restart. The next one would find nothing to change. */
@@ -207,6 +225,7 @@ final class InstallPlanner {
         boolean unitsChange = plan.remove(unit.userFile());
         unitsChange |= plan.remove(unit.timeoutFile());
         plan.remove(unit.explanationFile());
+        plan.remove(unit.base() + ManagedService.DECLARATIONS_SUFFIX);
         plan.remove(unit.connectionFile());
         plan.remove(unit.settingsFile());
         return unitsChange;

@@ -4,6 +4,7 @@ import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.ServicePlan;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -30,16 +31,18 @@ record Installation(
     /**
      * @param stopTime how long its unit lets the group take to stop
      * @param givesWay whether a failing health check only prefers another host
+     * @param accepted the values of {@code --accept}
      */
     record InspectedService(
             ManagedService service,
             ServicePlan plan,
             ProjectOptions projectOptions,
             Duration stopTime,
-            boolean givesWay) {
+            boolean givesWay,
+            List<String> accepted) {
 
         InspectedService(ManagedService service, ServicePlan plan) {
-            this(service, plan, new ProjectOptions(), Duration.ZERO, false);
+            this(service, plan, new ProjectOptions(), Duration.ZERO, false, List.of());
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.install;
 
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.DurationConverter;
+import dev.coordinator.cli.command.Risk;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.daemon.agent.AgentCommand;
@@ -19,6 +20,7 @@ import dev.coordinator.cli.daemon.service.FloatingAddress;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.ServicePlan;
+import dev.coordinator.cli.daemon.service.TiedUnits;
 import dev.coordinator.cli.daemon.service.UnitProperties;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import dev.coordinator.client.ConnectionFile;
@@ -47,11 +49,15 @@ final class InstallationReader {
     /** A crontab in these places would run on every host, because cron reads it too. */
     private static final List<String> PLACES_OF_CRON = List.of("/etc/crontab", "/etc/cron.d", "/var/spool/cron");
 
+    /** The units have room for it. */
+    private static final Duration USUAL_WAIT_FOR_JOBS = Duration.ofMinutes(10);
+
     /**
      * The command line.
      *
      * @param connection content of the connection file
      * @param application the caller of that file
+     * @param accepted the values of {@code --accept}
      * @param others the arguments for the command that the unit runs
      */
     record InstallRequest(
@@ -63,12 +69,14 @@ final class InstallationReader {
             ProjectOptions project,
             Optional<String> pool,
             Optional<String> user,
+            List<String> accepted,
             List<String> others) {}
 
     private final CommandContext cluster;
     private final HostCommands commands;
     private final InstallRequest request;
     private List<String> warnings = List.of();
+    private List<Risk> risks = List.of();
 
     /** @throws UsageException unless the request names exactly one kind of work */
     InstallationReader(CommandContext cluster, HostCommands commands, InstallRequest request) {
@@ -115,6 +123,11 @@ final class InstallationReader {
     /** What {@link #read} has found to warn of. */
     List<String> warnings() {
         return warnings;
+    }
+
+    /** Those of a group. A program or crontab is refused by the command that its unit runs. */
+    List<Risk> risks() {
+        return risks;
     }
 
     private boolean isFirst(Installation wanted) throws IOException {
@@ -187,10 +200,11 @@ final class InstallationReader {
         Optional<PoolMember> member = memberOf(pool, arguments);
         List<ManagedService> replaced = installed.replacedBy(group);
         LeaseSettings lease = leaseFor(group, arguments);
-        InspectedService inspected =
-                new InspectedService(group, plan, request.project(), stopTime(plan, arguments, lease), givesWay);
-        warnings = new GroupWarnings(cluster, commands, inspected, arguments)
-                .collect(request.file(), ownId(arguments), lease, replaced);
+        InspectedService inspected = new InspectedService(
+                group, plan, request.project(), stopTime(plan, arguments, lease), givesWay, request.accepted());
+        GroupWarnings findings = new GroupWarnings(cluster, commands, inspected, arguments);
+        warnings = findings.collect(request.file(), ownId(arguments), lease, replaced);
+        risks = findings.risks();
         return installation(HostUnit.of(group), arguments, member, Optional.of(inspected));
     }
 
@@ -277,7 +291,7 @@ final class InstallationReader {
         if (request.others().stream().noneMatch(word -> word.matches("--id(=.*)?"))) {
             words.add("--id=" + defaultId.get());
         }
-        words.addAll(serviceOptions);
+        words.addAll(serviceOptions.isEmpty() ? declarations() : serviceOptions);
         words.addAll(request.others());
         RunCommand run = new RunCommand();
         run.setContext(cluster);
@@ -285,6 +299,10 @@ final class InstallationReader {
         arguments.requireNone("--state-dir", "--stdin");
         run.validate();
         return arguments;
+    }
+
+    private List<String> declarations() {
+        return request.accepted().stream().map(name -> "--accept=" + name).toList();
     }
 
     private Optional<PoolMember> memberOf(String pool, DaemonArguments arguments) {
@@ -310,6 +328,7 @@ final class InstallationReader {
             String name = unit.name().replace('@', '_');
             words.add("--pool-prefix=" + (isPermitted("cron/" + name) ? "cron" : request.application()) + "/" + name);
         }
+        words.addAll(declarations());
         words.addAll(List.of("--check", "--", crontab.toString()));
         CronCommand check = new CronCommand();
         check.setContext(cluster);
@@ -359,14 +378,20 @@ final class InstallationReader {
                 member,
                 service,
                 request.work().crontab(),
-                beyondDefault(arguments, "--stop-timeout").plus(beyondDefault(arguments, "--hook-timeout")));
+                beyondDefault(arguments, "--stop-timeout")
+                        .plus(beyondDefault(arguments, "--hook-timeout"))
+                        .plus(beyond(USUAL_WAIT_FOR_JOBS, arguments, "--wait-for-jobs")));
     }
 
     /** Both timeouts have the same default. */
     private static Duration beyondDefault(DaemonArguments arguments, String timeout) {
+        return beyond(StopTimeBudget.DEFAULT, arguments, timeout);
+    }
+
+    private static Duration beyond(Duration usual, DaemonArguments arguments, String timeout) {
         return arguments
                 .value(timeout)
-                .map(text -> new DurationConverter().convert(text).minus(StopTimeBudget.DEFAULT))
+                .map(text -> new DurationConverter().convert(text).minus(usual))
                 .filter(extra -> !extra.isNegative())
                 .orElse(Duration.ZERO);
     }

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The instances of the groups and programs that are installed on this host. The cluster reports such an instance as missing
+ * The instances of the groups, programs and crontabs that are installed on this host. The cluster reports such an instance as missing
  * when it doesn't run, so it must learn of one that a command has removed.
  */
 final class InstalledInstances {
@@ -48,13 +48,17 @@ final class InstalledInstances {
     private Map<PoolMember, String> read() throws IOException {
         HostPlan host = new HostPlan(context.root(), commands);
         Map<PoolMember, String> installed = new LinkedHashMap<>();
-        for (UnitKind kind : List.of(UnitKind.SERVICE, UnitKind.PROGRAM)) {
+        for (UnitKind kind : List.of(UnitKind.SERVICE, UnitKind.PROGRAM, UnitKind.CRONTAB)) {
             for (String file : host.list(kind.folder(), "*" + SETTINGS_SUFFIX)) {
                 String settings = host.read(file).orElse("");
                 String name = file.substring(kind.folder().length() + 1, file.length() - SETTINGS_SUFFIX.length());
                 Optional<String> connection = host.read(new HostUnit(kind, name).connectionFile());
                 if (settings.startsWith(UnitSettings.HEADER) && connection.isPresent()) {
-                    installed.put(UnitSettings.memberOf(settings, commands), connection.get());
+                    installed.put(
+                            kind == UnitKind.CRONTAB
+                                    ? UnitSettings.memberOfCrontab(settings, commands)
+                                    : UnitSettings.memberOf(settings, commands),
+                            connection.get());
                 }
             }
         }

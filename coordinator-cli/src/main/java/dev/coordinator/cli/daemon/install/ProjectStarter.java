@@ -3,6 +3,7 @@ package dev.coordinator.cli.daemon.install;
 import dev.coordinator.cli.daemon.compose.ComposeProject;
 import dev.coordinator.cli.daemon.service.GatedUnit;
 import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.TiedUnits;
 import dev.coordinator.cli.daemon.service.UnitProperties;
 import java.io.IOException;
 import java.util.ArrayList;

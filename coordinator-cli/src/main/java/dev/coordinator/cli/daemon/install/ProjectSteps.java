@@ -97,6 +97,7 @@ final class ProjectSteps {
 
     void createContainers() throws IOException {
         project.requireFittingCompose();
+        plan.risk(changes.risks());
         runAll("Stop the containers with the former name of " + project.subject(), changes.retirement());
         plan.add(
                 "Create the containers of " + project.subject(),

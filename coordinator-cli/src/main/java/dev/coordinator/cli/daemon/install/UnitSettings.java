@@ -74,6 +74,21 @@ final class UnitSettings {
                 valueOf(text, POOL), id.isEmpty() ? commands.run("uname", "-n").strip() : id);
     }
 
+    /** The instance of a crontab's host, in the pool that has the name of the prefix. */
+    static PoolMember memberOfCrontab(String text, HostCommands commands) throws IOException {
+        List<String> options = wordsOf(text, HostUnit.UnitKind.CRONTAB.optionsVariable());
+        return new PoolMember(
+                optionIn(options, "--pool-prefix=").orElse(""),
+                optionIn(options, "--id=").orElse(memberOf(text, commands).id()));
+    }
+
+    private static Optional<String> optionIn(List<String> options, String prefix) {
+        return options.stream()
+                .filter(word -> word.startsWith(prefix))
+                .map(word -> word.substring(prefix.length()))
+                .findFirst();
+    }
+
     static List<String> wordsOf(String text, String name) {
         return WORD.matcher(valueOf(text, name))
                 .results()

@@ -6,6 +6,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Ints;
+import dev.coordinator.cli.command.Risk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -97,6 +98,15 @@ public enum ContainerEngine {
         return names.isEmpty()
                 ? List.of()
                 : EngineData.ofJson(commands.run(HostCommands.QUICK, command)).items();
+    }
+
+    /** @param owner a container or service that can use the socket of Docker */
+    public static Risk riskOfSocketIn(String owner) {
+        return new Risk(
+                "docker-socket=" + owner,
+                owner
+                        + " mounts the socket of Docker. A container that it creates has no gate, and continues after a move",
+                "Remove that mount");
     }
 
     public static String shortId(String id) {

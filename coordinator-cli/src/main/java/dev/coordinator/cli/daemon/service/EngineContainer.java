@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.service;
 
 import com.google.common.base.Splitter;
 import com.google.common.primitives.Ints;
+import dev.coordinator.cli.command.Risk;
 import dev.coordinator.common.text.DurationText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -318,6 +319,26 @@ public final class EngineContainer implements GroupMember {
             }
         }
         return Optional.empty();
+    }
+
+    @Override
+    public List<Risk> risks() throws IOException {
+        if (engine().isStopped(commands)) {
+            throw new IOException(ContainerEngine.STOPPED);
+        }
+        HostStorage storage = new HostStorage(engine(), commands);
+        List<Risk> risks = new ArrayList<>();
+        for (EngineData container : engine().inspect("container", List.of(name), commands)) {
+            for (ContainerMount mount : ContainerMount.allOf(container)) {
+                if (storage.keepsDataHere(mount, storage.driverOf(mount))) {
+                    risks.add(HostStorage.riskOf(mount, name));
+                }
+                if (mount.reachesDocker()) {
+                    risks.add(ContainerEngine.riskOfSocketIn(name));
+                }
+            }
+        }
+        return risks;
     }
 
     @Override

@@ -1,11 +1,14 @@
 package dev.coordinator.cli.daemon.service;
 
+import com.google.common.base.Splitter;
 import com.google.common.net.InetAddresses;
+import dev.coordinator.cli.command.Risk;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.text.SanitizedText;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -241,6 +244,38 @@ public final class FloatingAddress implements GroupMember {
         List<HostAddress> all = HostAddress.all(commands);
         return all.stream().noneMatch(each -> each.address().equals(address))
                 && all.stream().anyMatch(each -> each.networkContains(address));
+    }
+
+    /** @param holder has the address, or would take it */
+    public Risk riskOfUseBy(String holder) {
+        return new Risk(
+                "address-in-use=" + subject(),
+                holder + ", so two hosts can have that address",
+                "Remove it there first, as with 'systemctl disable --now keepalived'");
+    }
+
+    @Override
+    public List<Risk> risks() throws IOException {
+        if (isAddedByOthers()) {
+            return List.of(riskOfUseBy("This host has " + subject() + " outside the lease"));
+        }
+        return isManagedByKeepalived()
+                ? List.of(riskOfUseBy("keepalived on this host manages " + subject() + " too"))
+                : List.of();
+    }
+
+    /** A keepalived in the state BACKUP doesn't have the address yet. */
+    private boolean isManagedByKeepalived() throws IOException {
+        Path config = root.resolve("etc/keepalived/keepalived.conf");
+        if (!Files.isRegularFile(config)
+                || !Splitter.onPattern("[\\s/{}]")
+                        .splitToList(Files.readString(config, StandardCharsets.ISO_8859_1)
+                                .replaceAll("[#!].*", ""))
+                        .contains(subject())) {
+            return false;
+        }
+        UnitProperties unit = UnitProperties.of(commands, "keepalived.service", "ActiveState,UnitFileState");
+        return unit.is("ActiveState", "active") || unit.is("UnitFileState", "enabled");
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.service;
 
+import dev.coordinator.cli.command.Risk;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -88,7 +89,12 @@ public interface GroupMember {
         return false;
     }
 
-    /** Warnings for {@code install}, after an inspection: about what belongs to it, but is outside the lease. */
+    /** How it can run twice or lose its data, after an inspection. It may hang on a network file system. */
+    default List<Risk> risks() throws IOException {
+        return List.of();
+    }
+
+    /** Warnings for {@code install}, after an inspection. */
     default List<String> warnings() throws IOException {
         return List.of();
     }

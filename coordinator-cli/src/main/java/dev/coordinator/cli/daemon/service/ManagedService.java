@@ -1,6 +1,7 @@
 package dev.coordinator.cli.daemon.service;
 
 import com.google.common.collect.Lists;
+import dev.coordinator.cli.command.Risk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,8 @@ import java.util.Optional;
 public final class ManagedService {
 
     public static final String RUNTIME_FOLDERS = "/run/coordctl-service/";
+
+    public static final String DECLARATIONS_SUFFIX = ".accepted";
 
     private final String pool;
     private final List<GroupMember> members;
@@ -157,12 +160,22 @@ public final class ManagedService {
 
     /** The file with the values of {@code --accept}, one in a line. It isn't among the settings, so a change needs no restart. */
     public String declarationsFile() {
-        return "/etc/coordinator/service/" + key() + ".accepted";
+        return "/etc/coordinator/service/" + key() + DECLARATIONS_SUFFIX;
     }
 
     public List<String> declarations() throws IOException {
         Path file = path(declarationsFile());
         return Files.exists(file) ? Files.readAllLines(file) : List.of();
+    }
+
+    /** What {@code install} refuses until it is declared, and a running host reports. It may hang on a network file system. */
+    public List<Risk> risks(ServicePlan plan) throws IOException {
+        List<Risk> risks = new ArrayList<>();
+        TiedUnits.of(plan, commands).forEach(tie -> risks.add(tie.risk()));
+        for (GroupMember member : members) {
+            risks.addAll(member.risks());
+        }
+        return risks;
     }
 
     /** The {@linkplain GroupMember#doubt doubts} of the members. */

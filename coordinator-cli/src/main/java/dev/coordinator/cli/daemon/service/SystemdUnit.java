@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.service;
 
+import dev.coordinator.cli.command.Risk;
 import dev.coordinator.common.text.DurationText;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -226,11 +227,19 @@ final class SystemdUnit implements GroupMember {
     }
 
     @Override
-    public List<String> warnings() throws IOException {
-        return UnitProperties.of(commands, unit, "Persistent").is("Persistent", "yes")
-                ? List.of(unit + " has Persistent=, and each host remembers only its own runs. So a new"
-                        + " primary repeats the last run. To avoid that, install the job with --crontab.")
-                : List.of();
+    public List<Risk> risks() throws IOException {
+        if (!isTimer()) {
+            return List.of();
+        }
+        UnitProperties timer = UnitProperties.of(commands, unit, "TimersCalendar,TimersMonotonic,Triggers");
+        String service = String.join("", timer.words("Triggers"));
+        return List.of(new Risk(
+                "timer=" + unit,
+                unit
+                        + " is a timer, and each host remembers only its own runs. So a move can repeat a run, or lose one",
+                "Disable it, and install its job with --crontab, with the user and the variables of " + service
+                        + ". Its line is ["
+                        + TimerAsCrontab.line(timer, commands.run("systemctl", "cat", "--", service)) + "]"));
     }
 
     @Override

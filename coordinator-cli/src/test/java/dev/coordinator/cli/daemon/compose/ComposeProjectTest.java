@@ -3,6 +3,7 @@ package dev.coordinator.cli.daemon.compose;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.coordinator.cli.command.Risk;
 import dev.coordinator.cli.daemon.group.ServiceOptions;
 import dev.coordinator.cli.daemon.service.FakeHost;
 import dev.coordinator.cli.daemon.service.HostCommands;
@@ -304,14 +305,40 @@ final class ComposeProjectTest {
     }
 
     @Test
-    void whatEscapesTheGateOrChangesTheVersionIsAWarning() throws IOException {
+    void whatEscapesTheGateIsARiskAndWhatChangesTheVersionAWarning() throws IOException {
         docker.define("""
                 {name: shop, services: {a: {pre_start: [{command: x}]}, b: {provider: {type: x}}, c: {use_api_socket: true},
                  d: {pull_policy: always}, e: {pull_policy: weekly}, f: {pull_policy: missing}}}""");
 
         assertThat(String.join("\n", docker.inspected().warnings()))
-                .contains("pre_start, which runs outside the gate: a.", "provider, which runs outside the gate: b.")
-                .contains("socket of Docker: c.", "at a start: d, e. So a failover can change their version");
+                .contains("at a start: d, e. So a failover can change their version");
+        assertThat(docker.inspected().risks())
+                .map(Risk::name)
+                .containsExactly("pre-start=a", "docker-socket=c", "provider=b");
+    }
+
+    @Test
+    void aVolumeOfAnImageIsLocalDataUnlessTheServiceMountsSomethingThere() throws IOException {
+        docker.images("Config: {Volumes: {'/data': {}, '/cache/': {}, '/config': {}}}");
+        docker.define(
+                "{name: shop, services: {db: {image: db, tmpfs: ['/cache:size=1m'], volumes: ['/etc/db:/config:ro']}}}");
+
+        assertThat(docker.inspected().risks()).map(Risk::name).containsExactly("local-data=db:/data");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'C /tmp;A /tmp/x;C /var;C /var/cache;A /var/cache/y;D /etc/z', 0",
+        "'C /var;C /var/lib;A /var/lib/orders.db', 1"
+    })
+    void aContainerThatMustBeCreatedAgainMayLoseOnlyScratchFiles(String changes, int risks) throws IOException {
+        docker.define("{name: shop, services: {db: {}}}");
+        docker.container("db", "HostConfig: {CgroupParent: ''}");
+        host.respond(" diff ", command -> changes.replace(';', '\n'));
+
+        assertThat(docker.inspected().changes(false).risks())
+                .hasSize(risks)
+                .allMatch(risk -> risk.harm().endsWith("such as /var/lib/orders.db"));
     }
 
     @Test
@@ -354,7 +381,7 @@ final class ComposeProjectTest {
         host.respond("image inspect -- ", command -> {
             throw new HostCommands.CommandFailedException("Cannot connect");
         });
-        assertThatThrownBy(project::doubt).hasMessageContaining("Docker has failed");
+        assertThatThrownBy(project::doubt).hasMessage("Cannot connect");
 
         host.set("docker.service", "ActiveState=inactive", "InactiveExitTimestampMonotonic=5");
         docker.inspectAgain();
@@ -377,20 +404,17 @@ final class ComposeProjectTest {
     }
 
     @Test
-    void oneWarningNamesTheWritableDataOfThisHost() throws IOException {
+    void theWritableDataOfThisHostIsARisk() throws IOException {
         Path shared = Files.createDirectory(docker.folder().resolve("nas"));
         host.answer(shared.toString(), "autofs\nnfs4\n");
         docker.define("""
                 {volumes: {pg: {}, far: {driver_opts: {type: nfs}}}, services: {web: {volumes: ['pg:/a:rw', 'far:/b:rw',
-                 '/local:/c:rw', '/conf:/d:ro,z', '%s/new:/e:rw', '/var/run/docker.sock:/f:rw']}}}""".formatted(shared));
-        docker.container("web", "Mounts: [{Type: volume, RW: true, Destination: '/g', Name: " + "a".repeat(64) + "}]");
-
-        assertThat(docker.inspected().warnings())
-                .satisfiesExactly(
-                        data -> assertThat(data)
-                                .contains(": /local, an anonymous volume of web at /g, the volume shop_pg. "),
-                        variables -> assertThat(variables).contains("your shell: TAG."),
-                        socket -> assertThat(socket).contains("socket of Docker: web."));
+                 '/local:/c:rw', '/g', '/conf:/d:ro,z', '%s/new:/e:rw', '/var/run/docker.sock:/f:rw']}}}""".formatted(shared));
+        
+assertThat(docker.inspected().risks())
+                .map(Risk::name)
+                .containsExactly("local-data=/local", "local-data=shop_pg", "local-data=web:/g", "docker-socket=web");
+        assertThat(docker.inspected().warnings()).singleElement().asString().contains("your shell: TAG.");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.LeaseSettings;
 import dev.coordinator.cli.daemon.service.FakeHost;
 import dev.coordinator.cli.daemon.service.MemberPlan;
+import dev.coordinator.cli.daemon.service.TiedUnits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,13 +26,15 @@ final class GroupWarningsTest {
     @CsvSource({
         "UnitFileState=disabled, sudo systemctl enable --now tunnel.service",
         "UnitFileState=static, sudo systemctl add-wants multi-user.target tunnel.service",
-        "WantedBy=multi-user.target, no longer primary."
+        "WantedBy=multi-user.target, nothing"
     })
     void aDependencyComesWithTheCommandThatStartsItOnStandbys(String property, String end) throws IOException {
         host.set("web.service", "Wants=tunnel.service").addService("tunnel.service", property);
 
-        assertThat(GroupWarnings.describe(
-                        TiedUnits.of(host.service("--unit=web").inspect(), host).get(0)))
+        assertThat(GroupWarnings.aboutBoot(
+                                TiedUnits.of(host.service("--unit=web").inspect(), host)
+                                        .get(0))
+                        .orElse("nothing"))
                 .endsWith(end);
     }
 

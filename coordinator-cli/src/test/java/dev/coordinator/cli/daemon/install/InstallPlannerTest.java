@@ -9,6 +9,7 @@ import dev.coordinator.cli.daemon.install.Installation.PoolMember;
 import dev.coordinator.cli.daemon.service.FakeHost;
 import dev.coordinator.cli.daemon.service.GatedUnit;
 import dev.coordinator.cli.daemon.service.ManagedService;
+import dev.coordinator.cli.daemon.service.TiedUnits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,8 +72,8 @@ final class InstallPlannerTest {
             throws IOException {
         host.set("web.service", "TimeoutStopUSec=" + needed + "s").populate("system.slice/web.service");
         ManagedService web = host.service("--unit=web");
-        InspectedService inspected =
-                new InspectedService(web, web.inspect(), new ProjectOptions(), Duration.ofSeconds(allowed), false);
+        InspectedService inspected = new InspectedService(
+                web, web.inspect(), new ProjectOptions(), Duration.ofSeconds(allowed), false, List.of());
 
         assertThat(plan(installation(inspected, "token")).steps())
                 .filteredOn(step -> step.description().startsWith("Stop"))
@@ -84,7 +85,7 @@ final class InstallPlannerTest {
         host.addContainer("podman", ".Config.StopTimeout=1").populate("coordinator.slice/coordinator-web.slice");
         ManagedService web = host.service("--container=web");
         InspectedService inspected =
-                new InspectedService(web, web.inspect(), new ProjectOptions(), Duration.ofSeconds(5), false);
+                new InspectedService(web, web.inspect(), new ProjectOptions(), Duration.ofSeconds(5), false, List.of());
 
         assertThat(plan(installation(inspected, "token")).steps())
                 .anyMatch(step -> step.description().equals("Stop the container web, which runs without a lease"));
@@ -97,6 +98,46 @@ final class InstallPlannerTest {
         assertThat(plan(service("web", "orders/web", "token")).steps()).isEmpty();
         assertThat(carryOut(plan(service("web", "orders/web", "another token"))))
                 .containsExactly("Write /etc/coordinator/service/web.connection", "Restart " + UNIT);
+    }
+
+    @Test
+    void aDeclarationRestartsNothing() throws IOException {
+        installWeb();
+        ManagedService web = host.service("--unit=web").inPool("orders/web");
+        InspectedService declared = new InspectedService(
+                web, web.inspect(), new ProjectOptions(), Duration.ZERO, false, List.of("short-runs=web.service"));
+
+        assertThat(carryOut(plan(installation(declared, "token"))))
+                .containsExactly("Write /etc/coordinator/service/web.accepted");
+        assertThat(web.declarations()).containsExactly("short-runs=web.service");
+        assertThat(carryOut(plan(service("web", "orders/web", "token"))))
+                .containsExactly("Remove /etc/coordinator/service/web.accepted");
+    }
+
+    @Test
+    void whatWouldStartAtABootIsDisabledBeforeItsGateGoes() throws IOException {
+        installWeb();
+        host.set("web.service", "UnitFileState=enabled", "TriggeredBy=web.socket off.socket")
+                .set("web.socket", "UnitFileState=enabled")
+                .set("off.socket", "UnitFileState=disabled");
+        ManagedService web = host.service("--unit", "web");
+        InstallPlanner planner = new InstallPlanner(root, host);
+
+        assertThat(planner.uninstall(HostUnit.of(web), Optional.of(web)).steps())
+                .map(HostPlan.HostStep::description)
+                .containsSubsequence(
+                        "Stop " + UNIT,
+                        "Disable web.socket",
+                        "Disable web.service",
+                        "Remove /etc/systemd/system/web.service.d/zz-coordctl-gate.conf")
+                .doesNotContain("Disable off.socket");
+        assertThat(planner.freed().advice().orElseThrow()).endsWith("sudo systemctl enable --now web.service");
+        assertThat(planner.freed().warnings()).isEmpty();
+        host.set("web.service", "WantedBy=all.target");
+        assertThat(planner.freed().warnings())
+                .singleElement()
+                .asString()
+                .startsWith("all.target can still start web.service");
     }
 
     @Test

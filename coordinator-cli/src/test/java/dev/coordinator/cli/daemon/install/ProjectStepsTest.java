@@ -305,7 +305,8 @@ final class ProjectStepsTest {
                 group.inspect(),
                 CommandLine.populateCommand(new ProjectOptions(), options),
                 Duration.ZERO,
-                false);
+                false,
+                List.of());
         return carryOut(new InstallPlanner(root, host)
                 .install(InstallPlannerTest.installation(inspected, "token"), InstallPlannerTest.SHIPPED));
     }

@@ -174,7 +174,7 @@ final class ServiceInspectionTest {
                 .last()
                 .asString()
                 .startsWith("systemd-run --scope")
-                .endsWith("podman start web");
+                .endsWith("podman --events-backend=file start web");
     }
 
     @ParameterizedTest

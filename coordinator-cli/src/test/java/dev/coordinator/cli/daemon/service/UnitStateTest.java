@@ -55,7 +55,7 @@ final class UnitStateTest {
             record("worker", "10.00 started\n10.01 success 0\n".repeat(1_000));
             assertThat(worker.state().runs().get(0).ended()).hasSize(1_000);
         }
-        assertThat(recordOf("worker")).size().isLessThan(64 * 1024);
+        assertThat(Files.size(recordOf("worker"))).isLessThan(64 * 1024);
     }
 
     @ParameterizedTest

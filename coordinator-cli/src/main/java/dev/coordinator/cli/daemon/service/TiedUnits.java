@@ -1,9 +1,6 @@
-package dev.coordinator.cli.daemon.install;
+package dev.coordinator.cli.daemon.service;
 
-import dev.coordinator.cli.daemon.service.GatedUnit;
-import dev.coordinator.cli.daemon.service.HostCommands;
-import dev.coordinator.cli.daemon.service.ServicePlan;
-import dev.coordinator.cli.daemon.service.UnitProperties;
+import dev.coordinator.cli.command.Risk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,15 +14,15 @@ import java.util.stream.Stream;
  * The units that are tied to a member, but are outside the group. systemd starts the dependencies of a unit before it asks
  * its gate, and a unit that the gate has skipped satisfies {@code Requires=}. So both kinds can run on a standby.
  */
-final class TiedUnits {
+public final class TiedUnits {
 
-    static final Pattern ENGINE =
+    public static final Pattern ENGINE =
             Pattern.compile("(docker|containerd|podman|crio|snap\\.docker\\.dockerd)\\.(service|socket)");
 
     private static final List<String> DEPENDENCIES = List.of("Requires", "Wants", "BindsTo", "Upholds");
     private static final List<String> DEPENDENTS =
             List.of("RequiredBy", "WantedBy", "BoundBy", "UpheldBy", "RequisiteOf", "ConsistsOf", "TriggeredBy");
-    static final Pattern OF_APPLICATION = Pattern.compile(
+    public static final Pattern OF_APPLICATION = Pattern.compile(
             "(?!systemd-|coordctl-|coordinator-|dbus\\.|-\\.|tmp\\.mount).*\\.(service|timer|socket|path|mount)");
 
     /**
@@ -34,8 +31,29 @@ final class TiedUnits {
      * @param isDependency whether the member needs it; otherwise it needs or starts the member
      * @param bootCommand lets it start at each boot; empty if a target starts it already
      */
-    record TiedUnit(
-            String name, String member, boolean isDependency, boolean canBeMember, Optional<String> bootCommand) {}
+    public record TiedUnit(
+            String name, String member, boolean isDependency, boolean canBeMember, Optional<String> bootCommand) {
+
+        public Risk risk() {
+            String declaration = "outside-lease=" + name;
+            if (name.endsWith(".mount")) {
+                return new Risk(
+                        declaration,
+                        member + " is tied to " + name + ", which no lease can control. It stays mounted after a move,"
+                                + " so two hosts mount it. That destroys a file system that only one host may mount, such as ext4 on a shared disk",
+                        "Use a file system that all hosts may mount at once, and mount it at the boot");
+            }
+            return new Risk(
+                    declaration,
+                    isDependency
+                            ? member + " needs " + name
+                                    + ", which is outside the lease. It continues on a host that is no longer primary"
+                            : name + " depends on " + member
+                                    + " or starts it, but is outside the lease. It can run on a standby, and if it stops with "
+                                    + member + ", nothing starts it again",
+                    canBeMember ? "Make it a member, with --unit " + name : "Remove that dependency");
+        }
+    }
 
     private final HostCommands commands;
     private final Set<String> seen = new HashSet<>();
@@ -46,7 +64,7 @@ final class TiedUnits {
     }
 
     /** Each comes after those that it needs. */
-    static List<TiedUnit> of(ServicePlan plan, HostCommands commands) throws IOException {
+    public static List<TiedUnit> of(ServicePlan plan, HostCommands commands) throws IOException {
         TiedUnits ties = new TiedUnits(commands);
         ties.seen.addAll(plan.unitsToStop());
         ties.seen.addAll(plan.sockets());
