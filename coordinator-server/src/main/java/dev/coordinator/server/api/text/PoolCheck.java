@@ -21,6 +21,7 @@ enum PoolCheck {
     RENEWAL_OVERDUE(7, "renewal", "renewal overdue"),
     START_FAILED(7, "start-failed", "start failed"),
     START_REFUSED(7, "start-refused", "start refused"),
+    UNDECLARED(7, "undeclared", "undeclared risk"),
     MEMBERS_DIFFER(7, "members-differ", "members differ"),
     CRONTAB_UNREADABLE(7, "crontab-unreadable", "crontab unreadable"),
     CRONTAB_REJECTED(7, "crontab-rejected", "crontab line rejected"),

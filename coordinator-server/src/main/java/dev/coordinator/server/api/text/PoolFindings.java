@@ -92,6 +92,7 @@ public final class PoolFindings {
         hosts.checkHosts();
         hosts.checkGroup(wallMillis);
         hosts.checkHooks();
+        UndeclaredFindings.check(pool, findings.found);
         JobStatus.hostDifference(pool)
                 .ifPresent(text ->
                         findings.found.warn(PoolCheck.JOB_DIFFERS, "hosts of one crontab: " + text, DIFFERS_REMEDY));

@@ -242,6 +242,17 @@ final class HostFindingsTest {
         assertThat(checks()).doesNotContain("outside-gate");
     }
 
+    @Test
+    void aRiskIsAProblemUntilItIsDeclared() {
+        describe("a", Map.of(GroupLabels.UNDECLARED, "timer=report.timer"));
+        assertThat(finding("undeclared").getSeverity()).isEqualTo(Severity.SEVERITY_PROBLEM);
+        assertThat(finding("undeclared").getText()).endsWith("on a: timer=report.timer");
+
+        describe("a", Map.of());
+
+        assertThat(checks()).doesNotContain("undeclared");
+    }
+
     private void describe(String id, Map<String, String> labels) {
         LeaseServiceGrpc.newBlockingStub(guarded.showing("hosts"))
                 .checkIn(checkIn("orders", id, 7, ++seq)
