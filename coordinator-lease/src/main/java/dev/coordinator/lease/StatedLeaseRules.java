@@ -32,7 +32,7 @@ final class StatedLeaseRules {
         if (!mayChange(context, pool) || isStatedByLiveInstance(pool) || !isValid(pool, stated)) {
             return false;
         }
-        change(context, pool, stated, false);
+        change(context, pool, stated, false, isStated(current));
         recordChange(context, instance, "states a lease of " + stated + " ms");
         return true;
     }
@@ -58,7 +58,8 @@ final class StatedLeaseRules {
                 || !isValid(pool, defaultMillis)) {
             return false;
         }
-        change(context, pool, defaultMillis, defaultMillis != 0);
+        // No instance disagrees with the next statement, so that needn't wait.
+        change(context, pool, defaultMillis, defaultMillis != 0, wasStated && !context.usesRules(RulesVersion.V10));
         if (wasStated) {
             recordChange(context, instance, "no longer states a lease");
         }
@@ -128,10 +129,10 @@ final class StatedLeaseRules {
     }
 
     /** Only instances that are overdue by what they were told can be lost by this: see {@link Instance#isToldLongerInterval}. */
-    private static void change(ApplyContext context, Pool pool, long ttlMillis, boolean isNodeDefault) {
+    private static void change(ApplyContext context, Pool pool, long ttlMillis, boolean isNodeDefault, boolean isKept) {
         StatedLease current = pool.statedLease();
         ClusterTime keptUntil =
-                isStated(current) ? context.now().plusMillis(pool.settings().flapWindowMillis()) : current.keptUntil();
+                isKept ? context.now().plusMillis(pool.settings().flapWindowMillis()) : current.keptUntil();
         pool.setStatedLease(new StatedLease(ttlMillis, isNodeDefault, keptUntil));
         pool.instances().forEach(each -> each.markLostIfDue(context.now()));
     }
