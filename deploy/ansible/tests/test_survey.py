@@ -52,6 +52,15 @@ class SurveyTest(unittest.TestCase):
             with self.subTest(name):
                 self.assertEqual(bool(survey_machine.last_crash(machine, *member)), has_crashed)
 
+    def test_only_a_failed_run_of_a_service_is_a_crash(self) -> None:
+        with tempfile.TemporaryDirectory() as folder, mock.patch.object(survey_machine, "RUNTIME", Path(folder)):
+            record = Path(folder, "orders.shop", "worker.service.runs")
+            record.parent.mkdir()
+            record.write_text("1.00 started\n2.00 success 0\n3.00 started\n4.00 stopped 143\n")
+            self.assertEqual(survey_machine.last_failed_run("worker.service"), "")
+            record.write_text("5.00 started\n6.00 exit-code 3\n7.00 started\n")
+            self.assertEqual(survey_machine.last_failed_run("worker.service"), "6.00 exit-code 3")
+
     def test_a_member_that_runs_and_is_not_installed_has_no_lease(self) -> None:
         members = [["unit", name] for name in (r"sync@a\x2db.service", "nginx.service", "worker.service", "idle.service")]
         with tempfile.TemporaryDirectory() as folder:

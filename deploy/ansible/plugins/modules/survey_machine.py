@@ -44,8 +44,7 @@ ENGINES = ("docker", "podman")
 FOLDER_LABEL = "com.docker.compose.project.working_dir"
 # The containers of `compose run` have the label of the folder too, but are no services.
 SERVICE_LABEL = "com.docker.compose.oneoff=False"
-# The id of systemd's message "Failed with result". A run that ends with success has none, also if it is restarted.
-UNIT_HAS_FAILED = "d9b373ed55a64feb8242e02dbe79a49c"
+RUNTIME = Path("/run/coordctl-service")
 
 
 def output_of(module: Any, *command: str) -> str:
@@ -154,13 +153,21 @@ def is_running(module: Any, kind: str, name: str) -> bool:
     return kind == "compose" and bool(output_of(module, "docker", "ps", "--quiet", f"--filter=label={label}"))
 
 
+def last_failed_run(service: str) -> str:
+    """From the record that coordctl lets a service keep. Each line has a time and an event."""
+    name = re.sub(r"[^\w.@-]", "_", service)
+    lines = [line for record in RUNTIME.glob(f"*/{name}.runs") for line in record.read_text().splitlines()]
+    failures = [line for line in lines if not re.match(r"\S+ (started|success|stopped|exec-condition)\b", line)]
+    return failures[-1] if failures else ""
+
+
 def last_crash(module: Any, kind: str, name: str) -> str | None:
     """A text that changes with each run of a member that fails. None while systemd waits to repeat such a run."""
     if kind == "unit":
         if "auto-restart" in property_of(module, name, "SubState") and property_of(module, name, "Result") != "success":
             return None
-        matches = ("_PID=1", f"UNIT={identity(module, kind, name)}", f"MESSAGE_ID={UNIT_HAS_FAILED}")
-        return output_of(module, "journalctl", "--quiet", "--boot", "--lines=1", "--output=short-precise", *matches)
+        service = property_of(module, name, "Triggers") or identity(module, kind, name)
+        return last_failed_run(service)
     if kind == "floating_ip":
         return ""
     if kind == "container":
@@ -173,7 +180,7 @@ def last_crash(module: Any, kind: str, name: str) -> str | None:
     of_podman = ("--stream=false", "--filter=event=died", "--format={{.Time}} {{.ContainerExitCode}}")
     ends = output_of(module, "docker", *events, *of_docker)
     if kind == "container" and not ends:
-        ends = output_of(module, "podman", *events, *of_podman)
+        ends = output_of(module, "podman", "--events-backend=file", *events, *of_podman)
     return last_failure_in(ends)
 
 
