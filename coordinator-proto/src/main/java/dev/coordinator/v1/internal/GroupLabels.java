@@ -31,9 +31,9 @@ public final class GroupLabels {
     public static final String OUTSIDE_GATE = "coordinator/outside-gate";
 
     /** The values of {@code --accept} that its installation lacks, separated by spaces. */
-public static final String UNDECLARED = "coordinator/undeclared";
+    public static final String UNDECLARED = "coordinator/undeclared";
 
-/** Set by a unit that {@code install} has written, also for a program. {@code uninstall} takes it back. */
+    /** Set by a unit that {@code install} has written, also for a program. {@code uninstall} takes it back. */
     public static final String INSTALLED = "coordinator/installed";
 
     /** Why the program has failed, just before the instance leaves. Version 9 of the lease rules reads it. */

@@ -410,8 +410,8 @@ final class ComposeProjectTest {
         docker.define("""
                 {volumes: {pg: {}, far: {driver_opts: {type: nfs}}}, services: {web: {volumes: ['pg:/a:rw', 'far:/b:rw',
                  '/local:/c:rw', '/g', '/conf:/d:ro,z', '%s/new:/e:rw', '/var/run/docker.sock:/f:rw']}}}""".formatted(shared));
-        
-assertThat(docker.inspected().risks())
+
+        assertThat(docker.inspected().risks())
                 .map(Risk::name)
                 .containsExactly("local-data=/local", "local-data=shop_pg", "local-data=web:/g", "docker-socket=web");
         assertThat(docker.inspected().warnings()).singleElement().asString().contains("your shell: TAG.");
