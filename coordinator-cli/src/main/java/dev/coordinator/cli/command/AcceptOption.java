@@ -28,7 +28,11 @@ public final class AcceptOption {
         return risks.stream().filter(risk -> !names.contains(risk.name())).toList();
     }
 
-    /** @throws UsageException that describes each risk that isn't declared, one in a line */
+    /**
+     * Refuses the risks that aren't declared.
+     *
+     * @throws UsageException that describes each of them, one in a line
+     */
     public void require(Collection<Risk> risks) {
         List<Risk> undeclared = undeclared(risks);
         if (!undeclared.isEmpty()) {
