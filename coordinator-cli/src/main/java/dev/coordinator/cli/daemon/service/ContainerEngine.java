@@ -100,7 +100,7 @@ public enum ContainerEngine {
                 : EngineData.ofJson(commands.run(HostCommands.QUICK, command)).items();
     }
 
-    /** @param owner a container or service that can use the socket of Docker */
+    /** The risk of a container or service that can use the socket of Docker. */
     public static Risk riskOfSocketIn(String owner) {
         return new Risk(
                 "docker-socket=" + owner,

@@ -246,7 +246,7 @@ public final class FloatingAddress implements GroupMember {
                 && all.stream().anyMatch(each -> each.networkContains(address));
     }
 
-    /** @param holder has the address, or would take it */
+    /** The risk that something else has the address or would take it, as this clause says. */
     public Risk riskOfUseBy(String holder) {
         return new Risk(
                 "address-in-use=" + subject(),

@@ -42,7 +42,7 @@ public final class HostStorage {
         }
     }
 
-    /** @param owner the container or service that writes there */
+    /** The risk of a mount to which this container or service writes. */
     public static Risk riskOf(ContainerMount mount, String owner) {
         boolean isAnonymous = mount.source().isEmpty();
         return new Risk(
