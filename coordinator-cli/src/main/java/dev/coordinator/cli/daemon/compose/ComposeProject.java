@@ -1,11 +1,13 @@
 package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.collect.Sets;
+import dev.coordinator.cli.command.Risk;
 import dev.coordinator.cli.daemon.service.CgroupTree;
 import dev.coordinator.cli.daemon.service.ContainerEngine;
 import dev.coordinator.cli.daemon.service.GatedUnit;
 import dev.coordinator.cli.daemon.service.GroupMember;
 import dev.coordinator.cli.daemon.service.HostCommands;
+import dev.coordinator.cli.daemon.service.HostStorage;
 import dev.coordinator.cli.daemon.service.ListedContainer;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.service.MemberPlan;
@@ -28,7 +30,6 @@ import java.util.stream.Stream;
 
 /**
  * Project of Docker Compose: the containers with its label. Its slice has the gate, and a unit runs {@code up} and {@code stop}.
- * The messages of its exceptions may leave the host: see {@link DiscreetCommands}.
  */
 public final class ComposeProject implements GroupMember {
 
@@ -64,9 +65,9 @@ public final class ComposeProject implements GroupMember {
     public ComposeProject(Path folder, Path root, HostCommands commands) {
         this.folder = folder;
         this.root = root;
-        this.commands = new DiscreetCommands(commands);
+        this.commands = commands;
         this.slice = ContainerEngine.sliceOf(String.valueOf(folder.getFileName()));
-        this.compose = new ComposeProgram(folder, this.commands);
+        this.compose = new ComposeProgram(folder, commands);
         this.ungated = new UngatedContainers(slice, runtimeFolder().resolve(UNGATED_IDS), root);
         this.health = new ProjectHealth(this.commands);
     }
@@ -120,7 +121,7 @@ public final class ComposeProject implements GroupMember {
     /** Returns the override file of coordctl, unless other hosts may share the folder. It needs no inspection. */
     public Optional<Path> unsharedOverride() throws IOException {
         Optional<Path> file = ComposeOverride.ownFile(folder, slice);
-        return file.isEmpty() || ProjectStorage.isShared(folder.toString(), commands) ? Optional.empty() : file;
+        return file.isEmpty() || HostStorage.isShared(folder.toString(), commands) ? Optional.empty() : file;
     }
 
     public void emptyOverride(Path file) throws IOException {
@@ -258,6 +259,19 @@ public final class ComposeProject implements GroupMember {
                 commands.run(limit, files.applyTo(command));
             }
         }
+        restoreRestartPolicies();
+    }
+
+    /** {@code uninstall} has turned them off, and Compose doesn't notice that. */
+    private void restoreRestartPolicies() throws IOException {
+        for (ProjectContainer container : ProjectContainer.of(config(), commands)) {
+            String wanted = config().service(container.service()).text("restart");
+            if (container.isIn(slice)
+                    && container.restartPolicy().equals("no")
+                    && wanted.matches("always|unless-stopped|on-failure.*")) {
+                commands.run(HostCommands.QUICK, DOCKER.command("update", "--restart=" + wanted, container.id()));
+            }
+        }
     }
 
     /**
@@ -392,7 +406,15 @@ public final class ComposeProject implements GroupMember {
 
     @Override
     public List<String> warnings() throws IOException {
-        return new ProjectWarnings(config(), slice, commands).collect(compose, inspected.orElseThrow());
+        return new ProjectWarnings(config(), slice, commands).collect(compose);
+    }
+
+    @Override
+    public List<Risk> risks() throws IOException {
+        if (DOCKER.isStopped(commands)) {
+            throw new IOException(ContainerEngine.STOPPED);
+        }
+        return ProjectRisks.of(inspected.orElseThrow(), slice, commands);
     }
 
     @Override
@@ -431,7 +453,7 @@ public final class ComposeProject implements GroupMember {
         }
     }
 
-    /** A container that fails is only reported, because it may be unimportant. It is left to its restart policy. */
+    /** A container that fails is left to its restart policy, and ends no term: it may be unimportant. */
     @Override
     public ServiceState state() throws IOException {
         ServiceState ofUnit = new UnitControl(unit(), commands).state();
@@ -440,13 +462,12 @@ public final class ComposeProject implements GroupMember {
         }
         Optional<String> docker = ContainerEngine.invocationOfDocker(commands);
         if (docker.isEmpty()) {
-            return new ServiceState(false, false, ofUnit.restarts(), ofUnit.detail(), List.of(ContainerEngine.STOPPED));
+            return new ServiceState(false, false, false, ofUnit.detail(), List.of(ContainerEngine.STOPPED), List.of());
         }
         ProjectHealth.ProjectLook look = health.look(config(), docker.get());
         ungated.observe(look.containers(), inspected.orElseThrow(), cgroupTree.orElseThrow());
         boolean isBetweenRuns = look.containers().stream().anyMatch(ProjectContainer::awaitsNextRun);
-        return new ServiceState(
-                false, look.isReady(), isBetweenRuns, ofUnit.restarts(), ofUnit.detail(), look.faults());
+        return new ServiceState(false, look.isReady(), isBetweenRuns, ofUnit.detail(), look.faults(), look.runs());
     }
 
     @Override

@@ -2,6 +2,8 @@ package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.base.Splitter;
 import dev.coordinator.cli.daemon.service.ContainerEngine;
+import dev.coordinator.cli.daemon.service.ContainerMount;
+import dev.coordinator.cli.daemon.service.ContainerRuns;
 import dev.coordinator.cli.daemon.service.EngineData;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import java.io.IOException;
@@ -144,7 +146,7 @@ record ProjectContainer(EngineData data) {
         return restartPolicy().equals("always");
     }
 
-    private String restartPolicy() {
+    String restartPolicy() {
         return data.text("HostConfig", "RestartPolicy", "Name");
     }
 
@@ -163,10 +165,6 @@ record ProjectContainer(EngineData data) {
         return exitStatus() == ContainerEngine.STATUS_OF_KILL
                 && !data.isTrue("State", "OOMKilled")
                 && Instant.parse(data.text("State", "FinishedAt")).isAfter(time);
-    }
-
-    int restarts() {
-        return data.number("RestartCount");
     }
 
     /** "starting", "healthy" or "unhealthy"; empty without a health check, or if it doesn't run. */
@@ -189,23 +187,22 @@ record ProjectContainer(EngineData data) {
         return probes.isEmpty() ? data.at("State", "Health", "Log") : probes.get(probes.size() - 1);
     }
 
-    /** A clock that was set back must not make it young again. */
-    Duration uptime(Instant now) {
-        return isRunning()
-                ? Duration.between(Instant.parse(data.text("State", "StartedAt")), now)
-                        .abs()
-                : Duration.ZERO;
+    ContainerRuns.ContainerLook look() {
+        return new ContainerRuns.ContainerLook(
+                id(),
+                isRunning(),
+                exitStatus(),
+                data.number("RestartCount"),
+                restartPolicy(),
+                ContainerRuns.timeOf(data.text("State", "StartedAt")),
+                ContainerRuns.timeOf(data.text("State", "FinishedAt")));
     }
 
-    List<ProjectMount> mounts() {
-        return data.items("Mounts").stream()
-                .filter(mount -> List.of("bind", "volume").contains(mount.text("Type")))
-                .map(mount -> new ProjectMount(
-                        mount.text("Type").equals("bind")
-                                ? mount.text("Source")
-                                : mount.text("Name").replaceFirst("^\\p{XDigit}{64}$", ""),
-                        mount.text("Destination"),
-                        mount.isTrue("RW")))
-                .toList();
+    Duration uptime(Instant now) {
+        return look().uptime(now);
+    }
+
+    List<ContainerMount> mounts() {
+        return ContainerMount.allOf(data);
     }
 }

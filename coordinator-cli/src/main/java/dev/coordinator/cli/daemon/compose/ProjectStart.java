@@ -1,6 +1,7 @@
 package dev.coordinator.cli.daemon.compose;
 
 import com.google.common.collect.Streams;
+import dev.coordinator.cli.daemon.service.ErrorCauses;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.UnitControl;
 import dev.coordinator.common.text.DurationText;
@@ -31,6 +32,9 @@ final class ProjectStart {
     /** Lines of Compose that give no reason. */
     private static final Pattern PROGRESS = Pattern.compile(
             "\\s*((Container|Network|Volume) \\S+ +\\w+|\\w+ \\S+ +\\.\\.\\..*|.*level=warning.*|.*Encountered errors while.*)?\\s*");
+
+    /** A container with this many restarts is crashing, and not recovering. */
+    private static final int MAX_RESTARTS = 3;
 
     private final String unit;
     private final ComposeProgram compose;
@@ -87,7 +91,7 @@ final class ProjectStart {
     /** The health of a container can only be the cause if another one waits for it. */
     private boolean mayRecover(ProjectContainer container) {
         return container.lacksHealth()
-                && container.restarts() < CrashHistory.MAX_CRASHES
+                && container.look().restarts() < MAX_RESTARTS
                 && config.isHealthAwaited(container.service());
     }
 
@@ -121,7 +125,7 @@ final class ProjectStart {
                     "--output=cat");
             return Streams.findLast(
                             log.lines().filter(line -> !PROGRESS.matcher(line).matches()))
-                    .map(line -> "Compose has failed" + DiscreetCommands.causeIn(line)
+                    .map(line -> "Compose has failed" + ErrorCauses.causeIn(line)
                             + ". See on that host: journalctl --unit " + unit);
         } catch (InterruptedIOException e) {
             throw e;

@@ -3,6 +3,7 @@ package dev.coordinator.cli.daemon.group;
 import dev.coordinator.cli.daemon.group.GroupFacts.PoolFacts;
 import dev.coordinator.cli.daemon.service.ServiceState;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** Host of a group: its facts, and the commands of the effects. Safe for use by any thread. Each command may hang for ever. */
@@ -18,6 +19,16 @@ interface GroupHost {
         return false;
     }
 
+    /** Returns the values of {@code --accept} that the installation lacks; empty if that can't be told now. */
+    default Optional<List<String>> undeclaredRisks() {
+        return Optional.empty();
+    }
+
+    /** The service of a timer that runs now. It never hangs. */
+    default Optional<String> runningJob() {
+        return Optional.empty();
+    }
+
     /** Inspects the group again, just before its start. Returns the error. */
     Optional<String> prepareStart();
 
@@ -28,5 +39,5 @@ interface GroupHost {
     Optional<ServiceState> stateOf(int member);
 
     /** Returns why the end is not proven. */
-    Optional<String> stopStrayWork();
+    Optional<String> stopStrayWork(boolean isPlanned);
 }

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.group;
 
+import dev.coordinator.cli.command.Risk;
 import dev.coordinator.cli.daemon.group.GroupFacts.HandicapKind;
 import dev.coordinator.cli.daemon.group.GroupFacts.HostHandicap;
 import dev.coordinator.cli.daemon.group.GroupFacts.MemberFacts;
@@ -7,6 +8,7 @@ import dev.coordinator.cli.daemon.group.GroupFacts.PoolFacts;
 import dev.coordinator.cli.daemon.guard.GuardedService;
 import dev.coordinator.cli.daemon.liveness.HealthChecker;
 import dev.coordinator.cli.daemon.service.EngineContainer;
+import dev.coordinator.cli.daemon.service.ErrorCauses;
 import dev.coordinator.cli.daemon.service.FloatingAddress;
 import dev.coordinator.cli.daemon.service.GatedUnit;
 import dev.coordinator.cli.daemon.service.GroupMember;
@@ -14,6 +16,7 @@ import dev.coordinator.cli.daemon.service.MemberPlan;
 import dev.coordinator.cli.daemon.service.ServicePlan;
 import dev.coordinator.cli.daemon.service.ServiceState;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
+import dev.coordinator.cli.text.SanitizedText;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -86,6 +89,9 @@ final class SystemdGroupHost implements GroupHost {
             } finally {
                 lookOutsideGate();
             }
+            for (GroupMember member : guarded.service().members()) {
+                member.prepare();
+            }
             return guarded.service().doubts().stream().findFirst().map(doubt -> new StartObstacle(doubt, false));
         } catch (IOException | RuntimeException | OutOfMemoryError e) { // Java reports a lack of threads as this error.
             return Optional.of(new StartObstacle(String.valueOf(e.getMessage()), e instanceof UnsafeServiceException));
@@ -101,6 +107,26 @@ final class SystemdGroupHost implements GroupHost {
                 // The earlier look stays. The inspection reports the daemon.
             }
         }
+    }
+
+    @Override
+    public Optional<List<String>> undeclaredRisks() {
+        try {
+            List<String> accepted = guarded.service().declarations();
+            return Optional.of(guarded.service().risks(guarded.plan()).stream()
+                    .map(Risk::name)
+                    .filter(name -> !accepted.contains(name))
+                    .toList());
+        } catch (IOException | RuntimeException | OutOfMemoryError daemonDoesNotRespond) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public Optional<String> runningJob() {
+        return guarded.plan().members().stream()
+                .flatMap(member -> member.runningJob().stream())
+                .findFirst();
     }
 
     @Override
@@ -121,11 +147,13 @@ final class SystemdGroupHost implements GroupHost {
         return errorOf(() -> prepared.start(member));
     }
 
-    private static Optional<String> errorOf(StartCommand command) {
+    private Optional<String> errorOf(StartCommand command) {
         try {
             command.run();
             return Optional.empty();
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            ErrorCauses.withheldFrom(e)
+                    .ifPresent(errors -> reporter.accept("The start has failed: " + SanitizedText.of(errors) + "."));
             return Optional.of(String.valueOf(e.getMessage()));
         }
     }
@@ -138,15 +166,16 @@ final class SystemdGroupHost implements GroupHost {
     @Override
     public Optional<ServiceState> stateOf(int member) {
         try {
-            return Optional.of(guarded.service().members().get(member).state());
+            List<String> accepted = guarded.service().declarations();
+            return Optional.of(guarded.service().members().get(member).state().declaredBy(accepted));
         } catch (IOException | RuntimeException | OutOfMemoryError daemonDoesNotRespond) {
             return Optional.empty();
         }
     }
 
     @Override
-    public Optional<String> stopStrayWork() {
-        boolean hasEnded = guarded.runBackstop();
+    public Optional<String> stopStrayWork(boolean isPlanned) {
+        boolean hasEnded = isPlanned ? guarded.runPlannedBackstop() : guarded.runBackstop();
         // The backstop doesn't wait for a single container outside its slice.
         for (EngineContainer container : guarded.service().members(EngineContainer.class)) {
             try {

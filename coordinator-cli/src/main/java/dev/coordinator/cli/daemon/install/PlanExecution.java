@@ -1,11 +1,10 @@
 package dev.coordinator.cli.daemon.install;
 
-import com.google.common.base.Throwables;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.install.HostPlan.HostStep;
-import dev.coordinator.cli.daemon.service.HostCommands.CommandFailedException;
+import dev.coordinator.cli.daemon.service.ErrorCauses;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.common.io.ProcessUser;
@@ -96,15 +95,9 @@ final class PlanExecution {
     private static String describe(IOException e) {
         return e instanceof FileSystemException file && file.getReason() == null
                 ? e.getMessage() + ": " + e.getClass().getSimpleName()
-                : e.getMessage() + withheldFrom(e);
-    }
-
-    /** What Docker and Compose print is kept out of messages, which may reach the cluster. The operator of this host may see it. */
-    private static String withheldFrom(IOException e) {
-        Throwable source = Throwables.getRootCause(e);
-        return source instanceof CommandFailedException failure
-                        && !String.valueOf(e.getMessage()).contains(failure.errors())
-                ? ": " + failure.errors()
-                : "";
+                : e.getMessage()
+                        + ErrorCauses.withheldFrom(e)
+                                .map(errors -> ": " + errors)
+                                .orElse("");
     }
 }

@@ -1,17 +1,22 @@
 package dev.coordinator.cli.daemon.service;
 
+import com.google.common.base.Splitter;
 import com.google.common.net.InetAddresses;
+import dev.coordinator.cli.command.Risk;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.text.SanitizedText;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -35,6 +40,9 @@ public final class FloatingAddress implements GroupMember {
     private final int prefix;
     private final Path root;
     private final HostCommands commands;
+
+    /** Of its unit, at the last look. */
+    private final AtomicInteger restarts = new AtomicInteger();
 
     /** Given, or found by the first inspection. {@code install} stores it, because a link that is down may lose its addresses. */
     private volatile Optional<String> device;
@@ -238,6 +246,38 @@ public final class FloatingAddress implements GroupMember {
                 && all.stream().anyMatch(each -> each.networkContains(address));
     }
 
+    /** The risk that something else has the address or would take it, as this clause says. */
+    public Risk riskOfUseBy(String holder) {
+        return new Risk(
+                "address-in-use=" + subject(),
+                holder + ", so two hosts can have that address",
+                "Remove it there first, as with 'systemctl disable --now keepalived'");
+    }
+
+    @Override
+    public List<Risk> risks() throws IOException {
+        if (isAddedByOthers()) {
+            return List.of(riskOfUseBy("This host has " + subject() + " outside the lease"));
+        }
+        return isManagedByKeepalived()
+                ? List.of(riskOfUseBy("keepalived on this host manages " + subject() + " too"))
+                : List.of();
+    }
+
+    /** A keepalived in the state BACKUP doesn't have the address yet. */
+    private boolean isManagedByKeepalived() throws IOException {
+        Path config = root.resolve("etc/keepalived/keepalived.conf");
+        if (!Files.isRegularFile(config)
+                || !Splitter.onPattern("[\\s/{}]")
+                        .splitToList(Files.readString(config, StandardCharsets.ISO_8859_1)
+                                .replaceAll("[#!].*", ""))
+                        .contains(subject())) {
+            return false;
+        }
+        UnitProperties unit = UnitProperties.of(commands, "keepalived.service", "ActiveState,UnitFileState");
+        return unit.is("ActiveState", "active") || unit.is("UnitFileState", "enabled");
+    }
+
     @Override
     public Optional<String> doubt() throws IOException {
         return isAddedByOthers()
@@ -248,11 +288,26 @@ public final class FloatingAddress implements GroupMember {
 
     @Override
     public void start(MemberPlan plan, boolean isLast) throws IOException {
+        restarts.set(Integer.MAX_VALUE);
         new UnitControl(unit(), commands).start();
     }
 
     @Override
     public ServiceState state() throws IOException {
-        return new UnitControl(unit(), commands).state();
+        UnitProperties now = new UnitControl(unit(), commands).properties();
+        // The script never ends by itself, so each restart follows a crash.
+        int crashes = Math.max(0, now.count("NRestarts") - restarts.getAndSet(now.count("NRestarts")));
+        List<PartRuns.EndedRun> ended =
+                Collections.nCopies(crashes, new PartRuns.EndedRun(Duration.ZERO, Optional.of("an unknown status")));
+        return UnitControl.stateBy(now)
+                .with(
+                        List.of(),
+                        List.of(new PartRuns(
+                                name(),
+                                subject(),
+                                PartRuns.PartRole.WHOLE,
+                                ended,
+                                Duration.ZERO,
+                                PartRuns.Restarts.PACED)));
     }
 }

@@ -1,7 +1,9 @@
 package dev.coordinator.cli.daemon.service;
 
 import com.google.common.collect.Lists;
+import dev.coordinator.cli.command.Risk;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +13,8 @@ import java.util.Optional;
 public final class ManagedService {
 
     public static final String RUNTIME_FOLDERS = "/run/coordctl-service/";
+
+    public static final String DECLARATIONS_SUFFIX = ".accepted";
 
     private final String pool;
     private final List<GroupMember> members;
@@ -142,7 +146,36 @@ public final class ManagedService {
 
     /** A file by which {@code install} asks the running coordctl to inspect the group at once. */
     public Path inspectionRequest() {
-        return root.resolve(RUNTIME_FOLDERS.substring(1) + key() + "/inspect");
+        return path(runtimeFolder() + "inspect");
+    }
+
+    /** It exists while the unit of coordctl runs. */
+    String runtimeFolder() {
+        return RUNTIME_FOLDERS + key() + "/";
+    }
+
+    Path path(String absolute) {
+        return root.resolve(absolute.substring(1));
+    }
+
+    /** The file with the values of {@code --accept}, one in a line. It isn't among the settings, so a change needs no restart. */
+    public String declarationsFile() {
+        return "/etc/coordinator/service/" + key() + DECLARATIONS_SUFFIX;
+    }
+
+    public List<String> declarations() throws IOException {
+        Path file = path(declarationsFile());
+        return Files.exists(file) ? Files.readAllLines(file) : List.of();
+    }
+
+    /** What {@code install} refuses until it is declared, and a running host reports. It may hang on a network file system. */
+    public List<Risk> risks(ServicePlan plan) throws IOException {
+        List<Risk> risks = new ArrayList<>();
+        TiedUnits.of(plan, commands).forEach(tie -> risks.add(tie.risk()));
+        for (GroupMember member : members) {
+            risks.addAll(member.risks());
+        }
+        return risks;
     }
 
     /** The {@linkplain GroupMember#doubt doubts} of the members. */
