@@ -128,6 +128,10 @@
                   <shadedPattern>${shaded}.job</shadedPattern>
                 </relocation>
                 <relocation>
+                  <pattern>dev.coordinator.text</pattern>
+                  <shadedPattern>${shaded}.text</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>io.netty</pattern>
                   <shadedPattern>${shaded}.io.netty</shadedPattern>
                 </relocation>

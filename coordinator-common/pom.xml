@@ -20,6 +20,10 @@
       <artifactId>coordinator-time</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-proto</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
     </dependency>

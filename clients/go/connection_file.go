@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 	"unicode/utf16"
+	"unicode/utf8"
 )
 
 const connectionKey = `(?:endpoints|urls|token|site|node_sites)[ \t]*=`
@@ -19,6 +20,7 @@ const connectionKey = `(?:endpoints|urls|token|site|node_sites)[ \t]*=`
 var (
 	connectionLine    = regexp.MustCompile(`(?m)^[ \t\x{FEFF}]*(\w+)[ \t]*=[ \t]*(\S.*)$`)
 	connectionContent = regexp.MustCompile(`(?m)^[ \t\x{FEFF}]*` + connectionKey + `|-----BEGIN `)
+	lineComment       = regexp.MustCompile(`\s+#.*`)
 	joinedLine        = regexp.MustCompile(` (` + connectionKey + `|#|-----BEGIN )`)
 	caCertificate     = regexp.MustCompile(`-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]*)-----END CERTIFICATE-----`)
 	listedURL         = regexp.MustCompile(`[^,"'\s]+`)
@@ -87,7 +89,7 @@ func parseConnectionFile(name, text string) (connectionFile, error) {
 	values := map[string]string{}
 	for _, line := range connectionLine.FindAllStringSubmatch(text, -1) {
 		if values[line[1]] == "" {
-			values[line[1]] = unquoted(line[2])
+			values[line[1]] = unquoted(lineComment.ReplaceAllString(line[2], ""))
 		}
 	}
 	file := connectionFile{urls: values["urls"], token: values["token"], site: values["site"]}
@@ -208,16 +210,23 @@ func readText(path string) (string, error) {
 	}
 	defer func() { _ = file.Close() }()
 	data, err := io.ReadAll(io.LimitReader(file, 1<<20))
+	text := string(data)
 	for _, order := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
 		if len(data) >= 2 && order.Uint16(data) == 0xFEFF {
 			units := make([]uint16, len(data)/2)
 			for i := range units {
 				units[i] = order.Uint16(data[2*i:])
 			}
-			return string(utf16.Decode(units)), err
+			text = string(utf16.Decode(units))
 		}
 	}
-	return string(data), err
+	switch {
+	case strings.ContainsRune(text, 0):
+		return "", fmt.Errorf("%s: is binary, UTF-32, or UTF-16 without a byte-order mark. Save it as UTF-8 text", path)
+	case !utf8.ValidString(text):
+		return "", fmt.Errorf("%s: is in an 8-bit encoding such as Windows-1252. Save it as UTF-8 text", path)
+	}
+	return text, err
 }
 
 // restoredLines accepts quotes around everything, Base64, and line ends that are CR, written as \n, or spaces.

@@ -75,6 +75,25 @@ func TestConnectionFileAsWindowsSavesIt(t *testing.T) {
 	}
 }
 
+func TestCommentAfterAValueIsNoPartOfIt(t *testing.T) {
+	file, err := readConnectionFile(writeConnectionFile(t, "site = fra  # moved\n"+connectionText))
+	if err != nil || file.site != "fra" {
+		t.Fatal(file.site, err)
+	}
+}
+
+func TestAnotherEncodingIsNamed(t *testing.T) {
+	wide := strings.Join(strings.Split(connectionText, ""), "\x00") + "\x00"
+	if _, err := readConnectionFile(writeConnectionFile(t, "\xFF\xFE"+wide)); err != nil {
+		t.Error(err)
+	}
+	for name, text := range map[string]string{"UTF-16 without": wide, "Windows-1252": "site = k\xF6ln\n" + connectionText} {
+		if _, err := readConnectionFile(writeConnectionFile(t, text)); err == nil || !strings.Contains(err.Error(), name) {
+			t.Error(name, err)
+		}
+	}
+}
+
 func TestIncompleteConnectionFileIsNamedWithoutItsToken(t *testing.T) {
 	for _, part := range []string{"urls", "token", "END"} {
 		_, err := readConnectionFile(writeConnectionFile(t, strings.Replace(connectionText, part, "x", 1)))

@@ -32,7 +32,7 @@ class ConnectionFile {
       throw new TypeError('the value is neither the path nor the content of a connection file.'
         + ' It is not shown, because it may be a token');
     }
-    const text = restored(this.#content ?? decoded(fs.readFileSync(this.#name)));
+    const text = restored(this.#content ?? decoded(this.#name, fs.readFileSync(this.#name)));
     this.urls = this.#required(text, 'urls');
     this.#tokenIn(text);
     this.#certificatesIn(text);
@@ -53,7 +53,7 @@ class ConnectionFile {
 
   /** @returns {Promise<string>} */
   async #text() {
-    return restored(this.#content ?? decoded(await fs.promises.readFile(this.#name)));
+    return restored(this.#content ?? decoded(this.#name, await fs.promises.readFile(this.#name)));
   }
 
   /**
@@ -156,17 +156,22 @@ function mayBeSecret(value) {
 function contentOfPipe(path) {
   const status = fs.statSync(path), key = `${status.dev}:${status.ino}`;
   if (status.isFile()) return undefined;
-  if (!pipes.has(key)) pipes.set(key, decoded(fs.readFileSync(path)));
+  if (!pipes.has(key)) pipes.set(key, decoded(path, fs.readFileSync(path)));
   return pipes.get(key);
 }
 
 /**
+ * Reads UTF-8, or UTF-16 with a byte-order mark.
+ *
+ * @param {string} name of the file
  * @param {Buffer} bytes
  * @returns {string}
  */
-function decoded(bytes) {
-  if (bytes[0] === 0xfe && bytes[1] === 0xff && bytes.length % 2 === 0) bytes.swap16();
-  return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8');
+function decoded(name, bytes) {
+  const text = new TextDecoder({ fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)]).decode(bytes);
+  if (!text.includes('\0') && !text.includes('\uFFFD')) return text;
+  const encoding = text.includes('\0') ? 'binary, UTF-32, or UTF-16 without a byte-order mark' : 'in an 8-bit encoding such as Windows-1252';
+  throw new TypeError(`${name}: is ${encoding}. Save it as UTF-8 text`);
 }
 
 /**
@@ -198,7 +203,7 @@ function unquoted(value) {
  * @returns {string}
  */
 function valueOf(text, key) {
-  return unquoted(new RegExp(`^[ \\t\\uFEFF]*${key}[ \\t]*=(.*)$`, 'm').exec(text)?.[1] ?? '');
+  return unquoted(new RegExp(`^[ \\t\\uFEFF]*${key}[ \\t]*=(.*)$`, 'm').exec(text)?.[1].replace(/(?<=\S)\s+#.*/, '') ?? '');
 }
 
 module.exports = { connectionFileOf, refuseSecrets };

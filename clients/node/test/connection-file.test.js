@@ -33,8 +33,17 @@ test('content as editors and secret stores change it', async () => {
   }
 });
 
+test('UTF-16 needs a byte-order mark, and another encoding is named', () => {
+  writeFileSync(connectionFile, Buffer.from(`\uFEFF${TEXT}`, 'utf16le').swap16());
+  assert.equal(connectionFileOf(connectionFile, false)?.urls, 'https://n1:7402');
+  writeFileSync(connectionFile, TEXT, 'utf16le');
+  assert.throws(() => connectionFileOf(connectionFile, false), /orders.connection: .*UTF-16 without a byte-order mark/);
+  writeFileSync(connectionFile, `site = k\u00F6ln\n${TEXT}`, 'latin1');
+  assert.throws(() => connectionFileOf(connectionFile, false), /orders.connection: .*Windows-1252/);
+});
+
 test('sites', () => {
-  const file = connectionFileOf(`site = fra\nnode_sites = ams\n${TEXT}`, false);
+  const file = connectionFileOf(`site = fra  # moved\nnode_sites = ams\n${TEXT}`, false);
   assert.deepEqual([file?.site, file?.nodeSites], ['fra', ['ams']]);
   assert.throws(() => connectionFileOf(`node_sites = ams,fra\n${TEXT}`, false), /node_sites has 2 entries, but urls has 1/);
 });

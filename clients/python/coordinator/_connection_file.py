@@ -10,6 +10,10 @@ VARIABLE = "COORDINATOR_CONNECTION_FILE"
 
 _KEY = r"(?:endpoints|urls|token|site|node_sites)[ \t]*="
 _CONTENT = re.compile(rf"^[ \t\ufeff]*{_KEY}|-----BEGIN ", re.MULTILINE)
+_OTHER_ENCODINGS = {
+    "\0": "binary, UTF-32, or UTF-16 without a byte-order mark",
+    "\ufffd": "in an 8-bit encoding such as Windows-1252",
+}
 _CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]*)-----END CERTIFICATE-----")
 _SECRET = re.compile(r"coord_[\w-]{32,}|eyJ[\w-]{8,}\.[\w-]{8,}\.|PRIVATE KEY-----")
 _MAX_BYTES = 1 << 20
@@ -118,7 +122,11 @@ def _content_of_pipe(path: str) -> Optional[str]:
 def _read(path: str) -> str:
     with open(path, "rb") as file:
         data = file.read(_MAX_BYTES)
-    return data.decode("utf-16" if data[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig", errors="replace")
+    text = data.decode("utf-16" if data[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig", errors="replace")
+    for sign, encoding in _OTHER_ENCODINGS.items():
+        if sign in text:
+            raise ValueError(f"{path}: is {encoding}. Save it as UTF-8 text")
+    return text
 
 
 def _restored(given: str) -> str:
@@ -142,4 +150,4 @@ def _unquoted(value: str) -> str:
 
 def _value(text: str, key: str) -> str:
     found = re.search(rf"^[ \t\ufeff]*{key}[ \t]*=[ \t]*(\S.*)$", text, re.MULTILINE)
-    return _unquoted(found.group(1)) if found else ""
+    return _unquoted(re.sub(r"\s+#.*", "", found.group(1))) if found else ""

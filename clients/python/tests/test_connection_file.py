@@ -34,12 +34,19 @@ class ConnectionFileTest(unittest.TestCase):
             whole.replace("\n", " "),
             '"' + whole.replace("\n", "\\n") + '"',
             whole.replace("secret", '"secret"'),
+            whole.replace("7402", "7402  # moved"),
             base64.encodebytes(whole.encode()).decode(),
         ):
             self.path.write_bytes(text.encode("utf-16"))
             for file in (ConnectionFile(text), ConnectionFile(self.path)):
                 self.assertEqual((file.urls, file.token()), ("https://n1:7402", "secret"))
                 self.assertEqual(file.certificates(), TEXT[TEXT.index("-----"):])
+
+    def test_another_encoding_is_named(self) -> None:
+        for encoding, name in (("utf-16-le", "UTF-16 without"), ("utf-32", "UTF-32"), ("cp1252", "Windows-1252")):
+            self.path.write_bytes(("site = k\xf6ln\n" + TEXT).encode(encoding))
+            with self.assertRaisesRegex(ValueError, f"orders.connection: .*{name}"):
+                ConnectionFile(self.path)
 
     def test_pipe_serves_several_members(self) -> None:
         reader, writer = os.pipe()

@@ -3,9 +3,9 @@ package dev.coordinator.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.CliRunner.Result;
-import dev.coordinator.common.text.PemBlock;
-import dev.coordinator.common.text.PemFile;
 import dev.coordinator.testing.ManualTime;
+import dev.coordinator.text.internal.PemBlock;
+import dev.coordinator.text.internal.PemFile;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;

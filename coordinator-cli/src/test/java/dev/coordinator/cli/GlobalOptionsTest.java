@@ -140,7 +140,6 @@ class GlobalOptionsTest {
                 Arguments.of("byte-order mark", "\uFEFF" + line, UTF_8),
                 Arguments.of("UTF-16, little-endian", "\uFEFF" + line, UTF_16LE),
                 Arguments.of("UTF-16, big-endian", "\uFEFF" + line, UTF_16BE),
-                Arguments.of("UTF-16 without a mark", line, UTF_16LE),
                 Arguments.of("Windows' ends of lines", "# mine\r\n" + line.replace("\n", "\r\n"), UTF_8),
                 Arguments.of("spaces at the end", line.replace("\n", " \t\n"), UTF_8),
                 Arguments.of("a space that doesn't break", "endpoints\u00A0=\u00A0NODE\u00A0\n", UTF_8),

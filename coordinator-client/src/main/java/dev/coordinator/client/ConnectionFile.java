@@ -179,7 +179,11 @@ public final class ConnectionFile {
 
     private static String textOf(Path file) {
         try {
-            return TextFiles.read(file);
+            String text = TextFiles.read(file);
+            if (text.indexOf('\uFFFD') >= 0) {
+                throw new IOException(file + ": is in an 8-bit encoding such as Windows-1252. Save it as UTF-8 text");
+            }
+            return text;
         } catch (IOException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

@@ -1,7 +1,7 @@
 package dev.coordinator.client;
 
+import dev.coordinator.text.internal.PemBlock;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -13,8 +13,6 @@ final class ConnectionText {
 
     private static final String KEY = "(?:endpoints|urls|token|site|node_sites)[ \\t]*=";
     private static final Pattern CONTENT = Pattern.compile("(?m)^[\\h\\uFEFF]*" + KEY + "|-----BEGIN ");
-    private static final Pattern CERTIFICATE =
-            Pattern.compile("-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\\s]*+-----END CERTIFICATE-----");
 
     /** Shorter than any encoded connection file, and longer than a usual path. */
     private static final int MIN_BASE64 = 256;
@@ -57,25 +55,34 @@ final class ConnectionText {
         return CONTENT.matcher(text).find();
     }
 
-    /** Returns the value of the first line with this key; empty if there is none, or it has no value. */
+    /** Returns the value of the first line with this key, without a comment after it; empty if there is none, or it has no value. */
     Optional<String> value(String key) {
         Matcher line =
                 Pattern.compile("(?m)^[\\h\\uFEFF]*" + key + "\\h*=(.*)$").matcher(text);
-        return line.find() ? Optional.of(unquoted(line.group(1))).filter(value -> !value.isEmpty()) : Optional.empty();
+        return line.find()
+                ? Optional.of(unquoted(line.group(1).replaceFirst("(?<=\\S)\\h+#.*", "")))
+                        .filter(value -> !value.isEmpty())
+                : Optional.empty();
     }
 
     /** Returns the certificates in PEM format. */
     List<String> certificates() {
-        List<String> found = new ArrayList<>();
-        Matcher certificate = CERTIFICATE.matcher(text);
-        while (certificate.find()) {
-            found.add(certificate.group());
-        }
-        return found;
+        return certificatesIn(text);
     }
 
     /** Whether a reader of PEM files finds a certificate in this text as it is. */
     static boolean isPem(String text) {
-        return CERTIFICATE.matcher(text).find();
+        return !certificatesIn(text).isEmpty();
+    }
+
+    private static List<String> certificatesIn(String text) {
+        try {
+            return PemBlock.all(text).stream()
+                    .filter(block -> block.label().equals("CERTIFICATE"))
+                    .map(block -> PemBlock.write(block.label(), block.bytes()))
+                    .toList();
+        } catch (IllegalArgumentException damaged) {
+            return List.of();
+        }
     }
 }

@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,27 @@ final class ClientFilesTest {
             assertThat(ClientToken.inFile(Files.write(folder.resolve("token"), saved))
                             .get())
                     .isEqualTo("coord_secret");
+        }
+    }
+
+    @Test
+    void aCommentAfterAValueIsNoPartOfIt() {
+        assertThat(new ConnectionText("# orders\nsite = fra  # moved\n").value("site"))
+                .contains("fra");
+    }
+
+    @Test
+    void anotherEncodingIsNamed() throws IOException {
+        Map<String, String> named = Map.of(
+                "UTF-16LE", "UTF-16 without a byte-order mark",
+                "UTF-16BE", "UTF-16 without a byte-order mark",
+                "X-UTF-32LE-BOM", "UTF-32",
+                "windows-1252", "Windows-1252");
+        for (Map.Entry<String, String> each : named.entrySet()) {
+            Path file = Files.write(folder.resolve("app.connection"), "site = k\u00F6ln\n".getBytes(each.getKey()));
+
+            assertThatThrownBy(() -> ConnectionFile.read(file))
+                    .hasMessageContainingAll("app.connection", each.getValue());
         }
     }
 
@@ -54,8 +76,7 @@ final class ClientFilesTest {
         return new byte[][] {
             marked.getBytes(StandardCharsets.UTF_8),
             marked.getBytes(StandardCharsets.UTF_16LE),
-            marked.getBytes(StandardCharsets.UTF_16BE),
-            text.getBytes(StandardCharsets.UTF_16LE)
+            marked.getBytes(StandardCharsets.UTF_16BE)
         };
     }
 }

@@ -27,7 +27,6 @@ import dev.coordinator.v1.UpdatePoolSettingsResponse;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -118,8 +117,8 @@ public final class ApplyCommand extends CliCommand {
             return PoolsFile.parse(
                     name,
                     isInput
-                            ? BoundedTextFile.read(context.standardInput(), StandardCharsets.UTF_8)
-                            : BoundedTextFile.read(Path.of(file), StandardCharsets.UTF_8));
+                            ? BoundedTextFile.read(context.standardInput())
+                            : BoundedTextFile.read(Path.of(file)));
         } catch (IOException | InvalidPathException e) {
             throw new UsageException(name + ": " + e.getMessage() + ".");
         }

@@ -7,7 +7,7 @@ import dev.coordinator.cli.certs.CertificateDirectory;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.common.io.DurableFiles;
-import dev.coordinator.common.text.PemBlock;
+import dev.coordinator.text.internal.PemBlock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

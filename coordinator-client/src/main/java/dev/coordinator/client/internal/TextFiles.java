@@ -1,9 +1,8 @@
 package dev.coordinator.client.internal;
 
+import dev.coordinator.text.internal.TextDecoder;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -11,17 +10,15 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/** Reader of text files that users write: UTF-8 or UTF-16, with or without a byte-order mark. */
+/** Reader of text files that users write. */
 public final class TextFiles {
 
     private static final int MAX_BYTES = 1 << 20;
 
-    private static final char BYTE_ORDER_MARK = '\uFEFF';
-
     private TextFiles() {}
 
     /**
-     * Reads a whole file. Invalid bytes are no error, because they may be in a comment: they become U+FFFD.
+     * Reads a whole file with the {@link TextDecoder}.
      *
      * @throws IOException with a message for the user that names the file
      */
@@ -31,7 +28,7 @@ public final class TextFiles {
             if (bytes.length > MAX_BYTES) {
                 throw new IOException("longer than 1 MiB");
             }
-            return decode(bytes);
+            return TextDecoder.decode(bytes);
         } catch (IOException e) {
             if (Secrets.areIn(file.toString())) {
                 // Without the cause, whose message has the secret.
@@ -53,25 +50,5 @@ public final class TextFiles {
             return system.getReason();
         }
         return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
-    }
-
-    private static String decode(byte[] bytes) {
-        String text = new String(bytes, encoding(bytes));
-        return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
-    }
-
-    /** UTF-16 is detected by its byte-order mark, or by a zero byte in the first character. */
-    private static Charset encoding(byte[] bytes) {
-        if (bytes.length < 2) {
-            return StandardCharsets.UTF_8;
-        }
-        int first = Byte.toUnsignedInt(bytes[0]);
-        int second = Byte.toUnsignedInt(bytes[1]);
-        if ((first == 0xFF && second == 0xFE) || (first != 0 && second == 0)) {
-            return StandardCharsets.UTF_16LE;
-        }
-        return (first == 0xFE && second == 0xFF) || (first == 0 && second != 0)
-                ? StandardCharsets.UTF_16BE
-                : StandardCharsets.UTF_8;
     }
 }

@@ -2,22 +2,16 @@ package dev.coordinator.client.tls;
 
 import dev.coordinator.client.internal.TextFiles;
 import dev.coordinator.client.tls.SingleKeyManager.KeyAndChain;
-import java.io.ByteArrayInputStream;
+import dev.coordinator.text.internal.PemFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -101,55 +95,18 @@ record PemFileContents(Optional<String> authorities, Optional<String> certificat
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
         String origin = tls.authorities().map(Path::toString).orElse("the CA's certificate");
-        for (X509Certificate authority : PemCertificates.read(origin, authorities)) {
+        for (X509Certificate authority : parse(origin, () -> PemFile.certificates(authorities))) {
             store.setCertificateEntry(Integer.toString(store.size()), authority);
         }
         return store;
     }
 
-    /** Reader of the certificates in a PEM text. Ignores everything else in the text. */
-    static final class PemCertificates {
-
-        private static final Pattern CERTIFICATE = block("CERTIFICATE");
-
-        private PemCertificates() {}
-
-        static Pattern block(String label) {
-            return Pattern.compile("-----BEGIN " + label + "-----([A-Za-z0-9+/=\\s]*+)-----END " + label + "-----");
-        }
-
-        static byte[] bytes(String base64) {
-            return Base64.getMimeDecoder().decode(base64);
-        }
-
-        /**
-         * Returns the certificates in their order.
-         *
-         * @param file from which the text was read, for error messages
-         * @return at least one
-         * @throws IllegalArgumentException if there is none, or one is invalid; the message names the file
-         */
-        static List<X509Certificate> read(Path file, String text) {
-            return read(file.toString(), text);
-        }
-
-        private static List<X509Certificate> read(String file, String text) {
-            List<X509Certificate> read = new ArrayList<>();
-            try {
-                CertificateFactory factory = CertificateFactory.getInstance("X.509");
-                Matcher found = CERTIFICATE.matcher(text);
-                while (found.find()) {
-                    read.add((X509Certificate)
-                            factory.generateCertificate(new ByteArrayInputStream(bytes(found.group(1)))));
-                }
-            } catch (CertificateException | IllegalArgumentException e) {
-                throw new IllegalArgumentException(file + ": can't be read: " + e.getMessage(), e);
-            }
-            if (read.isEmpty()) {
-                throw new IllegalArgumentException(
-                        file + ": contains no PEM certificate (-----BEGIN CERTIFICATE-----)");
-            }
-            return List.copyOf(read);
+    /** Runs a reader of {@link PemFile}, and adds the name of the file to its error. */
+    static <T> T parse(Object file, Supplier<T> reader) {
+        try {
+            return reader.get();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
         }
     }
 }

@@ -1,21 +1,15 @@
 package dev.coordinator.client.tls;
 
-import dev.coordinator.client.tls.PemFileContents.PemCertificates;
+import dev.coordinator.text.internal.PemFile;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.Principal;
 import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.Signature;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECKey;
 import java.security.interfaces.EdECKey;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -167,65 +161,14 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
 
         /** The certificate of the key may be anywhere in the file. */
         static KeyAndChain read(ClientTls.Own own, String certificate, String key) {
-            List<X509Certificate> chain = new ArrayList<>(PemCertificates.read(own.certificate(), certificate));
-            List<IllegalArgumentException> failures = new ArrayList<>();
-            for (int i = 0; i < chain.size(); i++) {
-                try {
-                    PrivateKey pair = keyOf(own, key, chain.get(i).getPublicKey());
-                    chain.add(0, chain.remove(i));
-                    return new KeyAndChain(List.copyOf(chain), pair);
-                } catch (IllegalArgumentException ofAnother) {
-                    failures.add(ofAnother);
-                }
-            }
-            throw failures.get(0);
-        }
-
-        private static PrivateKey keyOf(ClientTls.Own own, String key, PublicKey publicKey) {
-            byte[] encoded = encoded(own, key, publicKey);
-            try {
-                PrivateKey pair = KeyFactory.getInstance(publicKey.getAlgorithm())
-                        .generatePrivate(new PKCS8EncodedKeySpec(encoded));
-                if (isKeyPair(pair, publicKey)) {
-                    return pair;
-                }
-            } catch (GeneralSecurityException | IllegalArgumentException ofAnotherKind) {
-                throw mismatch(own, ofAnotherKind);
-            }
-            throw mismatch(own, null);
-        }
-
-        private static byte[] encoded(ClientTls.Own own, String key, PublicKey publicKey) {
-            Optional<byte[]> encoded;
-            try {
-                encoded = PemPrivateKey.pkcs8(key, publicKey);
-            } catch (IllegalArgumentException damaged) {
-                throw mismatch(own, damaged);
-            }
-            return encoded.orElseThrow(() -> new IllegalArgumentException(own.key()
-                    + ": contains no unencrypted PKCS#8, PKCS#1 or SEC1 key in PEM (-----BEGIN PRIVATE KEY-----). Convert it with"
-                    + " `openssl pkcs8 -topk8 -nocrypt`"));
-        }
-
-        private static boolean isKeyPair(PrivateKey key, PublicKey publicKey) throws GeneralSecurityException {
-            byte[] sample = "one pair?".getBytes(StandardCharsets.US_ASCII);
-            Signature signature = Signature.getInstance(
-                    switch (publicKey.getAlgorithm()) {
-                        case "EC" -> "SHA256withECDSA";
-                        case "RSA" -> "SHA256withRSA";
-                        default -> publicKey.getAlgorithm();
-                    });
-            signature.initSign(key);
-            signature.update(sample);
-            byte[] signed = signature.sign();
-            signature.initVerify(publicKey);
-            signature.update(sample);
-            return signature.verify(signed);
-        }
-
-        private static IllegalArgumentException mismatch(ClientTls.Own own, @Nullable Exception reason) {
-            return new IllegalArgumentException(
-                    own.key() + ": this key doesn't belong to the certificate in " + own.certificate(), reason);
+            List<X509Certificate> chain =
+                    new ArrayList<>(PemFileContents.parse(own.certificate(), () -> PemFile.certificates(certificate)));
+            PemFile.CertifiedKey pair = PemFileContents.parse(own.key(), () -> PemFile.keyOf(key, chain))
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            own.key() + ": this key doesn't belong to the certificate in " + own.certificate()));
+            chain.remove(pair.certificate());
+            chain.add(0, pair.certificate());
+            return new KeyAndChain(List.copyOf(chain), pair.key());
         }
 
         /** Omits the key, which is secret. */

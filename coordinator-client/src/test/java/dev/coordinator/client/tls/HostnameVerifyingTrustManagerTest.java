@@ -3,11 +3,10 @@ package dev.coordinator.client.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.coordinator.client.tls.PemFileContents.PemCertificates;
+import dev.coordinator.text.internal.PemFile;
 import java.io.InputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -68,7 +67,7 @@ final class HostnameVerifyingTrustManagerTest {
     private static X509Certificate[] chain() throws Exception {
         try (InputStream file = HostnameVerifyingTrustManagerTest.class.getResourceAsStream("named.pem")) {
             String text = new String(file.readAllBytes(), StandardCharsets.US_ASCII);
-            return PemCertificates.read(Path.of("named.pem"), text).toArray(X509Certificate[]::new);
+            return PemFile.certificates(text).toArray(X509Certificate[]::new);
         }
     }
 

@@ -1,23 +1,21 @@
 package dev.coordinator.common.io;
 
 import dev.coordinator.common.text.SizeText;
+import dev.coordinator.text.internal.TextDecoder;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 
-/** Reads text files that operators write, up to a maximum size and in the encoding of their byte order mark. */
+/** Reads text files that operators write, up to a maximum size. */
 public final class BoundedTextFile {
 
     /** Maximum length of a file. */
     public static final int MAX_BYTES = 1 << 20;
-
-    private static final char MARK = '\uFEFF';
 
     private BoundedTextFile() {}
 
@@ -36,32 +34,28 @@ public final class BoundedTextFile {
         }
     }
 
-    /**
-     * Text of {@code file}, without its byte order mark.
-     *
-     * @param unmarked encoding of a file without a byte order mark; invalid bytes become U+FFFD
-     */
-    public static String read(Path file, Charset unmarked) throws UnreadableException {
+    /** Text of {@code file}, from the {@link TextDecoder}. */
+    public static String read(Path file) throws UnreadableException {
         try (InputStream in = Files.newInputStream(file)) {
-            return read(in, unmarked);
+            return read(in);
         } catch (NoSuchFileException e) {
             throw new UnreadableException("does not exist");
         } catch (AccessDeniedException e) {
             throw new UnreadableException("is not readable by this user");
-        } catch (UnreadableException e) {
-            throw e;
+        } catch (UnreadableException | CharConversionException e) {
+            throw new UnreadableException(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw new UnreadableException("cannot be read: " + e.getMessage());
         }
     }
 
     /** As above, for a stream, which stays open. */
-    public static String read(InputStream in, Charset unmarked) throws IOException {
+    public static String read(InputStream in) throws IOException {
         byte[] bytes = in.readNBytes(MAX_BYTES + 1);
         if (bytes.length > MAX_BYTES) {
             throw new UnreadableException("must be no longer than " + SizeText.write(MAX_BYTES));
         }
-        return decode(bytes, unmarked);
+        return TextDecoder.decode(bytes);
     }
 
     /** Whether every user of this machine may read the file; false if the file system has no such permissions. */
@@ -71,17 +65,5 @@ public final class BoundedTextFile {
         } catch (IOException | UnsupportedOperationException unknown) {
             return false;
         }
-    }
-
-    private static String decode(byte[] bytes, Charset unmarked) {
-        int first = bytes.length < 2 ? -1 : ((bytes[0] & 0xff) << 8) | (bytes[1] & 0xff);
-        Charset charset = switch (first) {
-            case 0xFEFF -> StandardCharsets.UTF_16BE;
-            case 0xFFFE -> StandardCharsets.UTF_16LE;
-            case 0xEFBB -> StandardCharsets.UTF_8;
-            default -> unmarked;
-        };
-        String text = new String(bytes, charset);
-        return !text.isEmpty() && text.charAt(0) == MARK ? text.substring(1) : text;
     }
 }

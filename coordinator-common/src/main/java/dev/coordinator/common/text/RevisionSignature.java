@@ -1,5 +1,6 @@
 package dev.coordinator.common.text;
 
+import dev.coordinator.text.internal.PemFile;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;

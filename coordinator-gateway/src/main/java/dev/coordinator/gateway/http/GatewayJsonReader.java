@@ -12,13 +12,12 @@ import com.google.protobuf.NullValue;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.Value;
+import dev.coordinator.text.internal.TextDecoder;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -59,7 +58,7 @@ final class GatewayJsonReader {
     static void read(ByteBuffer bytes, Message.Builder message) throws RequestRejectedException {
         String text;
         try {
-            text = charset(bytes).newDecoder().decode(bytes).toString();
+            text = TextDecoder.charsetOf(bytes).newDecoder().decode(bytes).toString();
         } catch (CharacterCodingException e) {
             throw malformed("it is not UTF-8");
         }
@@ -252,12 +251,6 @@ final class GatewayJsonReader {
 
     private static RequestRejectedException malformed(String reason) {
         return new RequestRejectedException(HttpError.invalidField("INVALID_JSON", "body", "must be JSON: " + reason));
-    }
-
-    /** Returns UTF-8, unless the text starts with the byte-order mark of UTF-16, in which PowerShell saves files. */
-    private static Charset charset(ByteBuffer bytes) {
-        int mark = bytes.remaining() < 2 ? 0 : bytes.getChar(bytes.position());
-        return mark == 0xFEFF || mark == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
     }
 
     private static String describe(MalformedJsonException e, String text) {

@@ -19,7 +19,6 @@ import dev.coordinator.server.config.ReloadedFiles.FileReader;
 import dev.coordinator.server.config.YamlFile;
 import dev.coordinator.server.outbound.TrustedAuthorities;
 import dev.coordinator.time.Time;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -112,7 +111,7 @@ final class AccessRulesParser {
     private static String readKeyFile(Path accessFile, Path file, FileReader files) {
         Path found = accessFile.toAbsolutePath().resolveSibling(file);
         try {
-            return files.read(found, StandardCharsets.UTF_8);
+            return files.read(found);
         } catch (BoundedTextFile.UnreadableException e) {
             throw new IllegalArgumentException("must be a file that can be read (" + found + " " + e.why() + ")", e);
         }

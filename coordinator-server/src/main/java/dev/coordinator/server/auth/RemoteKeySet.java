@@ -7,7 +7,6 @@ import dev.coordinator.server.outbound.OutboundFailures;
 import dev.coordinator.server.outbound.OutboundResponse;
 import dev.coordinator.server.outbound.TrustedAuthorities;
 import dev.coordinator.time.Time;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -147,7 +146,7 @@ final class RemoteKeySet {
 
     private static String readToken(Path file) {
         try {
-            String token = BoundedTextFile.read(file, StandardCharsets.UTF_8).strip();
+            String token = BoundedTextFile.read(file).strip();
             if (!token.matches("[!-~]+")) {
                 throw new IllegalArgumentException(file + " must contain one token");
             }

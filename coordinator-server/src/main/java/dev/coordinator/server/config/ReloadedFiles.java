@@ -6,7 +6,6 @@ import dev.coordinator.common.io.BoundedTextFile;
 import dev.coordinator.common.io.BoundedTextFile.UnreadableException;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.time.Time;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -150,7 +149,7 @@ public final class ReloadedFiles<T> {
 
     private static Map<Path, FileContent> readAgain(Map<Path, FileContent> before) {
         Map<Path, FileContent> now = new LinkedHashMap<>();
-        before.forEach((file, content) -> now.put(file, FileContent.read(file, content.charset())));
+        before.keySet().forEach(file -> now.put(file, FileContent.read(file)));
         return now;
     }
 
@@ -196,15 +195,13 @@ public final class ReloadedFiles<T> {
         public static FileReader with(Map<Path, String> texts) {
             FileReader reader = new FileReader();
             reader.settled = new LinkedHashMap<>();
-            texts.forEach(
-                    (file, text) -> reader.settled.put(file, new FileContent(StandardCharsets.UTF_8, true, text)));
+            texts.forEach((file, text) -> reader.settled.put(file, new FileContent(true, text)));
             return reader;
         }
 
         /** As {@link BoundedTextFile#read}. */
-        public String read(Path file, Charset unmarked) throws UnreadableException {
-            FileContent content =
-                    Optional.ofNullable(settled.get(file)).orElseGet(() -> FileContent.read(file, unmarked));
+        public String read(Path file) throws UnreadableException {
+            FileContent content = Optional.ofNullable(settled.get(file)).orElseGet(() -> FileContent.read(file));
             contents.put(file, content);
             if (!content.isReadable()) {
                 throw new UnreadableException(content.text());
@@ -214,13 +211,13 @@ public final class ReloadedFiles<T> {
     }
 
     /** @param text of the file; if it is not readable, the reason */
-    private record FileContent(Charset charset, boolean isReadable, String text) {
+    private record FileContent(boolean isReadable, String text) {
 
-        static FileContent read(Path file, Charset charset) {
+        static FileContent read(Path file) {
             try {
-                return new FileContent(charset, true, BoundedTextFile.read(file, charset));
+                return new FileContent(true, BoundedTextFile.read(file));
             } catch (UnreadableException e) {
-                return new FileContent(charset, false, e.why());
+                return new FileContent(false, e.why());
             }
         }
 

@@ -4,7 +4,6 @@ import dev.coordinator.common.io.BoundedTextFile;
 import dev.coordinator.common.text.YamlParser;
 import dev.coordinator.common.text.YamlParser.YamlNode;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -20,7 +19,7 @@ public final class YamlFile {
      */
     public static Optional<YamlNode> read(Path file, FileReader files, ConfigErrors configErrors) {
         try {
-            return YamlParser.parse(file.toString(), files.read(file, StandardCharsets.UTF_8), configErrors);
+            return YamlParser.parse(file.toString(), files.read(file), configErrors);
         } catch (BoundedTextFile.UnreadableException e) {
             configErrors.addAt(file.toString(), e.why());
             return Optional.empty();

@@ -1,12 +1,10 @@
 package dev.coordinator.server.outbound;
 
-import java.io.ByteArrayInputStream;
+import dev.coordinator.text.internal.PemFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -24,12 +22,8 @@ public final class TrustedAuthorities {
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
-            for (Certificate certificate : CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(pem.getBytes(StandardCharsets.ISO_8859_1)))) {
+            for (Certificate certificate : PemFile.certificates(pem)) {
                 store.setCertificateEntry("authority-" + store.size(), certificate);
-            }
-            if (store.size() == 0) {
-                throw new IllegalArgumentException("contains no certificate");
             }
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(store);
@@ -37,7 +31,7 @@ public final class TrustedAuthorities {
             context.init(null, trust.getTrustManagers(), null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalArgumentException("contains no valid PEM certificates: " + e.getMessage(), e);
+            throw new IllegalArgumentException("can't be used: " + e.getMessage(), e);
         }
     }
 }

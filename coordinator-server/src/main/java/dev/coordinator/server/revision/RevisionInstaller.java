@@ -4,7 +4,6 @@ import static dev.coordinator.server.revision.RevisionRefusedException.ofNode;
 import static dev.coordinator.server.revision.RevisionRefusedException.ofRevision;
 
 import com.google.protobuf.ByteString;
-import dev.coordinator.common.text.PemFile;
 import dev.coordinator.common.text.RevokedTokens;
 import dev.coordinator.revision.v1.PendingFiles;
 import dev.coordinator.revision.v1.Revision;
@@ -15,6 +14,7 @@ import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.tls.ProposedCertificate;
 import dev.coordinator.server.tls.SubjectAlternativeNames;
+import dev.coordinator.text.internal.PemFile;
 import dev.coordinator.time.Time;
 import java.io.Closeable;
 import java.io.IOException;

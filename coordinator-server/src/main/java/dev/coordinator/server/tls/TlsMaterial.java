@@ -2,13 +2,12 @@ package dev.coordinator.server.tls;
 
 import com.google.common.base.Throwables;
 import dev.coordinator.common.io.BoundedTextFile;
-import dev.coordinator.common.text.PemFile;
 import dev.coordinator.server.config.ConfigErrors.ConfigurationException;
 import dev.coordinator.server.config.ReloadedFiles.FileReader;
 import dev.coordinator.server.tls.CertificateEnd.CertificateUse;
 import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;
+import dev.coordinator.text.internal.PemFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
@@ -100,7 +99,7 @@ record TlsMaterial(
     private static <T> T read(ConfiguredFile file, FileReader files, Function<String, T> parser)
             throws ConfigurationException {
         try {
-            return parser.apply(files.read(file.path(), StandardCharsets.ISO_8859_1));
+            return parser.apply(files.read(file.path()));
         } catch (BoundedTextFile.UnreadableException e) {
             throw new ConfigurationException(file, e.why());
         } catch (IllegalArgumentException e) {

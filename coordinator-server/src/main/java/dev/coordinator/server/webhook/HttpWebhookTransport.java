@@ -18,7 +18,6 @@ import dev.coordinator.server.webhook.WebhookTransport.WebhookMessage;
 import dev.coordinator.time.Time;
 import io.netty.handler.codec.DateFormatter;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -154,7 +153,7 @@ final class HttpWebhookTransport implements WebhookTransport {
 
     private String read(Path file, FileReader reader) throws ConfigurationException {
         try {
-            return reader.read(file, StandardCharsets.ISO_8859_1);
+            return reader.read(file);
         } catch (BoundedTextFile.UnreadableException e) {
             throw unusable(file, e.why());
         }

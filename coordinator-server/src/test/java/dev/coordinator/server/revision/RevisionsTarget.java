@@ -3,13 +3,13 @@ package dev.coordinator.server.revision;
 import static dev.coordinator.server.fuzz.FuzzTarget.require;
 
 import com.google.protobuf.ByteString;
-import dev.coordinator.common.text.PemFile;
 import dev.coordinator.common.text.RevisionHistory;
 import dev.coordinator.common.text.RevokedTokens;
 import dev.coordinator.revision.v1.Revision;
 import dev.coordinator.revision.v1.SignedRevision;
 import dev.coordinator.server.fuzz.FuzzTarget;
 import dev.coordinator.server.tls.TestAuthority;
+import dev.coordinator.text.internal.PemFile;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.List;

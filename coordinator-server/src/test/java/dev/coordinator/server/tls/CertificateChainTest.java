@@ -3,11 +3,11 @@ package dev.coordinator.server.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.coordinator.common.text.PemFile;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.tls.ListenerTls.CertificateStatus;
 import dev.coordinator.server.tls.TlsFiles.ConfiguredFile;
 import dev.coordinator.testing.ManualTime;
+import dev.coordinator.text.internal.PemFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.coordinator.server.tls;
 
-import dev.coordinator.common.text.PemFile;
 import dev.coordinator.server.fuzz.FuzzTarget;
+import dev.coordinator.text.internal.PemFile;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.coordinator.server.tls;
 
-import dev.coordinator.common.text.PemFile;
 import dev.coordinator.common.text.RevisionSignature;
+import dev.coordinator.text.internal.PemFile;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;

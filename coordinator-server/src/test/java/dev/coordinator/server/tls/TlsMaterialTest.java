@@ -121,7 +121,7 @@ final class TlsMaterialTest {
             -----END RSA PRIVATE KEY-----
             """);
 
-        assertRejected("raft.tls.key: " + file("n1.key") + ": is encrypted, and a server can't ask for its password");
+        assertRejected("raft.tls.key: " + file("n1.key") + ": is encrypted, and there is no way to give its password");
     }
 
     @Test
@@ -175,7 +175,7 @@ final class TlsMaterialTest {
         RSA PRIVATE KEY       | is not a key for the certificate, whose algorithm is EC
         EC PRIVATE KEY        | is not a key for the certificate, whose algorithm is EC
         OPENSSH PRIVATE KEY   | is a key in the format "OPENSSH PRIVATE KEY", which is not supported; convert it
-        ENCRYPTED PRIVATE KEY | is encrypted, and a server can't ask for its password
+        ENCRYPTED PRIVATE KEY | is encrypted, and there is no way to give its password
         CERTIFICATE           | contains no key; it must be PEM, PKCS#8
         PRIVATE KEY           | is not a key for the certificate, whose algorithm is EC
         """)

@@ -280,7 +280,7 @@ final class HttpWebhookTransportTest {
         Path none = Files.writeString(folder.resolve("none.crt"), "nothing");
         assertThatThrownBy(() -> trusting(URI.create("https://127.0.0.1:1"), none))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("none.crt contains no valid PEM certificates");
+                .hasMessageContaining("none.crt contains no certificate; it must be PEM");
     }
 
     private HttpWebhookTransport trusting(URI url, Path ca) throws Exception {

@@ -3,10 +3,10 @@ package dev.coordinator.server.node.setup;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import dev.coordinator.common.io.BoundedTextFile;
-import dev.coordinator.common.text.PemBlock;
 import dev.coordinator.server.config.NodeConfiguration.ClusterNode;
 import dev.coordinator.server.node.command.CommandException;
 import dev.coordinator.server.node.command.ServerExitStatus;
+import dev.coordinator.text.internal.PemBlock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,7 +35,7 @@ final class DerivedClusterId {
         this.nodes =
                 nodes.stream().sorted(Comparator.comparing(ClusterNode::id)).toList();
         try {
-            certificates = PemBlock.all(BoundedTextFile.read(authorities, StandardCharsets.ISO_8859_1)).stream()
+            certificates = PemBlock.all(BoundedTextFile.read(authorities)).stream()
                     .filter(block -> block.label().equals("CERTIFICATE"))
                     .map(block -> PemBlock.write(block.label(), block.bytes()))
                     .toList();

@@ -1,7 +1,6 @@
 package dev.coordinator.server.node.setup;
 
 import dev.coordinator.common.text.NodeFile;
-import dev.coordinator.common.text.PemFile;
 import dev.coordinator.common.text.RevisionHistory;
 import dev.coordinator.common.text.RevokedTokens;
 import dev.coordinator.server.node.command.CommandException;
@@ -10,6 +9,7 @@ import dev.coordinator.server.node.setup.InstallFacts.FoundData;
 import dev.coordinator.server.node.setup.InstallFacts.InstalledNode;
 import dev.coordinator.server.node.setup.InstallFacts.PemText;
 import dev.coordinator.server.revision.InstalledAccessRules;
+import dev.coordinator.text.internal.PemFile;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;

@@ -1,4 +1,4 @@
-package dev.coordinator.common.text;
+package dev.coordinator.text.internal;
 
 import java.util.ArrayList;
 import java.util.Base64;

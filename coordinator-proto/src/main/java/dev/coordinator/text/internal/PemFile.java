@@ -1,4 +1,4 @@
-package dev.coordinator.common.text;
+package dev.coordinator.text.internal;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -112,7 +112,7 @@ public final class PemFile {
                 .orElseThrow(() -> {
                     if (keys.stream().anyMatch(PemBlock::isEncrypted)) {
                         return new IllegalArgumentException(
-                                "is encrypted, and a server can't ask for its password; " + remedy);
+                                "is encrypted, and there is no way to give its password; " + remedy);
                     }
                     return new IllegalArgumentException(
                             keys.isEmpty()
