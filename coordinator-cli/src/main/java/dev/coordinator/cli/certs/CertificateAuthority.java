@@ -1,7 +1,7 @@
 package dev.coordinator.cli.certs;
 
 import com.google.common.base.Splitter;
-import dev.coordinator.common.text.PemFile;
+import dev.coordinator.text.internal.PemFile;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
