@@ -144,18 +144,42 @@ final class ChangeHistory {
         int restarts = 0;
         for (Iterator<Change> each = changes.descendingIterator(); each.hasNext(); ) {
             Change change = each.next();
-            if (isGrant(change)) {
-                restarts += switch (change.cause()) {
-                    case EXPIRED, PROCESS_DIED, WORK_FAILED, SUPERSEDED, UNELECTABLE -> RESTARTS_PER_FAILURE;
-                    case LEFT, RELEASED -> 1;
-                    default -> 0;
-                };
-            }
+            restarts += restartsOf(change);
             if (restarts >= FAILURES_OF_A_CRASH_LOOP * RESTARTS_PER_FAILURE) {
                 return change.wallMillis();
             }
         }
         return 0;
+    }
+
+    /**
+     * Time by the wall clock of the first failure or restart in the latest row of them. 0 if there is none, or if the
+     * history no longer reaches back to it.
+     *
+     * @param gapMillis a time without any that separates two rows
+     */
+    long rowOfRestartsBeganWallMillis(long gapMillis) {
+        long began = 0;
+        for (Iterator<Change> each = changes.descendingIterator(); each.hasNext(); ) {
+            Change change = each.next();
+            if (isGrant(change) && began - change.wallMillis() >= gapMillis) {
+                return began;
+            }
+            began = restartsOf(change) > 0 ? change.wallMillis() : began;
+        }
+        return grants == MAX_GRANTS && first(true).cause() != Change.ChangeCause.FIRST ? 0 : began;
+    }
+
+    /** How much a change counts towards a crash loop. */
+    private static int restartsOf(Change change) {
+        if (!isGrant(change)) {
+            return 0;
+        }
+        return switch (change.cause()) {
+            case EXPIRED, PROCESS_DIED, WORK_FAILED, SUPERSEDED, UNELECTABLE -> RESTARTS_PER_FAILURE;
+            case LEFT, RELEASED -> 1;
+            default -> 0;
+        };
     }
 
     /** Time by the wall clock since which no change was removed; 0 if none can have been. */

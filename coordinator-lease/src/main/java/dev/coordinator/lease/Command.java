@@ -269,8 +269,29 @@ public sealed interface Command {
         }
     }
 
+    /** Command of an operator that may require the state of the pool that the operator has seen. */
+    sealed interface Conditional permits Operate, UpdateCheckpoints {
+
+        PoolName pool();
+
+        Optional<Precondition> precondition();
+
+        Command withoutPrecondition();
+    }
+
     /** Runs an operation on an existing pool. */
-    record Operate(PoolName pool, Operation operation, Requester requester) implements Command {}
+    record Operate(PoolName pool, Operation operation, Requester requester, Optional<Precondition> precondition)
+            implements Command, Conditional {
+
+        public Operate(PoolName pool, Operation operation, Requester requester) {
+            this(pool, operation, requester, Optional.empty());
+        }
+
+        @Override
+        public Operate withoutPrecondition() {
+            return new Operate(pool, operation, requester);
+        }
+    }
 
     /**
      * Sets or removes checkpoints of an existing pool, for an operator.
@@ -278,11 +299,25 @@ public sealed interface Command {
      * @param values in order of name; an empty value removes its name
      * @param clear whether to remove all checkpoints first
      */
-    record UpdateCheckpoints(PoolName pool, SortedMap<String, String> values, boolean clear, Requester requester)
-            implements Command {
+    record UpdateCheckpoints(
+            PoolName pool,
+            SortedMap<String, String> values,
+            boolean clear,
+            Requester requester,
+            Optional<Precondition> precondition)
+            implements Command, Conditional {
 
         public UpdateCheckpoints {
             values = PoolCheckpoints.sorted(values);
+        }
+
+        public UpdateCheckpoints(PoolName pool, SortedMap<String, String> values, boolean clear, Requester requester) {
+            this(pool, values, clear, requester, Optional.empty());
+        }
+
+        @Override
+        public UpdateCheckpoints withoutPrecondition() {
+            return new UpdateCheckpoints(pool, values, clear, requester);
         }
 
         /** Omits the values, which must not appear in logs. */

@@ -161,7 +161,9 @@ public sealed interface CommandResult {
         /** The primary does not hold the epoch that the request names. */
         WRONG_EPOCH,
         /** The request needs a newer version of the rules than the cluster uses. */
-        UPGRADE_NOT_FINALIZED
+        UPGRADE_NOT_FINALIZED,
+        /** Another instance would take over than the {@link Precondition} names. */
+        WRONG_SUCCESSOR
     }
 
     /**

@@ -199,6 +199,16 @@ public final class LeaseStateMachine {
         return pools.find(name).map(pool -> PoolView.of(pool, time, rules()));
     }
 
+    /** The precondition that a command meets now; empty if its pool doesn't exist. */
+    public Optional<Precondition> preconditionMetBy(Command.Conditional command) {
+        return pools.find(command.pool()).map(pool -> Precondition.metBy(command, pool, time));
+    }
+
+    /** The rejection that a command would get now for its precondition. */
+    public Optional<CommandResult.Rejected> checkPrecondition(Command.Conditional command) {
+        return Precondition.rejectionOf(command, pools, time);
+    }
+
     /** Checkpoints of a pool, as a primary would receive them. */
     public Optional<CheckpointsView> checkpoints(PoolName name) {
         return pools.find(name).map(pool -> CheckpointsView.of(pool.checkpoints(), idAllocator));
@@ -434,6 +444,12 @@ public final class LeaseStateMachine {
             }
             if (command instanceof Command.SetPoolSettings change) {
                 return settings.apply(change);
+            }
+            if (command instanceof Command.Conditional conditional) {
+                Optional<CommandResult.Rejected> unmet = Precondition.rejectionOf(conditional, pools, context.now());
+                if (unmet.isPresent()) {
+                    return unmet.get();
+                }
             }
             if (command instanceof Command.Operate operate) {
                 return operate(operate);

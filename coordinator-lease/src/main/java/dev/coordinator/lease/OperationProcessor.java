@@ -75,6 +75,33 @@ final class OperationProcessor {
         throw new IllegalStateException("no processor for " + operation);
     }
 
+    /**
+     * The instance that takes over if the operation is applied now, or whose handover it cancels. Empty if there is none,
+     * or if the operation leaves the lease with its holder.
+     */
+    static Optional<InstanceId> successorAfter(Operation operation, Pool pool, ClusterTime now) {
+        Ranking ranking = new Ranking(pool, now);
+        Optional<InstanceId> best = ranking.bestOther().map(Instance::id);
+        if (operation instanceof Operation.Switchover switchover) {
+            return switchover.to().or(() -> eligibleTarget(pool)).or(() -> best);
+        }
+        if (operation instanceof Operation.Failover failover) {
+            return failover.to().or(() -> best);
+        }
+        if (operation instanceof Operation.CallOff) {
+            return pool.target();
+        }
+        if ((operation instanceof Operation.Cordon cordon && pool.isPrimary(cordon.instance()))
+                || (operation instanceof Operation.Evict evict && pool.isPrimary(evict.instance()))) {
+            return pool.target()
+                    .or(() -> pool.pause().isPresent()
+                            ? Optional.empty()
+                            : ranking.nextInLine().stream().findFirst());
+        }
+        boolean mayFillVacancy = operation instanceof Operation.Resume || operation instanceof Operation.Uncordon;
+        return mayFillVacancy && pool.held().isEmpty() ? best : Optional.empty();
+    }
+
     private CommandResult switchOver(Operation.Switchover switchover) {
         Optional<CommandResult> rejection = rejectIneligibleTarget(switchover.to());
         if (rejection.isPresent()) {
@@ -113,8 +140,7 @@ final class OperationProcessor {
      * Changes the successor of a running drain. A drain that the rules have started counts as the operator's from then on.
      */
     private CommandResult retarget(LeaseState.Draining draining, Optional<InstanceId> to) {
-        Optional<InstanceId> successor =
-                to.or(() -> eligibleSuccessor(draining)).or(() -> chooseSuccessor(to));
+        Optional<InstanceId> successor = to.or(() -> eligibleTarget(pool)).or(() -> chooseSuccessor(to));
         if (successor.isEmpty()) {
             return noSuccessor();
         }
@@ -131,8 +157,8 @@ final class OperationProcessor {
     }
 
     /** Current successor of the drain, if it is still eligible. */
-    private Optional<InstanceId> eligibleSuccessor(LeaseState.Draining draining) {
-        return draining.successor()
+    private static Optional<InstanceId> eligibleTarget(Pool pool) {
+        return pool.target()
                 .filter(id -> pool.instance(id).filter(Instance::isEligible).isPresent());
     }
 

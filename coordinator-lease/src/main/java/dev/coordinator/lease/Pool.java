@@ -673,6 +673,12 @@ final class Pool {
         return changeHistory.crashLoopSinceWallMillis();
     }
 
+    long crashLoopBeganWallMillis() {
+        return crashLoopSinceWallMillis() == 0
+                ? 0
+                : changeHistory.rowOfRestartsBeganWallMillis(settings().flapWindowMillis());
+    }
+
     /** Instance that was granted the epoch, if the history contains the grant. */
     Optional<InstanceId> primaryOf(long epoch) {
         return changeHistory.primaryOf(epoch);

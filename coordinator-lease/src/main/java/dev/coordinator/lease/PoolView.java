@@ -27,6 +27,7 @@ import java.util.TreeMap;
  * @param dualClaims the latest dual claims, oldest first
  * @param idle whether all instances have left in order, so that none wants the lease
  * @param crashLoopSinceWallMillis since then, the primary has failed 5 times or restarted 15 times; 0 if it never has
+ * @param crashLoopBeganWallMillis the first failure or restart of that crash loop; 0 if the history has lost it
  * @param ownSettings the settings that an operator has set
  * @param jobInstances all instances if the pool has scheduled jobs; otherwise none
  * @param preferredSite the site whose instances rank first
@@ -57,6 +58,7 @@ public record PoolView(
         Optional<Change> lastChange,
         boolean idle,
         long crashLoopSinceWallMillis,
+        long crashLoopBeganWallMillis,
         SettingsOverrides ownSettings,
         TimingSource timingSource,
         PoolCheckpoints checkpoints,
@@ -126,6 +128,7 @@ public record PoolView(
                 pool.lastLeaseChange(),
                 pool.isIdle(),
                 pool.crashLoopSinceWallMillis(),
+                pool.crashLoopBeganWallMillis(),
                 pool.settingsOverrides(),
                 TimingSource.of(pool),
                 pool.checkpoints(),

@@ -64,7 +64,8 @@ public enum RulesVersion {
     /**
      * Instances report their work as {@link WorkFacts}, and no rule reads a label for that. A failed term never
      * ends as planned. An instance that joins while terms fail ranks below those that have failed before, and no failback
-     * goes to either. A primary with a part that keeps failing gives way. Not released yet.
+     * goes to either. A primary with a part that keeps failing gives way. An operator's command can have a {@link
+     * Precondition}. Not released yet.
      */
     V10(10);
 

@@ -68,6 +68,21 @@ final class ChangeHistoryTest {
         }
     }
 
+    @Test
+    void aRowOfRestartsKeepsItsBeginUntilTheHistoryLosesIt() {
+        long gap = 60_000;
+        long begin = 100_000;
+        grant(ChangeCause.EXPIRED, begin - gap);
+
+        for (int failure = 0; failure < ChangeHistory.MAX_GRANTS - 1; failure++) {
+            grant(ChangeCause.UNELECTABLE, begin + failure * 2_000L);
+            assertThat(changeHistory.rowOfRestartsBeganWallMillis(gap)).isEqualTo(begin);
+        }
+        grant(ChangeCause.UNELECTABLE, begin + ChangeHistory.MAX_GRANTS * 2_000L);
+
+        assertThat(changeHistory.rowOfRestartsBeganWallMillis(gap)).isZero();
+    }
+
     private void grant(ChangeCause cause, long wallMillis) {
         changeHistory.add(new Change(
                 PoolScenario.POOL,

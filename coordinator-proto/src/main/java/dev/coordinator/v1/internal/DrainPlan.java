@@ -116,9 +116,7 @@ public final class DrainPlan {
         if (isDrain()) {
             addDrain(pool, instances);
         } else {
-            new MovePlanner(pool, instances)
-                    .intoSite(request, drainedLabels)
-                    .ifPresent(step -> addStep(step.setPool(pool.getName())));
+            new MovePlanner(pool, instances).intoSite(request, drainedLabels).ifPresent(step -> addStep(pool, step));
         }
     }
 
@@ -133,11 +131,11 @@ public final class DrainPlan {
             return;
         }
         next.ifPresentOrElse(
-                step -> addStep(step.setPool(pool.getName())),
-                () -> drain.note().ifPresent(text -> addNote(pool.getName(), text)));
+                step -> addStep(pool, step), () -> drain.note().ifPresent(text -> addNote(pool.getName(), text)));
     }
 
-    private void addStep(DrainStep.Builder step) {
+    private void addStep(Pool pool, DrainStep.Builder step) {
+        step.setPool(pool.getName()).setEpoch(pool.getPrimary().getEpoch());
         boolean isSkip = isDrain() && step.getKind() == DrainStepKind.DRAIN_STEP_KIND_SKIP;
         boolean fits = isSkip ? skipped++ < MAX_SKIPPED : steps++ < MAX_STEPS;
         if (fits) {

@@ -313,6 +313,7 @@ final class WatchHubTest {
                         Optional.empty(),
                         false,
                         0,
+                        0,
                         SettingsOverrides.NONE,
                         PoolView.TimingSource.DEFAULT,
                         PoolCheckpoints.NONE,

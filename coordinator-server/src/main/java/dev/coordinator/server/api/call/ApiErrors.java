@@ -205,6 +205,7 @@ public final class ApiErrors {
                         ? why.limit() + ", not " + value + "; " + BudgetRules.REMEDY
                         : why.limit() + (value.isEmpty() ? "" : ", and there are " + value);
             case UNKNOWN_POOL, UNKNOWN_INSTANCE, NO_PRIMARY, NO_SUCCESSOR, POOL_DELETED, NO_HANDOVER -> value;
+            case WRONG_SUCCESSOR -> why.limit() + " would take over by now, instead of " + value;
             default -> why.field() + " must be " + why.limit() + ", not " + value;
         };
     }
@@ -235,6 +236,7 @@ public final class ApiErrors {
                 failedPrecondition("the instance checks in with an incarnation, so this request needs one too");
             case WRONG_INCARNATION -> failedPrecondition("another incarnation uses this instance id");
             case WRONG_EPOCH -> failedPrecondition("the pool has another epoch by now, or none");
+            case WRONG_SUCCESSOR -> failedPrecondition("the successor has changed");
             case UPGRADE_NOT_FINALIZED -> failedPrecondition("the upgrade of the cluster is not finalized");
             case NO_PRIMARY -> failedPrecondition("the pool has no primary");
             case UNFIT_TARGET -> failedPrecondition("the target can't become primary");

@@ -63,9 +63,38 @@ public final class CommandScreen {
         Command command = withAccount(caller, request);
         if (command instanceof Command.CheckIn checkIn && hasReport(checkIn)) {
             readVersion(rulesForReports(checkIn), false, callback, () -> screen(caller, command, urgency, callback));
+        } else if (command instanceof Command.Conditional conditional
+                && conditional.precondition().isPresent()) {
+            readVersion(RulesVersion.V10, false, callback, () -> {
+                if (usesRules(RulesVersion.V10)) {
+                    screen(caller, command, urgency, callback);
+                } else {
+                    checkPrecondition(
+                            conditional,
+                            callback,
+                            () -> screen(caller, conditional.withoutPrecondition(), urgency, callback));
+                }
+            });
         } else {
             screen(caller, command, urgency, callback);
         }
+    }
+
+    /** Checks by a read what the log can't hold yet. That misses only a change between the read and the command. */
+    private void checkPrecondition(Command.Conditional command, CommandCallback callback, Runnable next) {
+        state.readLinearizable(
+                machine -> machine.checkPrecondition(command),
+                new StateReader.ReadCallback<Optional<CommandResult.Rejected>>() {
+                    @Override
+                    public void succeeded(long logIndex, Optional<CommandResult.Rejected> rejection) {
+                        rejection.ifPresentOrElse(unmet -> callback.completed(logIndex, unmet), next);
+                    }
+
+                    @Override
+                    public void failed(CommandFailure failure) {
+                        callback.failed(failure);
+                    }
+                });
     }
 
     private static boolean hasReport(Command.CheckIn checkIn) {

@@ -8,7 +8,6 @@ import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.v1.ActivityPeriod;
 import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 
 /** Recent activity in the memory of a node: the last changes, and one sample a second. Thread-safe. */
 public final class ActivityLog {
@@ -19,13 +18,6 @@ public final class ActivityLog {
 
     /** An older change is replayed from the log, and doesn't belong to the current sample. */
     private static final long CURRENT_MILLIS = 60_000;
-
-    private static final Set<ChangeCause> FORCED = Set.of(
-            ChangeCause.EXPIRED,
-            ChangeCause.PROCESS_DIED,
-            ChangeCause.WORK_FAILED,
-            ChangeCause.FAILOVER,
-            ChangeCause.UNSAFE_NOW);
 
     /** A change with the index of its log entry. */
     public record LoggedChange(long logIndex, Change change) {}
@@ -40,9 +32,10 @@ public final class ActivityLog {
     public synchronized void record(long logIndex, List<Change> applied, long wallMillis) {
         for (Change change : applied) {
             changes.add(new LoggedChange(logIndex, change));
-            if (change.kind() == ChangeKind.GRANTED && wallMillis - change.wallMillis() < CURRENT_MILLIS) {
-                failovers += FORCED.contains(change.cause()) ? 1 : 0;
-                handovers += FORCED.contains(change.cause()) || change.cause() == ChangeCause.FIRST ? 0 : 1;
+            boolean isMove = change.kind() == ChangeKind.GRANTED && change.cause() != ChangeCause.FIRST;
+            if (isMove && wallMillis - change.wallMillis() < CURRENT_MILLIS) {
+                handovers += change.isPlanned() ? 1 : 0;
+                failovers += change.isPlanned() ? 0 : 1;
             }
         }
     }

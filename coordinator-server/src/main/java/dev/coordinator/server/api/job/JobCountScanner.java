@@ -5,6 +5,7 @@ import dev.coordinator.lease.PoolJobs.JobPoolsPage;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.server.api.jobstatus.JobStatus;
+import dev.coordinator.server.api.jobstatus.JobStatus.JobTrouble;
 import dev.coordinator.server.api.query.PagedScanner;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.time.Time;
@@ -41,6 +42,7 @@ public final class JobCountScanner extends PagedScanner<CountJobsResponse.Builde
             boolean isRunning = status.job().getResult() == JobResult.JOB_RESULT_RUNNING;
             counts.setJobs(counts.getJobs() + 1)
                     .setFailed(counts.getFailed() + (status.hasFailed() ? 1 : 0))
+                    .setFailing(counts.getFailing() + (status.troubles().containsKey(JobTrouble.FAILED) ? 1 : 0))
                     .setWithFindings(
                             counts.getWithFindings() + (status.troubles().isEmpty() ? 0 : 1))
                     .setPaused(counts.getPaused() + (status.job().getPaused() ? 1 : 0))

@@ -57,15 +57,19 @@ import dev.coordinator.v1.StopJobResponse;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** gRPC service with which operators list, run, pause, resume, stop and hold scheduled jobs. */
 public final class JobEndpoint extends JobServiceGrpc.JobServiceImplBase {
+
+    private static final int MAX_QUERY = 253;
 
     private final StateReader reader;
     private final JobCountScanner counter;
@@ -104,6 +108,7 @@ public final class JobEndpoint extends JobServiceGrpc.JobServiceImplBase {
         Responder<ListJobsResponse> responder = Responder.to(observer, executors);
         FieldViolations violations = new FieldViolations();
         violations.requirePrefix(request.getPrefix());
+        violations.requireText("query", request.getQuery(), MAX_QUERY);
         ReadConsistency consistency =
                 ReadConsistency.parse(request.getConsistency(), request.getConsistencyValue(), violations);
         Caller caller = Caller.current();
@@ -126,7 +131,7 @@ public final class JobEndpoint extends JobServiceGrpc.JobServiceImplBase {
             Responder<ListJobsResponse> responder) {
         List<Job> jobs = new ArrayList<>();
         BiConsumer<PoolView, Predicate<String>> add = (pool, names) -> readable(caller, pool).stream()
-                .filter(status -> names.test(status.job().getName()))
+                .filter(status -> names.test(status.job().getName()) && matches(status.job(), request.getQuery()))
                 .filter(status ->
                         !request.getWithFindings() || !status.troubles().isEmpty())
                 .forEach(status -> jobs.add(withFindings(pool, status)));
@@ -147,6 +152,11 @@ public final class JobEndpoint extends JobServiceGrpc.JobServiceImplBase {
         });
         new JobScan(reader, request.getPrefix(), visitor, send, failure -> responder.fail(queries.toError(failure)))
                 .after(page.after().map(JobKey::pool));
+    }
+
+    private static boolean matches(Job job, String query) {
+        return Stream.of(job.getPool(), job.getName(), job.getSource().getTitle())
+                .anyMatch(text -> text.toLowerCase(Locale.ROOT).contains(query.toLowerCase(Locale.ROOT)));
     }
 
     @Override

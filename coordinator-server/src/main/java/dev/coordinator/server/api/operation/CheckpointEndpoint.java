@@ -7,12 +7,14 @@ import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.PoolCheckpoints;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.Precondition;
 import dev.coordinator.server.api.call.CallExecutors;
 import dev.coordinator.server.api.call.CommandDispatcher;
 import dev.coordinator.server.api.call.FieldViolations;
 import dev.coordinator.server.api.call.FieldViolations.Validated;
 import dev.coordinator.server.api.call.QueryExecutor;
 import dev.coordinator.server.api.call.ReplicationErrors;
+import dev.coordinator.server.api.call.RequestConditions;
 import dev.coordinator.server.api.call.RequestedBy;
 import dev.coordinator.server.api.call.Responder;
 import dev.coordinator.server.api.message.PoolProtoMapper;
@@ -103,7 +105,8 @@ public final class CheckpointEndpoint extends CheckpointServiceGrpc.CheckpointSe
         PoolCheckpoints.rejectionOf(values)
                 .filter(rejection -> rejection.outcome() == CheckpointResult.WriteOutcome.INVALID)
                 .ifPresent(rejection -> violations.add("values", rejection.message()));
+        Optional<Precondition> precondition = RequestConditions.parse(request, violations);
         return violations.validated(() -> new Command.UpdateCheckpoints(
-                new PoolName(request.getPool()), values, request.getClear(), requester.toRequester()));
+                new PoolName(request.getPool()), values, request.getClear(), requester.toRequester(), precondition));
     }
 }

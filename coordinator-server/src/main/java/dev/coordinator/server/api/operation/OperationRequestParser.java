@@ -8,8 +8,10 @@ import dev.coordinator.lease.IncarnationId;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolName;
+import dev.coordinator.lease.Precondition;
 import dev.coordinator.server.api.call.FieldViolations;
 import dev.coordinator.server.api.call.FieldViolations.Validated;
+import dev.coordinator.server.api.call.RequestConditions;
 import dev.coordinator.server.api.call.RequestedBy;
 import dev.coordinator.server.replication.codec.SettingsFields;
 import dev.coordinator.v1.CallOffHandoverRequest;
@@ -38,6 +40,7 @@ public final class OperationRequestParser {
     private final FieldViolations violations = new FieldViolations();
     private final String pool;
     private final RequestedBy requester;
+    private final Optional<Precondition> precondition;
 
     /** @param request every operation has the fields pool, requested_by and comment */
     private OperationRequestParser(Message request) {
@@ -45,6 +48,7 @@ public final class OperationRequestParser {
         this.requester = RequestedBy.of(request);
         violations.requirePool(pool);
         requester.validate(violations);
+        this.precondition = RequestConditions.parse(request, violations);
     }
 
     static Validated<Command.Operate> parse(SwitchOverRequest request) {
@@ -68,9 +72,13 @@ public final class OperationRequestParser {
     static Validated<Command.Operate> parse(FailOverRequest request) {
         OperationRequestParser parser = new OperationRequestParser(request);
         parser.validateTarget(request.getTo());
-        parser.violations.requireUnsigned("epoch", request.getEpoch());
-        return parser.toCommand(() -> new Operation.Failover(
-                optional(request.getTo()), request.getUnsafeNow(), optional(request.hasEpoch(), request.getEpoch())));
+        // The operation has an epoch of its own, which every version of the rules checks.
+        return parser.toCommand(
+                () -> new Operation.Failover(
+                        optional(request.getTo()),
+                        request.getUnsafeNow(),
+                        optional(request.hasEpoch(), request.getEpoch())),
+                parser.precondition.filter(each -> request.hasSuccessor()));
     }
 
     static Validated<Command.Operate> parse(CallOffHandoverRequest request) {
@@ -145,8 +153,12 @@ public final class OperationRequestParser {
     }
 
     private Validated<Command.Operate> toCommand(Supplier<Operation> operation) {
+        return toCommand(operation, precondition);
+    }
+
+    private Validated<Command.Operate> toCommand(Supplier<Operation> operation, Optional<Precondition> required) {
         return violations.validated(
-                () -> new Command.Operate(new PoolName(pool), operation.get(), requester.toRequester()));
+                () -> new Command.Operate(new PoolName(pool), operation.get(), requester.toRequester(), required));
     }
 
     private static Optional<InstanceId> optional(String instance) {

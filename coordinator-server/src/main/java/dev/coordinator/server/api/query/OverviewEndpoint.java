@@ -9,6 +9,7 @@ import dev.coordinator.lease.LeaseStateMachine.EntryTimestamp;
 import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView;
+import dev.coordinator.lease.Precondition;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.api.call.ApiErrors;
@@ -217,11 +218,13 @@ public final class OverviewEndpoint extends OverviewServiceGrpc.OverviewServiceI
     private PreviewOperationResponse preview(Command.Operate command, StateSnapshot pool) {
         LeaseStateMachine copy = LeaseStateMachine.from(pool);
         PoolView before = copy.view(command.pool()).orElseThrow();
+        Precondition met = copy.preconditionMetBy(command).orElseThrow();
         CommandResult result = copy.apply(
                         new EntryTimestamp(pool.time(), time.millis()), List.of(command), change -> {})
                 .get(0);
-        PreviewOperationResponse.Builder response = PreviewOperationResponse.newBuilder();
-        before.primary().ifPresent(primary -> response.setEpoch(primary.epoch().number()));
+        PreviewOperationResponse.Builder response = PreviewOperationResponse.newBuilder()
+                .setEpoch(met.epoch())
+                .setSuccessor(met.successor().orElseThrow());
         if (result instanceof CommandResult.OperationAccepted accepted) {
             return response.addAllText(PreviewText.of(command.operation(), before, copy, accepted))
                     .build();

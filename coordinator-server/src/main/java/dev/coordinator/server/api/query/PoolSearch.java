@@ -45,6 +45,7 @@ public final class PoolSearch implements PoolScanner.PoolVisitor {
             "successor", PoolCondition.POOL_CONDITION_NO_SUCCESSOR,
             "pause", PoolCondition.POOL_CONDITION_PAUSED,
             "flapping", PoolCondition.POOL_CONDITION_FLAPPING,
+            "keeps-failing", PoolCondition.POOL_CONDITION_KEEPS_FAILING,
             "idle", PoolCondition.POOL_CONDITION_IDLE);
 
     private final SearchPoolsRequest request;

@@ -145,7 +145,9 @@ public final class PreviewText {
         }
         say("It is the primary: it would be asked to stop, and its lease would no longer be renewed and end within "
                 + DurationText.atMost(after.leaseRemainingMillis()) + ".");
-        if (after.pause().isPresent()) {
+        if (result.successor().isPresent()) {
+            say("Then " + successor() + " would take over.");
+        } else if (after.pause().isPresent()) {
             say("The pool is paused, so no other instance would take over.");
         } else if (after.nextInLine().isEmpty()) {
             say("No other instance could take over.");

@@ -36,6 +36,7 @@ final class CheckpointCodec {
                 .addAllValues(InstanceCodec.labels(update.values()))
                 .setClear(update.clear());
         OperatorActionCodec.encode(update.requester(), out::setActor);
+        update.precondition().map(PreconditionCodec::encode).ifPresent(out::setPrecondition);
         return out.build();
     }
 
@@ -44,7 +45,8 @@ final class CheckpointCodec {
                 new PoolName(in.getPool()),
                 InstanceCodec.labels(in.getValuesList()),
                 in.getClear(),
-                OperatorActionCodec.decode(in.getActor()));
+                OperatorActionCodec.decode(in.getActor()),
+                PreconditionCodec.decode(in.hasPrecondition(), in.getPrecondition()));
     }
 
     static StoredCheckpoints encode(PoolCheckpoints checkpoints) {

@@ -227,6 +227,7 @@ final class CommandCodec {
             Operate.Builder out = Operate.newBuilder().setPool(operate.pool().value());
             OperatorActionCodec.encode(operate.requester(), out::setActor);
             encode(operate.operation(), out);
+            operate.precondition().map(PreconditionCodec::encode).ifPresent(out::setPrecondition);
             return out.build();
         }
 
@@ -279,7 +280,10 @@ final class CommandCodec {
 
         static Command.Operate decode(Operate in) {
             return new Command.Operate(
-                    new PoolName(in.getPool()), operation(in), OperatorActionCodec.decode(in.getActor()));
+                    new PoolName(in.getPool()),
+                    operation(in),
+                    OperatorActionCodec.decode(in.getActor()),
+                    PreconditionCodec.decode(in.hasPrecondition(), in.getPrecondition()));
         }
 
         private static Operation operation(Operate in) {

@@ -1,0 +1,29 @@
+package dev.coordinator.server.api.call;
+
+import com.google.protobuf.Message;
+import dev.coordinator.lease.Precondition;
+import java.util.Optional;
+
+/** Reader of the fields {@code epoch} and {@code successor}, which tie an operator's request to a state of the pool. */
+public final class RequestConditions {
+
+    private RequestConditions() {}
+
+    /** Returns the precondition of a request; empty if it sets none, or has no such fields. */
+    public static Optional<Precondition> parse(Message request, FieldViolations violations) {
+        Optional<Long> epoch = field(request, "epoch", Long.class);
+        Optional<String> successor = field(request, "successor", String.class);
+        epoch.ifPresent(number -> violations.requireUnsigned("epoch", number));
+        successor.filter(id -> !id.isEmpty()).ifPresent(id -> violations.requireInstance("successor", id));
+        if (successor.isPresent() && epoch.isEmpty()) {
+            violations.add("epoch", "must be set if successor is set");
+        }
+        return epoch.map(number -> new Precondition(number, successor));
+    }
+
+    private static <T> Optional<T> field(Message request, String name, Class<T> type) {
+        return Optional.ofNullable(request.getDescriptorForType().findFieldByName(name))
+                .filter(request::hasField)
+                .map(field -> type.cast(request.getField(field)));
+    }
+}
