@@ -37,6 +37,7 @@ import dev.coordinator.lease.PoolJobState;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolSetting;
 import dev.coordinator.lease.PoolShare;
+import dev.coordinator.lease.Precondition;
 import dev.coordinator.lease.Recovery.PossiblyGrantedEpochs;
 import dev.coordinator.lease.RenewalHandle;
 import dev.coordinator.lease.ReplacedIncarnation;
@@ -107,12 +108,16 @@ public final class RandomValues {
             case 1 -> leave();
             case 2 -> new Command.Barrier();
             case 3 -> new Command.SetPoolSettings(pool(), settings(), requester());
-            case 4 -> new Command.Operate(pool(), operation(), requester());
+            case 4 -> new Command.Operate(pool(), operation(), requester(), maybe(this::precondition));
             case 5 -> new Command.RaiseRules(any(RulesVersion.class));
-            case 6 -> new Command.UpdateCheckpoints(pool(), labels(), bool(), requester());
+            case 6 -> new Command.UpdateCheckpoints(pool(), labels(), bool(), requester(), maybe(this::precondition));
             case 7 -> new Command.ChangePolicy(policyChange(), requester());
             default -> new Command.Renewal(handle(), random.nextLong(), holding());
         };
+    }
+
+    private Precondition precondition() {
+        return new Precondition(random.nextInt(3), maybe(() -> bool() ? "" : "app-2"));
     }
 
     private PolicyChange policyChange() {
