@@ -28,6 +28,7 @@ enum PoolCheck {
     JOB_NOT_RUN(7, "job-not-run", "job not run"),
     JOB_INTERRUPTED(7, "job-interrupted", "job interrupted"),
     JOB_FAILED(7, "job-failed", "job failed"),
+    JOB_FAILED_EARLIER(7, "job-failed", "job failed earlier"),
     STANDBY_LOST(8, "standby-lost", ""),
     NO_SUCCESSOR(8, "successor", "no successor"),
     START_DOUBTED(8, "start-doubted", "start in doubt"),

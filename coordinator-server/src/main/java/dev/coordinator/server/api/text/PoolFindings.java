@@ -360,8 +360,10 @@ public final class PoolFindings {
         } else if (isInCrashLoop()) {
             found.warn(
                     PoolCheck.FLAPPING,
-                    "flapping: the primary has failed or restarted again and again since "
-                            + ChangeText.time(pool.crashLoopSinceWallMillis()),
+                    "flapping: the primary has failed or restarted again and again"
+                            + (pool.crashLoopBeganWallMillis() == 0
+                                    ? ", for longer than its history reaches"
+                                    : " since " + ChangeText.time(pool.crashLoopBeganWallMillis())),
                     "see the logs of the instances, and: coordctl history " + name + " --since 1h");
         }
     }
@@ -444,7 +446,8 @@ public final class PoolFindings {
                             "see the log of the primary; if the job was removed: " + clear);
                 case INTERRUPTED -> found.warn(PoolCheck.JOB_INTERRUPTED, text, seeRuns);
                 case MISSED -> found.warn(PoolCheck.JOB_MISSED, text, seeLogs);
-                case FAILED, FAILED_RECENTLY -> found.warn(PoolCheck.JOB_FAILED, text, seeRuns);
+                case FAILED -> found.warn(PoolCheck.JOB_FAILED, text, seeRuns);
+                case FAILED_RECENTLY -> found.warn(PoolCheck.JOB_FAILED_EARLIER, text, seeRuns);
                 case NOT_RUN ->
                     found.warn(
                             PoolCheck.JOB_NOT_RUN,
