@@ -88,6 +88,7 @@ class CheckpointTest {
                         .putValues("n", "2")
                         .setRequestedBy("alice@laptop")
                         .setComment("again")
+                        .setEpoch(Samples.HELD.getPrimary().getEpoch())
                         .build());
     }
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
@@ -39,7 +40,7 @@ public final class CliRunner {
     private final ManualTime manualTime = new ManualTime();
     private Time time = new PauseSkippingTime(manualTime);
     private byte[] input = {};
-    private Optional<String> typed = Optional.empty();
+    private Supplier<Optional<String>> typed = Optional::empty;
 
     CliRunner at(FakeNode... nodes) {
         return with(
@@ -85,7 +86,15 @@ public final class CliRunner {
 
     /** Types this line when a command asks. */
     CliRunner typing(String line) {
-        typed = Optional.of(line);
+        return typingAfter(() -> {}, line);
+    }
+
+    /** As above, and lets something happen while the question waits. */
+    CliRunner typingAfter(Runnable meanwhile, String line) {
+        typed = () -> {
+            meanwhile.run();
+            return Optional.of(line);
+        };
         return this;
     }
 
@@ -136,7 +145,7 @@ public final class CliRunner {
                 () -> ZoneOffset.UTC,
                 "1.2.3",
                 () -> "alice@laptop",
-                () -> typed,
+                typed,
                 action -> interrupt = action);
     }
 

@@ -68,6 +68,8 @@ class EvictTest {
                         .setIncarnation(-2)
                         .setRequestedBy("alice@laptop")
                         .setComment("nobody's")
+                        .setEpoch(Samples.HELD.getPrimary().getEpoch())
+                        .setSuccessor("")
                         .build());
     }
 

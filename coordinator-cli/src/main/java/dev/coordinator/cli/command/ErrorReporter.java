@@ -193,6 +193,8 @@ public final class ErrorReporter {
             case "WRONG_EPOCH" ->
                 Optional.of("The primary has changed since this command began, or there is none. 'coordctl history"
                         + " POOL' shows why.");
+            case "WRONG_SUCCESSOR" ->
+                Optional.of("Nothing was changed. Run the command again to see what it would do now.");
             case "UNKNOWN_POOL" -> Optional.of("'coordctl pools' lists the pools.");
             case "UNKNOWN_INSTANCE" -> Optional.of("'coordctl instances POOL' lists the instances.");
             case "CHANGE_UNDER_WAY", "QUORUM_AT_RISK", "NOT_NOW" ->

@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import com.google.protobuf.Struct;
 import com.google.protobuf.util.Values;
 import dev.coordinator.cli.command.CliCommand;
+import dev.coordinator.cli.command.Confirmation;
 import dev.coordinator.cli.command.ErrorReporter.ViolationFormatter;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.RequesterOptions;
@@ -107,7 +108,10 @@ public final class ApplyCommand extends CliCommand {
             context.printNotice("Nothing was changed.");
             return 0;
         }
-        return isConfirmed(updates) ? write(workers, updates, parsed.entries().size()) : ExitStatus.FAILED.code();
+        boolean isConfirmed = !asks(updates)
+                || Confirmation.ofUnchanged(
+                        context, question(updates), "yes", () -> question(workers.read(parsed.entries(), this::check)));
+        return isConfirmed ? write(workers, updates, parsed.entries().size()) : ExitStatus.FAILED.code();
     }
 
     private PoolsFile read() {
@@ -116,9 +120,7 @@ public final class ApplyCommand extends CliCommand {
         try {
             return PoolsFile.parse(
                     name,
-                    isInput
-                            ? BoundedTextFile.read(context.standardInput())
-                            : BoundedTextFile.read(Path.of(file)));
+                    isInput ? BoundedTextFile.read(context.standardInput()) : BoundedTextFile.read(Path.of(file)));
         } catch (IOException | InvalidPathException e) {
             throw new UsageException(name + ": " + e.getMessage() + ".");
         }
@@ -210,17 +212,18 @@ public final class ApplyCommand extends CliCommand {
                 .setComment(PoolText.settingsComment(requester.comment(), entry.settings()));
     }
 
-    private boolean isConfirmed(List<PoolUpdate> updates) {
-        if (yes
-                || context.layout().columns().isEmpty()
-                || context.json()
-                || warnings(updates).isEmpty()) {
-            return true;
-        }
+    private boolean asks(List<PoolUpdate> updates) {
+        return !yes
+                && context.layout().columns().isPresent()
+                && !context.json()
+                && !warnings(updates).isEmpty();
+    }
+
+    private List<String> question(List<PoolUpdate> updates) {
         List<String> lines = new ArrayList<>(
                 table(updates).lines(new TextLayout(context.layout().columns(), false)));
         lines.addAll(warnings(updates));
-        return context.confirm(lines, "yes");
+        return lines;
     }
 
     private int write(PoolWorkers workers, List<PoolUpdate> updates, int pools) {

@@ -173,11 +173,11 @@ public final class DrainCommand extends NodePlanCommand {
                 case DRAIN_STEP_KIND_SKIP -> {
                     return Optional.of(done.with(StepResult.LEFT, reason(step)));
                 }
-                case DRAIN_STEP_KIND_SWITCH_OVER ->
-                    current = handovers.switchOver(pool, step.getInstanceIds(0), requestedBy(), comment());
+                case DRAIN_STEP_KIND_SWITCH_OVER -> current = switchOver(handovers, pool, step.getInstanceIds(0));
                 case DRAIN_STEP_KIND_CORDON -> {
-                    cordon(client, pool, step);
-                    done = done.withInstances(step.getInstanceIdsList());
+                    if (cordon(client, pool, step)) {
+                        done = done.withInstances(step.getInstanceIdsList());
+                    }
                     current = handovers.awaitEnd();
                 }
                 case DRAIN_STEP_KIND_WAIT -> current = handovers.awaitEnd();
@@ -191,12 +191,16 @@ public final class DrainCommand extends NodePlanCommand {
     /**
      * Cordons, and takes that back if the other candidates have gone since the pool was read. Of two drains at the
      * same time, at least one sees the cordons of the other here.
+     *
+     * @return false if the primary has changed, so that a cordon might hit it
      */
-    private void cordon(PatientClient client, PoolMembers before, DrainStep step) {
+    private boolean cordon(PatientClient client, PoolMembers before, DrainStep step) {
+        boolean isComplete = true;
         for (String instance : step.getInstanceIdsList()) {
-            client.write(
+            isComplete &= client.writeIfSamePrimary(
                     PoolOperationsServiceGrpc.getCordonMethod(),
                     CordonRequest.newBuilder()
+                            .setEpoch(before.pool().getPrimary().getEpoch())
                             .setPool(step.getPool())
                             .setInstanceId(instance)
                             .setRequestedBy(requestedBy())
@@ -210,6 +214,7 @@ public final class DrainCommand extends NodePlanCommand {
             uncordon(client, step);
             throw new PoolLeftException(NO_CANDIDATE);
         }
+        return isComplete;
     }
 
     private void uncordon(PatientClient client, DrainStep step) {

@@ -30,7 +30,8 @@ import picocli.CommandLine.Option;
  * Command that changes many pools by the labels of their instances.
  *
  * <p>It works in rounds: read all pools, plan, execute. The next round finds what has changed in the meantime, and
- * plans around the pools that have failed. The last one plans nothing.
+ * plans around the pools that have failed. The last one plans nothing. After a question, only the steps of the {@link
+ * ConfirmedPlan} are executed.
  */
 abstract class FleetCommand extends CliCommand {
 
@@ -77,6 +78,9 @@ abstract class FleetCommand extends CliCommand {
 
     /** Labels whose drain has cordoned an instance in any pool, as of the last survey. */
     private Set<String> drained = Set.of();
+
+    /** Empty if no question was asked. */
+    private Optional<ConfirmedPlan> confirmed = Optional.empty();
 
     /** @throws UsageException if an option of the command is invalid */
     abstract void validate();
@@ -143,6 +147,14 @@ abstract class FleetCommand extends CliCommand {
         return requester.comment().isEmpty() ? mark() : mark() + ": " + requester.comment();
     }
 
+    /** As {@link Handovers#switchOver}, within the confirmed plan. */
+    final Optional<PoolMembers> switchOver(Handovers handovers, PoolMembers pool, String to) {
+        confirmed.ifPresent(plan -> plan.requireMove(pool, to));
+        Optional<PoolMembers> after = handovers.switchOver(pool, to, requestedBy(), comment());
+        confirmed.ifPresent(plan -> after.ifPresent(plan::requireArrival));
+        return after;
+    }
+
     @Override
     public final Integer call() {
         validate();
@@ -169,10 +181,11 @@ abstract class FleetCommand extends CliCommand {
             return report.printPlan(plan).code();
         }
         boolean asks = !yes && context.layout().columns().isPresent() && !context.json();
-        if (asks
-                && (hasWarned || !only(StepResult.PLANNED, plan).isEmpty())
-                && !context.confirm(report.preview(plan), "yes")) {
-            return ExitStatus.FAILED.code();
+        if (asks && (hasWarned || !only(StepResult.PLANNED, plan).isEmpty())) {
+            if (!context.confirm(report.preview(plan), "yes")) {
+                return ExitStatus.FAILED.code();
+            }
+            confirmed = Optional.of(new ConfirmedPlan(only(StepResult.PLANNED, plan)));
         }
         beforeSteps(workers);
         workers.stopOnInterrupt();
@@ -245,6 +258,7 @@ abstract class FleetCommand extends CliCommand {
 
     private Optional<PoolStep> attempt(PatientClient client, PoolStep step) {
         try {
+            confirmed.ifPresent(plan -> plan.requireStep(step.pool()));
             return execute(client, step);
         } catch (PoolLeftException left) {
             return Optional.of(PoolStep.of(step.pool(), StepResult.LEFT, String.valueOf(left.getMessage())));

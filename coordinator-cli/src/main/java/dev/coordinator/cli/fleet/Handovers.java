@@ -100,6 +100,7 @@ final class Handovers {
                     SwitchOverRequest.newBuilder()
                             .setPool(pool)
                             .setTo(to)
+                            .setEpoch(before.pool().getPrimary().getEpoch())
                             .setRequestedBy(requestedBy)
                             .setComment(comment)
                             .build());

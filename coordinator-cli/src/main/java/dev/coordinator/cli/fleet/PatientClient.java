@@ -87,6 +87,19 @@ final class PatientClient {
         return call(any -> any.write(method, request));
     }
 
+    /** Sends a request that may name an epoch. Returns false if it was rejected because the pool has another one. */
+    <Q, A> boolean writeIfSamePrimary(MethodDescriptor<Q, A> method, Q request) {
+        try {
+            write(method, request);
+            return true;
+        } catch (StatusRuntimeException rejection) {
+            if (ErrorDetails.of(rejection).reason().equals("WRONG_EPOCH")) {
+                return false;
+            }
+            throw rejection;
+        }
+    }
+
     /**
      * Sends a request that must not be repeated blindly, because its reason may have ended in the meantime.
      *

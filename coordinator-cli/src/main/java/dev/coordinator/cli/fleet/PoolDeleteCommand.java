@@ -69,21 +69,25 @@ public final class PoolDeleteCommand extends CliCommand {
                 .code();
     }
 
-    private DeletePoolRequest request(String pool) {
+    private DeletePoolRequest.Builder request(String pool) {
         return DeletePoolRequest.newBuilder()
                 .setPool(pool)
                 .setRequestedBy(requester.requestedBy(context))
-                .setComment(requester.comment())
-                .build();
+                .setComment(requester.comment());
     }
 
     private int deleteOne(String pool) {
         DeletePoolResponse response;
         try (ClusterClient cluster = context.clusterClient()) {
-            if (!yes && !context.confirm(warning(PoolQueries.fetch(cluster, pool)), pool)) {
-                return ExitStatus.FAILED.code();
+            DeletePoolRequest.Builder request = request(pool);
+            if (!yes) {
+                Pool shown = PoolQueries.fetch(cluster, pool);
+                if (!context.confirm(warning(shown), pool)) {
+                    return ExitStatus.FAILED.code();
+                }
+                request.setEpoch(shown.getPrimary().getEpoch());
             }
-            response = cluster.writeOnce(PoolOperationsServiceGrpc.getDeletePoolMethod(), request(pool));
+            response = cluster.writeOnce(PoolOperationsServiceGrpc.getDeletePoolMethod(), request.build());
         }
         Outlook outlook = response.getOutlook();
         context.printResult(

@@ -10,7 +10,6 @@ import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.text.Formats;
 import dev.coordinator.cli.text.JsonObjectBuilder;
 import dev.coordinator.v1.DeletePoolRequest;
-import dev.coordinator.v1.DeletePoolResponse;
 import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Pool;
@@ -19,12 +18,16 @@ import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.PoolState;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/** Deletion of all pools with a prefix. It deletes only those that the preview has counted. */
+/** Deletion of all pools with a prefix. It deletes only those that the preview has counted, and after a question
+ * only while they have the same primary. */
 final class PrefixDeletion {
 
     private static final int PARALLEL = 32;
@@ -32,6 +35,13 @@ final class PrefixDeletion {
     private final CommandContext context;
     private final String prefix;
     private final List<String> names = new ArrayList<>();
+
+    /** Epoch of each pool's primary in the preview; 0 for none. */
+    private final Map<String, Long> epochs = new HashMap<>();
+
+    /** Pools that were not deleted, because their primary has changed since the question. */
+    private final Set<String> kept = new ConcurrentSkipListSet<>();
+
     private final DeletionPreview overview = new DeletionPreview();
     private int withPrimary;
     private int withJobs;
@@ -42,7 +52,7 @@ final class PrefixDeletion {
         this.prefix = prefix;
     }
 
-    ExitStatus run(boolean isDryRun, boolean isConfirmed, Function<String, DeletePoolRequest> requests) {
+    ExitStatus run(boolean isDryRun, boolean isConfirmed, Function<String, DeletePoolRequest.Builder> requests) {
         PoolWorkers workers = new PoolWorkers(context);
         listPools();
         if (names.isEmpty() && alreadyDeleted > 0) {
@@ -64,15 +74,24 @@ final class PrefixDeletion {
             return ExitStatus.FAILED;
         }
         try {
-            deleteAll(workers, requests);
+            deleteAll(
+                    workers,
+                    name -> isConfirmed
+                            ? requests.apply(name).build()
+                            : requests.apply(name)
+                                    .setEpoch(epochs.getOrDefault(name, 0L))
+                                    .build());
         } catch (RuntimeException failure) {
             return workers.reportAbort(failure);
         }
+        names.removeAll(kept);
         context.printResult(
                 json(false),
                 "Deleted " + Formats.count(names.size(), "pool") + "."
                         + (withPrimary == 0 ? "" : " A pool that had a primary is listed until that lease has ended."));
-        return ExitStatus.OK;
+        kept.forEach(name ->
+                context.printError(name + " was not deleted, because its primary has changed since the question."));
+        return kept.isEmpty() ? ExitStatus.OK : ExitStatus.FAILED;
     }
 
     private void listPools() {
@@ -88,6 +107,7 @@ final class PrefixDeletion {
                     }
                     overview.add(pool);
                     names.add(pool.getName());
+                    epochs.put(pool.getName(), pool.getPrimary().getEpoch());
                     withPrimary += pool.hasPrimary() ? 1 : 0;
                     withJobs += pool.getJobsCount() > 0 ? 1 : 0;
                 }
@@ -121,8 +141,9 @@ final class PrefixDeletion {
         workers.stopOnInterrupt();
         try {
             workers.forEach(names, PARALLEL, (client, name) -> {
-                Optional<DeletePoolResponse> unused = PatientClient.unlessMissing(
-                        () -> client.write(PoolOperationsServiceGrpc.getDeletePoolMethod(), requests.apply(name)));
+                if (!delete(client, requests.apply(name))) {
+                    kept.add(name);
+                }
                 synchronized (progress) {
                     progress.update((double) done.incrementAndGet() / names.size(), "deleting pools");
                 }
@@ -130,6 +151,15 @@ final class PrefixDeletion {
         } finally {
             progress.clear();
         }
+    }
+
+    /** Returns whether the pool is gone. A repeated request fails its condition if the first one was applied. */
+    private static boolean delete(PatientClient client, DeletePoolRequest request) {
+        return PatientClient.unlessMissing(() ->
+                                client.writeIfSamePrimary(PoolOperationsServiceGrpc.getDeletePoolMethod(), request))
+                        .orElse(true)
+                || client.find(request.getPool()).stream()
+                        .allMatch(pool -> pool.getState() == PoolState.POOL_STATE_DELETED);
     }
 
     private Struct json(boolean isDryRun) {

@@ -196,7 +196,7 @@ public final class RebalanceCommand extends FleetCommand {
         Handovers handovers = new Handovers(client, step.pool());
         Optional<PoolMembers> current = handovers.awaitEnd();
         if (current.filter(pool -> stillApplies(step, pool)).isPresent()) {
-            current = handovers.switchOver(current.get(), step.to(), requestedBy(), comment());
+            current = switchOver(handovers, current.get(), step.to());
         }
         return current.flatMap(PoolMembers::primary)
                 .filter(primary -> primary.getInstanceId().equals(step.to()))

@@ -148,8 +148,7 @@ public final class SitePreferCommand extends NodePlanCommand {
             switch (step.getKind()) {
                 case DRAIN_STEP_KIND_SKIP -> throw new PoolLeftException(reason(step));
                 case DRAIN_STEP_KIND_SWITCH_OVER ->
-                    current =
-                            handovers.switchOver(current.orElseThrow(), step.getSuccessor(), requestedBy(), comment());
+                    current = switchOver(handovers, current.orElseThrow(), step.getSuccessor());
                 case DRAIN_STEP_KIND_WAIT -> current = handovers.awaitEnd();
                 case DRAIN_STEP_KIND_CORDON, DRAIN_STEP_KIND_UNCORDON, DRAIN_STEP_KIND_UNSPECIFIED, UNRECOGNIZED ->
                     throw new PoolLeftException("this coordctl can't " + step.getText());

@@ -36,12 +36,8 @@ public final class CheckpointClearCommand extends CheckpointOperation {
     }
 
     private int clear(ClusterClient cluster) {
-        Checkpoints before = cluster.read(
-                        CheckpointServiceGrpc.getGetCheckpointsMethod(),
-                        GetCheckpointsRequest.newBuilder().setPool(pool).build())
-                .getCheckpoints();
-        Set<String> removed =
-                new TreeSet<>(names.isEmpty() ? before.getValuesMap().keySet() : names);
+        Checkpoints before = read(cluster);
+        Set<String> removed = removedFrom(before);
         List<String> unknown =
                 removed.stream().filter(name -> !before.containsValues(name)).toList();
         if (!unknown.isEmpty()) {
@@ -58,11 +54,22 @@ public final class CheckpointClearCommand extends CheckpointOperation {
         UpdateCheckpointsRequest.Builder change =
                 UpdateCheckpointsRequest.newBuilder().setClear(names.isEmpty());
         names.forEach(name -> change.putValues(name, ""));
-        String list = String.join(", ", removed);
         return update(
                 cluster,
                 change,
-                "This removes checkpoints of " + pool + ", from which its primary continues: " + list + ".",
-                "Removed from " + pool + ": " + list + ".");
+                () -> "This removes checkpoints of " + pool + ", from which its primary continues: "
+                        + String.join(", ", removedFrom(read(cluster))) + ".",
+                "Removed from " + pool + ": " + String.join(", ", removed) + ".");
+    }
+
+    private Checkpoints read(ClusterClient cluster) {
+        return cluster.read(
+                        CheckpointServiceGrpc.getGetCheckpointsMethod(),
+                        GetCheckpointsRequest.newBuilder().setPool(pool).build())
+                .getCheckpoints();
+    }
+
+    private Set<String> removedFrom(Checkpoints checkpoints) {
+        return new TreeSet<>(names.isEmpty() ? checkpoints.getValuesMap().keySet() : names);
     }
 }

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.operation;
 
+import dev.coordinator.cli.command.Confirmation;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.connection.PoolQueries;
@@ -8,6 +9,7 @@ import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.UpdateCheckpointsRequest;
 import dev.coordinator.v1.UpdateCheckpointsResponse;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
@@ -20,19 +22,23 @@ public abstract class CheckpointOperation extends PoolOperation {
     /**
      * Sends the change and prints its result.
      *
-     * @param warning what it will do
+     * @param warning what it would do now
      * @param done what it has done
      */
-    final int update(ClusterClient cluster, UpdateCheckpointsRequest.Builder change, String warning, String done) {
+    final int update(
+            ClusterClient cluster, UpdateCheckpointsRequest.Builder change, Supplier<String> warning, String done) {
         Pool before = PoolQueries.fetch(cluster, pool);
         List<String> hint = before.hasPrimary()
                 ? List.of(before.getPrimary().getInstanceId()
                         + " is primary and may overwrite this. To prevent that, stop its work first.")
                 : List.of();
-        if (!yes
-                && !context.confirm(
-                        Stream.concat(Stream.of(warning), hint.stream()).toList(), pool)) {
-            return ExitStatus.FAILED.code();
+        if (!yes) {
+            Supplier<List<String>> lines =
+                    () -> Stream.concat(Stream.of(warning.get()), hint.stream()).toList();
+            if (!Confirmation.ofUnchanged(context, lines.get(), pool, lines)) {
+                return ExitStatus.FAILED.code();
+            }
+            change.setEpoch(before.getPrimary().getEpoch());
         }
         // A repetition could overwrite what the primary has written since.
         UpdateCheckpointsResponse response = cluster.writeOnce(

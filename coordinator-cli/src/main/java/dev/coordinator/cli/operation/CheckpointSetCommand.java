@@ -35,7 +35,7 @@ public final class CheckpointSetCommand extends CheckpointOperation {
         return context.withCluster(cluster -> update(
                 cluster,
                 UpdateCheckpointsRequest.newBuilder().putAllValues(values),
-                "This sets checkpoints of " + pool + ", from which its primary continues: " + names + ".",
+                () -> "This sets checkpoints of " + pool + ", from which its primary continues: " + names + ".",
                 "Set in " + pool + ": " + names + "."));
     }
 

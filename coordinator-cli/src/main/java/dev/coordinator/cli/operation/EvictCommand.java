@@ -65,7 +65,7 @@ public final class EvictCommand extends PoolOperation {
             if (isPrimary && !yes && !context.confirm(warning(before), instance)) {
                 return ExitStatus.FAILED.code();
             }
-            response = request(cluster, evicted);
+            response = request(cluster, evicted, before, isPrimary);
         }
         context.printResult(response, text(response.getOutlook(), before));
         if (!context.json()) {
@@ -75,18 +75,24 @@ public final class EvictCommand extends PoolOperation {
         return ExitStatus.OK.code();
     }
 
-    /** If the result is unknown, only a request that names the incarnation can be repeated safely. */
-    private EvictResponse request(ClusterClient cluster, long evicted) {
-        EvictRequest request = EvictRequest.newBuilder()
+    /**
+     * Without {@code --yes}, the request depends on the pool as it was read, also if that needed no question: the
+     * instance may have become primary since. If the result is unknown, a request is repeated only if it names the
+     * incarnation, and hasn't ended its own condition.
+     */
+    private EvictResponse request(ClusterClient cluster, long evicted, Pool before, boolean isPrimary) {
+        EvictRequest.Builder request = EvictRequest.newBuilder()
                 .setPool(pool)
                 .setInstanceId(instance)
                 .setIncarnation(evicted)
                 .setRequestedBy(requester.requestedBy(context))
-                .setComment(requester.comment())
-                .build();
-        return evicted == 0
-                ? cluster.writeOnce(PoolOperationsServiceGrpc.getEvictMethod(), request)
-                : cluster.write(PoolOperationsServiceGrpc.getEvictMethod(), request);
+                .setComment(requester.comment());
+        if (!yes) {
+            request.setEpoch(before.getPrimary().getEpoch()).setSuccessor(isPrimary ? successorId(before) : "");
+        }
+        return evicted == 0 || (isPrimary && !yes)
+                ? cluster.writeOnce(PoolOperationsServiceGrpc.getEvictMethod(), request.build())
+                : cluster.write(PoolOperationsServiceGrpc.getEvictMethod(), request.build());
     }
 
     private List<String> warning(Pool before) {

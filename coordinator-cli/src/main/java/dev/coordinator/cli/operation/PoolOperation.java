@@ -33,13 +33,21 @@ public abstract class PoolOperation extends CliCommand {
 
     /** The instance that takes over from a primary that is asked to stop, as far as the pool's state before tells. */
     static String successor(Pool before) {
-        if (before.getPaused()) {
-            return "The pool is paused, so no other instance takes over. To end the pause: coordctl resume "
-                    + before.getName();
+        if (!successorId(before).isEmpty()) {
+            return "Then " + successorId(before) + " takes over.";
         }
-        return before.getNextInLineCount() == 0
-                ? "No other instance can take over."
-                : "Then " + before.getNextInLine(0) + " takes over.";
+        return before.getPaused()
+                ? "The pool is paused, so no other instance takes over. To end the pause: coordctl resume "
+                        + before.getName()
+                : "No other instance can take over.";
+    }
+
+    /** The id of that instance; empty if there is none. */
+    static String successorId(Pool before) {
+        if (!before.getTarget().isEmpty()) {
+            return before.getTarget();
+        }
+        return before.getPaused() || before.getNextInLineCount() == 0 ? "" : before.getNextInLine(0);
     }
 
     static String primary(Outlook outlook) {

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.pool;
 
 import dev.coordinator.cli.command.CliCommand;
+import dev.coordinator.cli.command.Confirmation;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.RequesterOptions;
 import dev.coordinator.cli.command.UsageException;
@@ -129,13 +130,18 @@ public final class PoolSetCommand extends CliCommand {
     /** Shows the operator the changes, and asks for confirmation if there are warnings. */
     private boolean isConfirmed(ClusterClient cluster, PoolSettings settings) {
         UpdatePoolSettingsResponse validated = update(cluster, settings, true);
-        List<String> lines = new ArrayList<>(lines(preview(cluster, validated)));
         if (validated.getWarningsCount() == 0 || yes) {
-            lines.forEach(context::printNotice);
+            lines(preview(cluster, validated)).forEach(context::printNotice);
             return true;
         }
+        return Confirmation.ofUnchanged(
+                context, question(cluster, validated), pool, () -> question(cluster, update(cluster, settings, true)));
+    }
+
+    private List<String> question(ClusterClient cluster, UpdatePoolSettingsResponse validated) {
+        List<String> lines = new ArrayList<>(lines(preview(cluster, validated)));
         warnings(validated).forEach(warning -> lines.addAll(wrapped(warning)));
-        return context.confirm(lines, pool);
+        return lines;
     }
 
     private SettingsPreview preview(ClusterClient cluster, UpdatePoolSettingsResponse validated) {
