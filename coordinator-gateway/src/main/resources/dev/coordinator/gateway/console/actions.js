@@ -1,5 +1,6 @@
 /**
  * Actions of an operator on a pool. Each opens a dialog with the node's preview, and asks for a reason for the history.
+ * The request names the primary and the successor of that preview, so the cluster rejects it if either has changed.
  * Then the page shows its progress and its result.
  */
 
@@ -14,9 +15,9 @@ import { parse } from './durations.js';
 import { kindOf } from './format.js';
 import { ineligibleReason } from './instance-text.js';
 import { RESULTS } from './operation-text.js';
-import { actionButton, command, commandLine, icon } from './parts.js';
+import { actionButton, command, commandLine, icon, notice } from './parts.js';
 import { groupTrouble } from './pool-text.js';
-import { RequestForm, isTemporary, messageOf, operationFailed } from './request-form.js';
+import { RequestForm, isRefusedByState, isTemporary, messageOf, operationFailed } from './request-form.js';
 
 const MAX_MS = 365 * 86_400_000;
 const PREVIEW_AGAIN_MS = 2_000;
@@ -32,13 +33,34 @@ const VERBS = {
   uncordon: { words: 'Uncordon', command: 'uncordon', moves: false, until: '' },
 };
 
-/** @typedef {keyof VERBS} Verb */
+/**
+ * @typedef {keyof VERBS} Verb
+ * @typedef {{epoch: string, successor: string}} Condition
+ * @typedef {object} Notice
+ * @property {string} text
+ * @property {Tone} tone
+ * @property {number} logIndex of the action; earlier data says nothing about it
+ * @property {{from: string, to: string, isGranted?: boolean}} [move] that is still followed
+ * @property {(data: PoolData) => boolean} [isCurrent] the notice ends with the state that it describes
+ */
+
+/** @type {(data: PoolData, id: string) => boolean} */
+const isCordoned = ({ instances }, id) => instances.some((each) => each.instanceId === id && each.cordon);
+
+/** @type {Partial<Record<Verb, (data: PoolData, instance: string) => boolean>>} */
+const IS_IN_EFFECT = {
+  callOffHandover: ({ explanation }) => explanation.pool.state === 'POOL_STATE_HELD',
+  pause: ({ explanation }) => explanation.pool.paused,
+  resume: ({ explanation }) => !explanation.pool.paused,
+  cordon: isCordoned,
+  uncordon: (data, instance) => !isCordoned(data, instance),
+};
 
 export class Actions {
   #context;
   #name;
   #feed;
-  /** @type {{text: string, tone: Tone, move: {logIndex: number, from: string, isGranted?: boolean} | null} | null} */
+  /** @type {Notice | null} */
   #notice = null;
 
   /**
@@ -88,11 +110,11 @@ export class Actions {
   #ask(verb, id) {
     const { words, moves, until } = VERBS[verb];
     const form = new RequestForm();
-    const select = this.#candidates(id);
+    const select = h('select', { name: 'to' }, this.#candidates(id));
     const length = h('input', { name: 'length', autocomplete: 'off', placeholder: '30m' });
     const instance = moves ? '' : id;
-    /** Epoch of the last preview: a failover must not hit a primary that has taken over since. */
-    let epoch = '0';
+    /** Of the preview that is shown. */
+    let condition = { epoch: '0', successor: '' };
     let predictions = 0;
     const dialog = open({
       title: instance ? `${words} ${instance}` : `${words}: ${this.#name}`,
@@ -109,13 +131,17 @@ export class Actions {
           dialog.fail(`“${length.value}” is not a duration like 500ms, 30s, 2m or 1h30m, or is longer than 365d`);
           return false;
         }
-        predictions += 1; // A later preview would enable the button while the request runs.
-        const move = { to: moves ? select.value : undefined, epoch: verb === 'failOver' ? epoch : undefined };
+        const to = moves ? select.value : undefined;
         try {
-          await this.#send(verb, instance, { ...move, forMs, comment: form.comment, requestedBy: form.requestedBy() });
+          await this.#send(verb, instance, { ...condition, to, forMs, comment: form.comment, requestedBy: form.requestedBy() });
           return true;
         } catch (failure) {
-          dialog.fail(operationFailed(failure, this.#context));
+          if (isRefusedByState(failure)) {
+            dialog.fail(`Nothing was changed: ${messageOf(failure)}. Read the new preview.`);
+            predictAgain();
+          } else {
+            dialog.fail(operationFailed(failure, this.#context));
+          }
           return false;
         }
       },
@@ -135,15 +161,23 @@ export class Actions {
         if (!isWanted()) {
           return;
         }
-        epoch = preview.epoch;
+        condition = { epoch: preview.epoch, successor: preview.successor };
         patch(form.effect, preview.text.map((sentence) => h('p', { class: sentence.startsWith('Warning:') && 'trouble' }, sentence)));
         form.effect.classList.toggle('bad', preview.rejected);
         dialog.enable(!preview.rejected);
-        if (!preview.rejected && !preview.mayArriveLater) {
+        if (!preview.rejected || preview.isFinal) {
           return;
         }
         await delay(PREVIEW_AGAIN_MS);
       }
+    };
+    /** The pause keeps a double click from confirming a preview that the operator hasn't read. */
+    const predictAgain = async () => {
+      dialog.enable(false);
+      fill(form.effect, h('p', {}, 'Asking the cluster…'));
+      await delay(PREVIEW_AGAIN_MS);
+      fill(select, this.#candidates(select.value));
+      predict();
     };
     select.onchange = predict;
     length.oninput = showCommand;
@@ -154,67 +188,64 @@ export class Actions {
 
   /** @param {string} selected */
   #candidates(selected) {
-    const best = this.#feed.data?.explanation.handoverTo;
-    const others = (this.#feed.data?.instances ?? []).filter((each) => !['ROLE_PRIMARY', 'ROLE_DRAINING'].includes(each.role));
-    return h(
-      'select',
-      { name: 'to' },
-      h('option', { value: '' }, best ? `the best candidate (${best} now)` : 'the best candidate'),
-      others.map((each) => {
+    const isOffered = (/** @type {Instance} */ each) => each.instanceId === selected || !['ROLE_PRIMARY', 'ROLE_DRAINING'].includes(each.role);
+    return [
+      h('option', { value: '' }, 'the best candidate'),
+      (this.#feed.data?.instances ?? []).filter(isOffered).map((each) => {
         const why = ineligibleReason(each);
         const properties = { value: each.instanceId, selected: each.instanceId === selected, disabled: why !== null };
         return h('option', properties, each.instanceId, why && `, which ${why}`);
       }),
-    );
+    ];
   }
 
   /**
    * @param {Verb} verb
    * @param {string} instance
-   * @returns {Promise<{rejected: boolean, text: string[], epoch: string, mayArriveLater?: boolean}>}
+   * @returns {Promise<Condition & {rejected: boolean, text: string[], isFinal?: boolean}>}
    */
   async #preview(verb, instance) {
     const operation = `PREVIEWED_OPERATION_${verb.replace(/[A-Z]/g, '_$&').toUpperCase()}`;
     try {
       return await get(`pools/${encodeName(this.#name)}:preview`, { operation, instance_id: instance });
     } catch (failure) {
-      const epoch = this.#feed.data?.explanation.pool.primary?.epoch ?? '0';
-      return { rejected: false, text: [`There is no preview: ${messageOf(failure)}`], epoch, mayArriveLater: isTemporary(failure) };
+      return { rejected: true, text: [`There is no preview: ${messageOf(failure)}`], epoch: '0', successor: '', isFinal: !isTemporary(failure) };
     }
   }
 
   /**
    * @param {Verb} verb
    * @param {string} instance
-   * @param {object} body
+   * @param {Condition & Record<string, unknown>} body
    */
   async #send(verb, instance, body) {
-    const before = this.#feed.data?.explanation.pool;
     const of = instance ? `/instances/${encodeName(instance)}` : '';
     const { outlook } = await post(`pools/${encodeName(this.#name)}${of}:${verb}`, body);
-    const { moves } = VERBS[verb];
-    const text = RESULTS[verb === 'failOver' ? 'switchOver' : verb](outlook, this.#name, instance, before);
-    this.#notice = { text, tone: moves ? 'plain' : 'good', move: moves ? { logIndex: Number(outlook.logIndex), from: outlook.primary } : null };
+    const text = RESULTS[verb === 'failOver' ? 'switchOver' : verb](outlook, this.#name, instance, body.successor);
+    const logIndex = Number(outlook.logIndex);
+    const isMove = VERBS[verb].moves || (verb === 'cordon' && body.successor !== '');
+    this.#notice = isMove
+      ? { text, logIndex, tone: 'plain', move: { from: outlook.primary, to: body.successor } }
+      : { text, logIndex, tone: 'good', isCurrent: (data) => IS_IN_EFFECT[verb]?.(data, instance) ?? true };
     announce(text);
     this.#feed.poke();
     this.#context.redraw();
   }
 
   /**
-   * Follows a move to its end, and then the start of a group.
+   * Follows a move to its end, and then the start of a group. Ends a notice that is no longer true.
    *
    * @param {PoolData} data just read
    */
-  update({ explanation, changes }) {
-    const move = this.#notice?.move;
-    if (move && Number(explanation.logIndex) >= move.logIndex && explanation.pool.state === 'POOL_STATE_HELD') {
-      const end = changes.find((change) => ['GRANTED', 'DRAIN_CALLED_OFF'].includes(kindOf(change)));
-      const hasMoved = explanation.pool.primary?.instanceId !== move.from;
-      const text = `${end?.text ?? 'The handover has ended'}.`;
-      const trouble = hasMoved && groupTrouble(explanation.pool);
-      this.#notice = trouble
-        ? { text: `${text} Waiting for the service: ${trouble.text}.`, tone: trouble.severity === 'SEVERITY_INFO' ? 'plain' : 'doubtful', move: { ...move, isGranted: true } }
-        : { text, tone: hasMoved ? 'good' : 'doubtful', move: null };
+  update(data) {
+    if (this.#notice === null || Number(data.explanation.logIndex) < this.#notice.logIndex) {
+      return;
+    }
+    const { move, logIndex, isCurrent } = this.#notice;
+    if (move && data.explanation.pool.state === 'POOL_STATE_HELD') {
+      this.#notice = { logIndex, ...endOfMove(move, data) };
+    } else if (isCurrent && !isCurrent(data)) {
+      this.#notice = null;
     }
   }
 
@@ -232,19 +263,31 @@ export class Actions {
       this.#notice = null;
       this.#context.redraw();
     };
-    return h(
-      'div',
-      { id: 'notice', class: `notice ${tone}` },
-      icon(tone),
-      h(
-        'div',
-        {},
-        h('p', {}, text),
-        move &&
-          !move.isGranted &&
-          h('ol', { class: 'progress' }, step(true, 'Requested'), move.from && step(hasStopped, `${move.from} stops`), step(false, 'The next primary checks in')),
-      ),
-      h('button', { type: 'button', onclick }, 'Dismiss'),
+    return notice(
+      { tone, onclick },
+      h('p', {}, text),
+      move &&
+        !move.isGranted &&
+        h('ol', { class: 'progress' }, step(true, 'Requested'), move.from && step(hasStopped, `${move.from} stops`), step(false, 'The next primary checks in')),
     );
   }
+}
+
+/**
+ * The notice once the pool has a primary again. A move that has ended elsewhere is no success.
+ *
+ * @type {(move: {from: string, to: string}, data: PoolData) => Omit<Notice, 'logIndex'>}
+ */
+function endOfMove(move, { explanation: { pool }, changes }) {
+  const end = changes.find((change) => ['GRANTED', 'DRAIN_CALLED_OFF'].includes(kindOf(change)));
+  const text = `${end?.text ?? 'The handover has ended'}.`;
+  if (pool.primary?.instanceId !== move.to) {
+    return { text: `${move.to} is not primary. ${text}`, tone: 'doubtful' };
+  }
+  const trouble = groupTrouble(pool);
+  if (trouble) {
+    const tone = trouble.severity === 'SEVERITY_INFO' ? 'plain' : 'doubtful';
+    return { text: `${text} Waiting for the service: ${trouble.text}.`, tone, move: { ...move, isGranted: true } };
+  }
+  return { text, tone: 'good', isCurrent: ({ explanation }) => explanation.pool.primary?.epoch === pool.primary?.epoch };
 }

@@ -1,5 +1,6 @@
 /** Client of the node's HTTP API. Sends the token of the signed-in user. */
 
+import { parseResponse } from './format.js';
 import { token } from './session.js';
 
 /** The node rejected the request. `message` is its own text. */
@@ -92,7 +93,7 @@ async function send(method, url, body, { patience = 5_000, signal } = {}) {
 
 async function read(response) {
   if (response.ok) {
-    return response.json();
+    return parseResponse(await response.text());
   }
   throw await toError(response);
 }

@@ -1,6 +1,6 @@
 /** Modal dialogs. They use the browser's own dialog element, which keeps the focus inside. */
 
-import { fill, h } from './dom.js';
+import { fill, h, rememberFocus, setAttribute } from './dom.js';
 
 let openDialog = null;
 
@@ -35,27 +35,39 @@ export function open(asked) {
     h('div', { class: 'buttons' }, cancel, confirm),
   );
   const dialog = h('dialog', { 'aria-labelledby': 'dialog-title' }, form);
-  const before = document.activeElement;
-  const beforeAction = before instanceof HTMLElement ? before.dataset.action : undefined;
+  const restoreFocus = rememberFocus();
+  let isEnabled = true;
+  let isBusy = false;
   dialog.addEventListener('close', () => {
     if (openDialog === dialog) {
       openDialog = null;
     }
     dialog.remove();
-    restoreFocus(before, beforeAction);
+    restoreFocus();
   });
 
+  function showButtons() {
+    setAttribute(dialog, 'aria-busy', isBusy ? 'true' : null);
+    cancel.disabled = isBusy;
+    if (confirm) {
+      confirm.disabled = isBusy || !isEnabled;
+    }
+  }
+
+  /** A request that was sent can't be taken back, so the dialog stays until its result is known. */
   async function submit(event) {
     event.preventDefault();
     if (!asked.confirmed || confirm.disabled) {
       return;
     }
     fill(errorLine);
-    confirm.disabled = true;
-    dialog.setAttribute('aria-busy', 'true');
+    isBusy = true;
+    showButtons();
+    addEventListener('keydown', ignoreEscape);
     const done = await asked.confirmed();
-    confirm.disabled = false;
-    dialog.removeAttribute('aria-busy');
+    removeEventListener('keydown', ignoreEscape);
+    isBusy = false;
+    showButtons();
     if (done) {
       dialog.close();
     }
@@ -67,20 +79,16 @@ export function open(asked) {
   return {
     fail: (text) => fill(errorLine, text),
     enable: (whether) => {
-      if (confirm) {
-        confirm.disabled = !whether;
-      }
+      isEnabled = whether;
+      showButtons();
     },
     close: () => dialog.close(),
   };
 }
 
-/** Returns the focus to the element that had it, or to its replacement. */
-function restoreFocus(before, action) {
-  const again = action
-    ? [...document.querySelectorAll('[data-action]')].find((each) => each.dataset.action === action)
-    : before;
-  if (again instanceof HTMLElement && again.isConnected) {
-    again.focus({ preventScroll: true });
+/** The dialog's own event `cancel` can't be prevented twice. */
+function ignoreEscape(event) {
+  if (event.key === 'Escape') {
+    event.preventDefault();
   }
 }

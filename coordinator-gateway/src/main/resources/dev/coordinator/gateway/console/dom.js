@@ -153,6 +153,23 @@ function update(present, wanted) {
 }
 
 /**
+ * Remembers the focus, and returns a function that restores it. If the page has replaced a button by then, as "Pause"
+ * by "Resume", the button in its place gets the focus, or else the heading.
+ */
+export function rememberFocus() {
+  const focused = document.activeElement;
+  const group = focused?.closest('.buttons, tr');
+  const buttons = () => (group?.isConnected ? [...group.querySelectorAll('button')] : []);
+  const place = buttons().findIndex((button) => button === focused);
+  return () => {
+    const next = focused?.isConnected ? focused : (buttons()[place] ?? buttons().at(-1) ?? document.querySelector('main h1'));
+    if (next instanceof HTMLElement && next !== document.activeElement) {
+      next.focus({ preventScroll: true });
+    }
+  };
+}
+
+/**
  * Sets the text of an element, if it differs.
  *
  * @param {Element} element

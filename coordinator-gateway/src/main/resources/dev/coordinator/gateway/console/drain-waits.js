@@ -38,14 +38,18 @@ export async function patiently(request) {
  * Waits until the group of the new primary runs, if it has one. Returns why it doesn't; empty if it does.
  *
  * @param {string} path of the pool
+ * @param {string} successor that the preview has shown
  * @param {() => boolean} isStopped
  */
-export async function awaitStart(path, isStopped) {
+export async function awaitStart(path, successor, isStopped) {
   const began = performance.now();
   let startEnd = began + START_PATIENCE_MS;
   let partEnd = Infinity;
   let { pool } = await patiently(() => get(path, {}));
   const { primary } = pool;
+  if (primary && primary.instanceId !== successor) {
+    return `${primary.instanceId} has taken over instead of ${successor}`;
+  }
   while (primary && pool.primary?.epoch === primary.epoch) {
     const trouble = groupTrouble(pool);
     const allowedSeconds = Number(pool.primary.labels[STILL_STARTING_LABEL]) || 0;

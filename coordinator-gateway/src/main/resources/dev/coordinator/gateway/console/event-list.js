@@ -70,7 +70,7 @@ function briefEntry(group, now) {
   return foldedItem(
     { key: keyOf(group), tone: toneOf(group.severity), line, aside },
     h('p', {}, group.pool && `${group.pool}: `, group.text),
-    !group.pool && latest && h('p', {}, `Latest: ${latest.pool}: ${latest.text}`),
+    latest && !group.text.includes(latest.text) && h('p', {}, 'Latest: ', !group.pool && `${latest.pool}: `, latest.text),
     output(group),
     h('small', {}, period(group, now), group.host && ` · host ${group.host}`, ' · ', link),
   );
@@ -113,7 +113,7 @@ function jobLabel(latest, { events, count }) {
  */
 function output({ pool, events }) {
   const run = pool ? events[0]?.job : undefined;
-  return errorOutput(run) || (run?.kind === 'JOB_INCIDENT_KIND_FAILED' && missingErrorOutput(run.source, run.instanceId));
+  return errorOutput(run) || (run?.kind === 'JOB_INCIDENT_KIND_FAILED' && missingErrorOutput(run.instanceId));
 }
 
 /** @type {(group: EventGroup, now: number) => string} */

@@ -5,6 +5,7 @@
 
 import { ApiError, Unreachable, apiUrl, authorization, toError } from './api.js';
 import { backOff, delay } from './backoff.js';
+import { parseResponse } from './format.js';
 
 /** The server sends a keep-alive every 15 s. */
 const SILENCE_MS = 40_000;
@@ -118,7 +119,7 @@ class Lines {
     this.#data = [];
     this.#id = '';
     if (data.length > 0) {
-      this.#event(kind, JSON.parse(data.join('\n')), id);
+      this.#event(kind, parseResponse(data.join('\n')), id);
     }
   }
 }

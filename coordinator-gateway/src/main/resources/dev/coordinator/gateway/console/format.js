@@ -28,6 +28,17 @@ export function localTime(timestamp) {
   return `${day} ${two(time.getHours())}:${two(time.getMinutes())}:${two(time.getSeconds())}`;
 }
 
+/**
+ * Parses a response of the API. The node writes UTC into its sentences, which have a severity; the page shows all times
+ * in the browser's zone.
+ */
+export function parseResponse(json) {
+  return JSON.parse(json, function (key, value) {
+    const isSentence = key === 'text' && String(this.severity).startsWith('SEVERITY_');
+    return isSentence ? value.replace(/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ/g, (time) => localTime(time) || time) : value;
+  });
+}
+
 /** Size of memory or storage, in powers of 1024: "12.3 GiB". */
 export function bytes(number) {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];

@@ -1,13 +1,14 @@
 /**
  * Drain of a host, and its end. The node says what each pool needs next, and this tab does it with the ordinary
- * operations, a few pools at a time. After an interruption it can be repeated, also with `coordctl drain`.
+ * operations, a few pools at a time. It moves a primary only as the preview has shown. After an interruption it can be
+ * repeated, also with `coordctl drain`.
  */
 
 /** @import {Context, Instance} from './types.js' */
 
 /**
  * @typedef {{pool: string, kind: string, instanceIds: string[], text: string, withinMs: string, successor: string,
- *   job: string, holdJobs: boolean, warning: string, remedy: string, losesLastStandby: boolean}} DrainStep
+ *   job: string, holdJobs: boolean, warning: string, remedy: string, losesLastStandby: boolean, epoch: string}} DrainStep
  * @typedef {{steps: DrainStep[], truncated: boolean, comment: string, drainedLabels: string}} DrainPreview
  */
 
@@ -17,8 +18,8 @@ import { delay } from './backoff.js';
 import { open } from './dialog.js';
 import { fill, h } from './dom.js';
 import { PATIENCE_MS, RETRY_MS, awaitStart, patiently } from './drain-waits.js';
-import { command, commandLine, counted, icon, number } from './parts.js';
-import { MAX_COMMENT, RequestForm, isTemporary, messageOf, operationFailed } from './request-form.js';
+import { command, commandLine, counted, icon, notice, number } from './parts.js';
+import { MAX_COMMENT, RequestForm, isRefusedByState, isTemporary, messageOf, operationFailed } from './request-form.js';
 import { toPool } from './route.js';
 
 const AT_ONCE = 3;
@@ -198,18 +199,11 @@ export class HostDrain {
       this.#run = run.hasEnded ? null : run;
       this.#context.redraw();
     };
-    return h(
-      'div',
-      { id: 'notice', class: `notice ${tone}` },
-      icon(tone),
-      h(
-        'div',
-        {},
-        h('p', {}, sentence(run)),
-        !run.hasEnded && h('progress', { max: run.total, value: run.done + run.left.length, 'aria-label': 'Progress' }),
-        run.left.length > 0 && stepList(run.left),
-      ),
-      h('button', { type: 'button', onclick }, run.hasEnded ? 'Dismiss' : 'Stop'),
+    return notice(
+      { tone, onclick, button: run.hasEnded ? 'Dismiss' : 'Stop' },
+      h('p', {}, sentence(run)),
+      !run.hasEnded && h('progress', { max: run.total, value: run.done + run.left.length, 'aria-label': 'Progress' }),
+      run.left.length > 0 && stepList(run.left),
     );
   }
 }
@@ -261,9 +255,11 @@ async function finish(run, first, redraw) {
       }
       await delay(RETRY_MS);
       began = performance.now();
+    } else if (kind === 'SWITCH_OVER' && (step.epoch !== first.epoch || step.successor !== first.successor)) {
+      return 'its primary or successor has changed since the preview';
     } else if (kind === 'SWITCH_OVER' && !hasSwitched) {
       try {
-        await post(`${path}:switchOver`, { ...run.body, to: step.instanceIds[0] });
+        await post(`${path}:switchOver`, { ...run.body, to: step.successor, epoch: step.epoch });
         hasSwitched = true;
       } catch (failure) {
         // The next step decides whether to send it again: a job may have started in the meantime.
@@ -279,7 +275,7 @@ async function finish(run, first, redraw) {
     } else if (kind === 'SWITCH_OVER' || kind === 'WAIT') {
       return refusal || 'the primary did not hand over';
     } else if (hasSwitched && !hasStarted) {
-      const failure = await awaitStart(path, () => run.isStopped);
+      const failure = await awaitStart(path, first.successor, () => run.isStopped);
       if (failure) {
         return failure;
       }
@@ -287,7 +283,7 @@ async function finish(run, first, redraw) {
     } else if (rounds++ === MAX_ROUNDS) {
       return 'it keeps changing';
     } else if (kind === 'UNCORDON') {
-      await operate(run, path, step, 'uncordon');
+      await operate(run.body, path, step, 'uncordon');
     } else if (!(await cordon(run, path, step))) {
       return 'no other instance can be primary';
     }
@@ -302,7 +298,7 @@ async function finish(run, first, redraw) {
  * @param {unknown} failure
  */
 function refusalByState(failure) {
-  if (!(failure instanceof ApiError) || failure.status !== 400 || failure.reason === 'INVALID_FIELD') {
+  if (!isRefusedByState(failure)) {
     throw failure;
   }
   return messageOf(failure);
@@ -317,26 +313,31 @@ function refusalByState(failure) {
  * @param {DrainStep} step
  */
 async function cordon(run, path, step) {
-  await operate(run, path, step, 'cordon');
+  // If another instance has become primary, the next step decides again.
+  await operate({ ...run.body, epoch: step.epoch }, path, step, 'cordon').catch((failure) => {
+    if (failure.reason !== 'WRONG_EPOCH') {
+      throw failure;
+    }
+  });
   /** @type {{instances: Instance[]}} */
   const { instances } = await patiently(() => get(`${path}/instances`, { page_size: MAX_INSTANCES }));
   const able = instances.filter((each) => each.live && each.electable && !each.left && !each.eviction);
   const tookTheLast = able.every((each) => each.cordon) && able.some((each) => step.instanceIds.includes(each.instanceId));
   if (tookTheLast) {
-    await operate(run, path, step, 'uncordon');
+    await operate(run.body, path, step, 'uncordon');
   }
   return !tookTheLast;
 }
 
 /**
- * @param {Run} run
+ * @param {object} body
  * @param {string} path of the pool
  * @param {DrainStep} step
  * @param {'cordon' | 'uncordon'} verb
  */
-async function operate(run, path, step, verb) {
+async function operate(body, path, step, verb) {
   for (const id of step.instanceIds) {
-    await patiently(() => post(`${path}/instances/${encodeName(id)}:${verb}`, run.body));
+    await patiently(() => post(`${path}/instances/${encodeName(id)}:${verb}`, body));
   }
 }
 

@@ -3,13 +3,13 @@
 /** @import {Context, Job, JobRun, Tone} from './types.js' */
 
 import { announce } from './announce.js';
-import { encodeName, post } from './api.js';
+import { encodeName, get, post } from './api.js';
 import { open } from './dialog.js';
 import { fill, h } from './dom.js';
 import { rough } from './durations.js';
 import { words } from './format.js';
-import { actionButton, badge, clock, command, commandLine, counted, errorOutput, icon, missingErrorOutput, number, toneOf } from './parts.js';
-import { RequestForm, operationFailed } from './request-form.js';
+import { actionButton, badge, clock, command, commandLine, counted, errorOutput, icon, missingErrorOutput, notice, number, toneOf } from './parts.js';
+import { RequestForm, messageOf, operationFailed } from './request-form.js';
 import { toPool } from './route.js';
 
 /** @type {Record<string, Tone>} */
@@ -22,28 +22,30 @@ const VERBS = {
   run: {
     words: 'Run now',
     effect: ['The primary would start one run now.', 'The schedule stays as it is.'],
-    done: 'A run is requested',
+    done: 'A run was requested',
   },
   stop: {
     words: 'Stop run',
     effect: ['The primary would stop the run in progress, or else the oldest one that works in the background.', 'It counts as failed, and is not repeated.'],
-    done: 'The run is asked to stop',
+    done: 'The run was asked to stop',
   },
   pause: {
     words: 'Pause',
     effect: ['No scheduled run would start until the job is resumed.', 'None counts as missed. A run in progress continues.'],
-    done: 'The job is paused',
+    done: 'The job was paused',
   },
   resume: {
     words: 'Resume',
     effect: ['The job would run again at its next due time.', 'The due times within the pause are not made up. A run that was due before the pause, or whose fixed delay has passed, starts at once.'],
-    done: 'The job is resumed',
+    done: 'The job was resumed',
   },
 };
 
 export class JobTable {
   #context;
   #changed;
+  /** The result of the last action. */
+  #done = '';
 
   /**
    * @param {Context} context
@@ -68,6 +70,15 @@ export class JobTable {
       h('thead', {}, h('tr', {}, headings.map((heading) => h('th', { scope: 'col' }, heading)))),
       h('tbody', {}, byUrgency(jobs).map((job) => this.#row(job, now, withPools))),
     );
+  }
+
+  /** The result of the last action, until it is dismissed. */
+  renderNotice() {
+    const onclick = () => {
+      this.#done = '';
+      this.#context.redraw();
+    };
+    return this.#done && notice({ id: 'job-notice', tone: 'plain', onclick }, h('p', {}, this.#done));
   }
 
   /** @type {(job: Job, now: number, withPool: boolean) => HTMLElement} */
@@ -121,18 +132,21 @@ export class JobTable {
    * @param {keyof VERBS} verb
    * @param {Job} job
    */
-  #ask(verb, job) {
+  async #ask(verb, job) {
     const { pool, name } = job;
-    const { words: confirm, effect, done } = VERBS[verb];
+    const { words: confirm, done } = VERBS[verb];
     const form = new RequestForm();
+    // A dialog that has stayed open must not stop the next run.
+    const due = verb !== 'stop' ? undefined : job.result === 'JOB_RESULT_RUNNING' ? job.lastRun : job.background?.firstDue;
     const dialog = open({
       title: `${confirm}: ${titleOf(job)} of ${pool}`,
       confirm,
       content: [form.effect, form.fields()],
       confirmed: async () => {
         try {
-          await post(`pools/${encodeName(pool)}/jobs/${encodeName(name)}:${verb}`, { comment: form.comment, requestedBy: form.requestedBy() });
-          announce(`${done}: ${name}`);
+          await post(`pools/${encodeName(pool)}/jobs/${encodeName(name)}:${verb}`, { due, comment: form.comment, requestedBy: form.requestedBy() });
+          this.#done = `${done}: ${titleOf(job)} of ${pool}.`;
+          announce(this.#done);
           this.#changed();
           return true;
         } catch (failure) {
@@ -142,10 +156,28 @@ export class JobTable {
       },
     });
     const showCommand = () => fill(form.equivalent, command(commandLine(`jobs ${verb}`, [pool, name], { comment: form.comment })));
-    fill(form.effect, effect.map((sentence) => h('p', {}, sentence)));
     form.reason.oninput = showCommand;
     showCommand();
     form.reason.focus();
+    dialog.enable(false);
+    const obstacle = verb === 'run' ? await obstacleToRun(pool) : '';
+    fill(form.effect, (obstacle ? [obstacle] : VERBS[verb].effect).map((sentence) => h('p', {}, sentence)));
+    form.effect.classList.toggle('bad', obstacle !== '');
+    dialog.enable(obstacle === '');
+  }
+}
+
+/**
+ * Returns why no run would start in this pool; empty if one would.
+ *
+ * @param {string} name
+ */
+async function obstacleToRun(name) {
+  try {
+    const { pool } = await get(`pools/${encodeName(name)}`);
+    return pool.primary ? '' : `No run would start, because ${name} has no primary.`;
+  } catch (failure) {
+    return `There is no preview: ${messageOf(failure)}`;
   }
 }
 
@@ -195,7 +227,7 @@ function runs(job, now) {
     strip(job, now),
     list(first),
     (failed || job.findings.length > 0) && labelledErrorOutput(job.lastIncident, failed, now),
-    failed && !stopReason(job, failed) && !job.lastIncident?.errorOutput && missingErrorOutput(job.source, failed.instanceId),
+    failed && !stopReason(job, failed) && !job.lastIncident?.errorOutput && missingErrorOutput(failed.instanceId),
     job.runs.length > first.length && h('details', {}, h('summary', {}, `The last ${job.runs.length} runs`), list(job.runs)),
   ];
 }

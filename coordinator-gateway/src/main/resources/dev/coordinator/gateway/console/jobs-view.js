@@ -3,7 +3,7 @@
 /** @import {Context, Job, Page} from './types.js' */
 
 import { get } from './api.js';
-import { h } from './dom.js';
+import { h, printable } from './dom.js';
 import { Feed } from './feed.js';
 import { JobTable } from './job-table.js';
 import { choice, empty, pager, searchField, zoneNote } from './parts.js';
@@ -12,6 +12,7 @@ import { toPage } from './route.js';
 const PAUSE_MS = 2_000;
 const PATIENCE_MS = 30_000;
 const PAGE = 100;
+const MAX_QUERY = 253;
 
 /** @type {[string, string][]} */
 const STATES = [['', 'All'], ['attention', 'Needs attention']];
@@ -34,7 +35,7 @@ export class JobsView {
    */
   constructor(context, parameters) {
     this.#context = context;
-    this.#filters = { prefix: parameters.get('prefix') ?? '', state: parameters.get('state') === 'attention' ? 'attention' : '' };
+    this.#filters = { q: parameters.get('q') ?? '', state: parameters.get('state') === 'attention' ? 'attention' : '' };
     this.#feed = new Feed((consistency, signal) => this.#read(consistency, signal), PAUSE_MS, context);
     this.#table = new JobTable(context, () => this.#feed.poke());
     this.source = this.#feed.source;
@@ -54,11 +55,8 @@ export class JobsView {
    * @param {AbortSignal} signal
    */
   async #read(consistency, signal) {
-    const { prefix, state } = this.#filters;
-    if (!/^[\w.:/-]*$/.test(prefix)) {
-      return { jobs: [], nextPageToken: '' }; // No pool has such a name.
-    }
-    const request = { prefix, with_findings: state !== '', page_size: PAGE, page_token: this.#tokens.at(-1), consistency };
+    const { q, state } = this.#filters;
+    const request = { query: printable(q).trim().slice(0, MAX_QUERY), with_findings: state !== '', page_size: PAGE, page_token: this.#tokens.at(-1), consistency };
     const options = { signal, patience: PATIENCE_MS };
     /** @type {{jobs: Job[], nextPageToken: string}} */
     const page = await get('jobs', request, options);
@@ -88,10 +86,10 @@ export class JobsView {
 
   render() {
     const found = this.#feed.data;
-    const { prefix, state } = this.#filters;
+    const { q, state } = this.#filters;
     const now = Number(this.#context.cluster.data?.status.wallTimeMs ?? Date.now());
     const next = this.#feed.isOutdated ? '' : (found?.nextPageToken ?? '');
-    const none = prefix || state ? ['No job matches.'] : ['There are no jobs yet. Start some with ', h('code', {}, 'coordctl cron FILE'), '.'];
+    const none = q || state ? ['No job matches.'] : ['There are no jobs yet. Start some with ', h('code', {}, 'coordctl cron FILE'), '.'];
     return h(
       'article',
       { class: 'all-jobs' },
@@ -99,8 +97,9 @@ export class JobsView {
         'header',
         { class: 'page-head' },
         h('h1', { tabindex: '-1' }, 'Jobs'),
-        h('div', { class: 'fields', role: 'search' }, searchField('search', 'Pool name begins with', prefix, (value) => this.#filter({ prefix: value }))),
+        h('div', { class: 'fields', role: 'search' }, searchField('search', 'Job or pool', q, (value) => this.#filter({ q: value }))),
       ),
+      this.#table.renderNotice(),
       choice('State', STATES, state, (value) => this.#filter({ state: value })),
       found &&
         h(

@@ -9,7 +9,7 @@ const KEYS = [
   ['↑ ↓ PgUp PgDn Home End', 'Move in the list of pools.'],
   ['Enter', 'Open the selected pool.'],
   ['s, r', 'Sort the list by urgency, name, remaining lease or last change; reverse the order.'],
-  ['Esc', 'Return to the list; in the list, clear the search.'],
+  ['Esc', 'Return from a pool to the list; in the list, clear the search.'],
   ['o, e, p, j, h, c', 'Show the overview, the events, the pools, the jobs, the hosts or the cluster.'],
   ['t', 'Change the theme: system, light or dark.'],
   ['?', 'Show this help.'],

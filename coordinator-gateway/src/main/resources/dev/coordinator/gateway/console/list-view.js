@@ -21,6 +21,7 @@ const STATES = [
   ['', 'All'],
   ['attention', 'Needs attention'],
   ['no_primary', 'No primary'],
+  ['keeps_failing', 'Keeps failing'],
   ['overdue', 'Overdue'],
   ['no_successor', 'No successor'],
   ['paused', 'Paused'],

@@ -5,7 +5,7 @@
 import { announce } from './announce.js';
 import { get } from './api.js';
 import { ClusterView } from './cluster-view.js';
-import { patch, setAttribute, setText } from './dom.js';
+import { patch, rememberFocus, setAttribute, setText } from './dom.js';
 import { EventsView } from './events-view.js';
 import { Feed } from './feed.js';
 import { HostDrain } from './host-drain.js';
@@ -87,7 +87,7 @@ class Console {
       h: () => location.assign(toPage('hosts')),
       c: () => location.assign(toPage('cluster')),
       t: () => this.#nextTheme(),
-      Escape: () => (this.#page instanceof ListView ? this.#page.clearSearch() : location.assign(this.#listHash)),
+      Escape: () => (this.#page instanceof ListView ? this.#page.clearSearch() : this.#page instanceof PoolView && location.assign(this.#listHash)),
     });
     this.#showTheme();
     this.#showPage();
@@ -203,13 +203,9 @@ class Console {
   }
 
   #draw() {
-    const main = find('main');
-    const focused = document.activeElement;
-    const hadFocus = main.contains(focused);
-    patch(main, this.#page.render());
-    if (hadFocus && focused instanceof HTMLElement && document.activeElement !== focused) {
-      (focused.isConnected ? focused : main.querySelector('h1'))?.focus({ preventScroll: true });
-    }
+    const restoreFocus = rememberFocus();
+    patch(find('main'), this.#page.render());
+    restoreFocus();
     const name = this.cluster.data?.status.clusterName ?? '';
     setText(find('cluster-name'), name);
     const title = [...new Set([this.#page.title, name, 'Coordinator'])].filter(Boolean).join(' – ');

@@ -11,15 +11,7 @@ function primary(outlook) {
   return outlook.successor ? `There is no primary yet; ${outlook.successor} takes over next.` : 'There is no primary.';
 }
 
-/** The instance that takes over from a primary that is asked to stop, by the state of the pool before. */
-function successorText(before) {
-  if (before.paused) {
-    return 'The pool is paused, so no other instance takes over.';
-  }
-  return before.nextInLine.length === 0
-    ? 'No other instance can take over.'
-    : `Then ${before.nextInLine[0]} takes over.`;
-}
+const successorText = (successor) => (successor ? `Then ${successor} takes over.` : 'No other instance takes over.');
 
 /** Texts by operation. */
 export const RESULTS = {
@@ -35,10 +27,10 @@ export const RESULTS = {
       ? `${outlook.primary} stays primary. If its lease ends, no other instance takes over.`
       : 'It has no primary, and only the last primary can take the lease again.'),
   resume: (outlook, pool) => `Automatic failover is resumed for ${pool}. ${primary(outlook)}`,
-  cordon: (outlook, pool, instance, before) =>
+  cordon: (outlook, pool, instance, successor) =>
     `${instance} is cordoned${within(outlook)} and can’t be primary.` +
     (outlook.primary === instance
-      ? ` It is the primary now, so it is asked to stop, and its lease is no longer renewed. ${successorText(before)}`
+      ? ` It is the primary now, so it is asked to stop, and its lease is no longer renewed. ${successorText(successor)}`
       : ''),
   uncordon: (outlook, pool, instance) =>
     `${instance} is no longer cordoned. ${primary(outlook)}`,

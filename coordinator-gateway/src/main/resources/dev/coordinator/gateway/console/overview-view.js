@@ -1,6 +1,6 @@
 /** First page: the health of the cluster, what needs attention, and the events of the last day. */
 
-/** @import {Cluster, Context, Events, Host, Hosts, Page, Search, Site, Tone} from './types.js' */
+/** @import {Cluster, Context, Events, Host, Hosts, Page, Pool, Search, Site, Tone} from './types.js' */
 
 import { get } from './api.js';
 import { activityCharts } from './charts.js';
@@ -23,6 +23,7 @@ const SLOW_PAUSE_MS = 10_000;
 /** @type {[string, string, Tone][]} */
 const TILES = [
   ['no_primary', 'No primary', 'bad'],
+  ['keeps_failing', 'Keeps failing', 'bad'],
   ['overdue', 'Overdue primary', 'doubtful'],
   ['no_successor', 'No successor', 'doubtful'],
   ['flapping', 'Flapping', 'doubtful'],
@@ -53,7 +54,7 @@ export class OverviewView {
     );
     /** @type {Feed<Events>} */
     this.#events = new Feed((consistency, signal) => get('events', { limit: EVENTS, consistency }, { signal, patience: PATIENCE_MS }), SLOW_PAUSE_MS, context);
-    /** @type {Feed<{failed: number}>} */
+    /** @type {Feed<{failed: number, failing: number}>} */
     this.#jobs = new Feed((_, signal) => get('jobs:count', {}, { signal, patience: PATIENCE_MS }), SLOW_PAUSE_MS, context);
     /** @type {Feed<Hosts>} */
     this.#hosts = new Feed((consistency, signal) => get('hosts', { consistency }, { signal, patience: PATIENCE_MS }), SLOW_PAUSE_MS, context);
@@ -81,7 +82,6 @@ export class OverviewView {
   render() {
     const cluster = this.#context.cluster.data;
     const search = this.#feed.data;
-    const failedJobs = this.#jobs.data?.failed;
     const sites = this.#sites.data?.sites ?? [];
     const [tone, sentence] = this.#health(cluster, search);
     return h(
@@ -99,7 +99,7 @@ export class OverviewView {
         'ul',
         { id: 'tiles', class: 'tiles' },
         TILES.map((each) => tile(each, search ? countOf(search, each[0]) : undefined, toPage('pools', { state: each[0] }))),
-        tile(['failed_jobs', 'Failed jobs', 'bad'], failedJobs, toPage('jobs', { state: failedJobs ? 'attention' : '' })),
+        jobTile(this.#jobs.data),
       ),
       h(
         'div',
@@ -135,9 +135,18 @@ export class OverviewView {
       'Needs attention',
       h('a', { href: toPage('pools', { state: all > POOLS ? 'attention' : '' }) }, all > POOLS ? `All ${number(all)}` : 'All pools'),
       search.pools.length > 0 ? poolTable(search, this.#feed.age) : empty('No pool needs attention.'),
+      findingList(search.pools.flatMap(({ pool }) => whyItKeepsFailing(pool))),
     );
   }
 }
+
+/**
+ * The table has room only for the title of this finding, which doesn't tell what has failed.
+ *
+ * @param {Pool} pool
+ */
+const whyItKeepsFailing = ({ name, findings }) =>
+  findings.filter((each) => each.check === 'keeps-failing').map((each) => ({ ...each, text: `${name}: ${each.text}`, remedy: '' }));
 
 /**
  * Names the hosts on which nothing checks in any more, because they explain the findings of many pools. If that is true
@@ -207,6 +216,18 @@ function tile([name, text, tone], amount, href) {
       h('strong', {}, amount === undefined ? '–' : number(amount)),
     ),
   );
+}
+
+/**
+ * Counts the jobs that still fail. Without any, it counts those that have succeeded after a recent failure.
+ *
+ * @param {{failed: number, failing: number} | null} counts
+ */
+function jobTile(counts) {
+  const href = toPage('jobs', { state: counts?.failed ? 'attention' : '' });
+  return counts?.failed && !counts.failing
+    ? tile(['failed_jobs', 'Jobs failed earlier', 'doubtful'], counts.failed, href)
+    : tile(['failed_jobs', 'Failing jobs', 'bad'], counts?.failing, href);
 }
 
 /** @param {Events} events */

@@ -1,7 +1,7 @@
 /** Parts that all pages use: icons, badges, cards, meters, findings and commands. */
 
 /** @import {Child} from './dom.js' */
-/** @import {Change, Finding, JobIncident, JobSource, Tone} from './types.js' */
+/** @import {Change, Finding, JobIncident, Tone} from './types.js' */
 
 import { announce } from './announce.js';
 import { h, svg } from './dom.js';
@@ -199,14 +199,17 @@ export function errorOutput(incident) {
   return lines.length > 0 && h('samp', { class: 'error-output' }, lines.map((line) => h('span', {}, line)));
 }
 
+/** @param {string} instance */
+export const missingErrorOutput = (instance) => h('small', { class: 'no-output' }, `For its error output, see the log of ${instance || 'its instance'}.`);
+
 /**
- * Says how to get the error output that a failed run lacks. Only `coordctl cron` can send it, whose jobs have a file.
+ * The progress or the result of an action. It stays in view while the page scrolls.
  *
- * @type {(source: JobSource | undefined, instance: string) => HTMLElement}
+ * @param {{id?: string, tone: Tone, button?: string, onclick: () => void}} how
+ * @param {...Child} content
  */
-export function missingErrorOutput(source, instance) {
-  const option = source?.file && [' To see it here, give ', h('code', {}, 'coordctl cron'), ' the option ', h('code', {}, '--error-lines 5'), '.'];
-  return h('small', { class: 'no-output' }, `For its error output, see the log of ${instance || 'its instance'}.`, option);
+export function notice({ id = 'notice', tone, button = 'Dismiss', onclick }, ...content) {
+  return h('div', { id, class: `notice ${tone}` }, icon(tone), h('div', {}, content), h('button', { type: 'button', onclick }, button));
 }
 
 /**

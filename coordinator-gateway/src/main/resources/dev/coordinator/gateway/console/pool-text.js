@@ -45,8 +45,11 @@ export const groupTrouble = (pool) => pool.findings.find((each) => ['part-down',
  * @returns {{left: number, fraction: number, tone: Tone}}
  */
 export function lease(pool, age) {
-  const left = Math.max(0, Number(pool.leaseRemainingMs) - age);
   const isAtRisk = pool.state === 'POOL_STATE_DRAINING' || pool.findings.some((each) => each.check === 'renewal');
+  // A primary that is on time has renewed its lease since, however slowly the responses arrive.
+  const remaining = Number(pool.leaseRemainingMs);
+  const renewed = isAtRisk ? 0 : Math.min(remaining, Number(pool.settings.leaseTtlMs) - Number(pool.settings.checkInIntervalMs));
+  const left = Math.max(renewed, remaining - age);
   return { left, fraction: left / Number(pool.settings.leaseTtlMs), tone: isAtRisk ? 'doubtful' : 'good' };
 }
 

@@ -11,7 +11,7 @@ import { JobTable } from './job-table.js';
 import { badge, capitalized, card, changeList, empty, findingList, zoneNote } from './parts.js';
 import { checkpointsCard, forecastCard, instanceTable, primaryCard, priorityNote, ranking, settingsCard, withoutSteps } from './pool-cards.js';
 import { summary } from './pool-text.js';
-import { toPage } from './route.js';
+import { toPage, toPool } from './route.js';
 import { rangeOf, rangePicker, startOf } from './time-range.js';
 import { lanes, legend, recentStart } from './timeline.js';
 import { isAboutVacancy } from './vacancy.js';
@@ -50,7 +50,7 @@ export class PoolView {
    */
   constructor(context, name, parameters) {
     this.title = name;
-    this.#range = rangeOf(parameters, 'recent');
+    this.#range = parameters.get('since') === 'all' ? { since: 'all', until: '' } : rangeOf(parameters, 'recent');
     this.#context = context;
     this.#path = `pools/${encodeName(name)}`;
     /** @type {Feed<PoolData | null>} */
@@ -187,6 +187,7 @@ export class PoolView {
     const shownChanges = this.#expanded.has('changes') ? changes : withoutSteps(changes).slice(0, FIRST_CHANGES);
     return [
       this.#actions.render(),
+      this.#jobs.renderNotice(),
       findingList(pool.findings.filter((each) => pool.primary || !isAboutVacancy(each))),
       data.jobs.length > 0 && card('jobs', 'Jobs', zoneNote(), this.#jobs.render(data.jobs, now, false)),
       h('div', { id: 'now', class: 'columns even' }, primaryCard(data, age, now), forecastCard(explanation)),
@@ -233,6 +234,7 @@ export class PoolView {
     const from = Math.min(start, to - 1_000);
     const picker = rangePicker(RANGES, this.#range, from, (range) => {
       this.#range = range;
+      history.replaceState(null, '', toPool(this.title, range.since === 'recent' ? {} : range));
       this.#context.redraw();
     });
     return card('timeline', 'Timeline', picker, lanes(terms, instances, { from, to, now }), h('div', { class: 'card-head' }, legend(), zoneNote()));

@@ -12,7 +12,7 @@ export const MAX_COMMENT = 256;
 const MAX_AUTHOR = 150;
 
 export class RequestForm {
-  reason = h('input', { name: 'reason', required: true, maxlength: MAX_COMMENT, autocomplete: 'off' });
+  reason = h('input', { name: 'reason', required: true, pattern: '.*\\S.*', title: 'Not only spaces', maxlength: MAX_COMMENT, autocomplete: 'off' });
   #who = h('input', { name: 'author', maxlength: MAX_AUTHOR, autocomplete: 'off', value: author() });
   /** For the preview. */
   effect = h('div', { class: 'effect', id: 'effect', 'aria-live': 'polite' }, h('p', {}, 'Asking the cluster…'));
@@ -52,6 +52,13 @@ export const messageOf = (failure) => (failure instanceof Error ? failure.messag
  * @param {unknown} failure
  */
 export const isTemporary = (failure) => !(failure instanceof ApiError) || failure.isTemporary;
+
+/**
+ * Whether the cluster has rejected a request because of the state of the pool.
+ *
+ * @param {unknown} failure
+ */
+export const isRefusedByState = (failure) => failure instanceof ApiError && failure.status === 400 && failure.reason !== 'INVALID_FIELD';
 
 /**
  * Describes why an operation has failed, and offers to sign in if that may help.

@@ -49,8 +49,6 @@
  * @typedef {{name: string, instances: number, live: number, lost: number, primaries: number, overdue: number,
  *   cordoned: number, drained: number, reportsCrashes: boolean}} Host
  * @typedef {{hosts: Host[], truncated: boolean, labels: string[], unlabeledInstances: number}} Hosts
- * @typedef {{pool: string, kind: string, instanceIds: string[], text: string, withinMs: string}} DrainStep
- * @typedef {{steps: DrainStep[], truncated: boolean, comment: string, drainedLabels: string}} DrainPreview
  * @typedef {{nodeId: string, apiAddress: string, raftAddress: string, standing: string, withinReach?: boolean,
  *   behind?: string, site: string, witness: boolean, electionTimeoutMs: string,
  *   electionTimeoutFixed: boolean}} ClusterNode

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.TestNode;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -68,6 +70,19 @@ final class ConsoleActionsIT {
             };
             """;
 
+    /** Holds back every operation until the test calls {@code proceed}. */
+    private static final String HOLDS_OPERATIONS = """
+            const real = window.fetch;
+            window.fetch = async (url, request) => {
+              if (request.method === 'POST') {
+                await new Promise((resolve) => { window.proceed = resolve; });
+              }
+              return real(url, request);
+            };
+            """;
+
+    private static final String ESCAPE = "\uE00C";
+
     @TempDir
     static Path folder;
 
@@ -112,6 +127,7 @@ final class ConsoleActionsIT {
     @AfterEach
     void leavePage() throws Exception {
         browser.go("about:blank");
+        browser.resize(1280, 800);
         browser.log(); // Otherwise the next test would see it.
     }
 
@@ -141,6 +157,221 @@ final class ConsoleActionsIT {
         browser.awaitText(".changes", "by alice in the console from 127.0.0.1: new kernel");
         browser.awaitPrimary("b");
         assertThat(browser.log()).isEmpty();
+    }
+
+    @Test
+    void aSwitchoverBehindAnOpenDialogIsNotUndone() throws Exception {
+        open("/#/pools/" + pool);
+        browser.click("[data-action=switchOver]");
+        browser.awaitText("#effect", "a would be asked to stop; then b would take over.");
+        browser.type("dialog input[name=reason]", "new kernel");
+        moveFromAToB();
+
+        confirm();
+
+        browser.awaitText("dialog .trouble", "Nothing was changed");
+        browser.awaitText("#effect", "b would be asked to stop; then a would take over.");
+        assertThat(node.rest().read("/v1/pools/" + pool).toString()).contains("POOL_STATE_HELD");
+        confirm();
+        browser.awaitText(".notice", "b is asked to stop; then a takes over.");
+    }
+
+    @Test
+    void anInstanceThatBecomesPrimaryBehindAnOpenDialogIsNotCordoned() throws Exception {
+        open("/#/pools/" + pool);
+        browser.click("[data-action='cordon b']");
+        browser.awaitText("#effect", "a would stay primary");
+        browser.type("dialog input[name=reason]", "disk swap");
+        moveFromAToB();
+
+        confirm();
+
+        browser.awaitText("#effect", "It is the primary");
+        assertThat(node.rest().read("/v1/pools/" + pool + "/instances/b").toString())
+                .doesNotContain("cordon");
+    }
+
+    @Test
+    void aDrainMovesNoPrimaryThatHasComeToTheHostBehindItsDialog() throws Exception {
+        String onHost = "{\"labels\": {\"host\": \"h9\"}}";
+        checkIn("b", onHost);
+        open("/#/hosts");
+        browser.click("[data-action='drain host=h9']");
+        browser.awaitText("#effect", "after 0 switchovers");
+        browser.type("dialog input[name=reason]", "new kernel");
+        moveFromAToB();
+        checkIn("b", onHost);
+
+        confirm();
+
+        browser.awaitText(".notice", "its primary or successor has changed since the preview");
+        assertThat(node.rest().read("/v1/pools/" + pool).toString()).contains("POOL_STATE_HELD");
+    }
+
+    @Test
+    void aRunThatBeginsBehindAnOpenDialogIsNotStopped() throws Exception {
+        checkIn("a", """
+                {"labels": {"coordinator/jobs": "sweep|* * * * *|UTC"}, "jobReport": {"jobs": [{"name": "sweep", "stoppable": true}]}}""");
+        long due = Instant.now().getEpochSecond();
+        startRun(due - 60);
+        open("/#/pools/" + pool);
+        browser.click("[data-action='stop job']");
+        browser.type("dialog input[name=reason]", "it hangs");
+        startRun(due);
+
+        confirm();
+
+        browser.awaitText("dialog .trouble", "has no run with that due time in progress");
+        browser.press(ESCAPE);
+        browser.awaitThat("!document.querySelector('dialog')");
+        browser.go("about:blank");
+        open("/#/pools/" + pool);
+        browser.click("[data-action='stop job']");
+        browser.type("dialog input[name=reason]", "this one too");
+        confirm();
+        browser.awaitText("#job-notice", "The run was asked to stop");
+    }
+
+    private void startRun(long due) throws Exception {
+        String record = "{\"next\": 4000000000, \"due\": " + due + ", \"result\": \"running\"}";
+        node.rest()
+                .send(
+                        "POST",
+                        "/v1/pools/" + pool + ":updateCheckpoints",
+                        "{\"values\": {\"job/sweep\": " + Browser.quoted(record) + "}}");
+    }
+
+    private void moveFromAToB() throws Exception {
+        node.rest().send("POST", "/v1/pools/" + pool + ":switchOver", "{\"to\": \"b\"}");
+        checkIn("a", "{\"release\": true}");
+        checkIn("b", "{}");
+        checkIn("a", "{}");
+    }
+
+    @Test
+    void aMoveThatEndsElsewhereIsNoSuccess() throws Exception {
+        checkIn("c", "{}");
+        open("/#/pools/" + pool);
+        browser.click("[data-action='make b']");
+        browser.type("dialog input[name=reason]", "new kernel");
+        confirm();
+        browser.awaitText(".notice", "then b takes over");
+
+        checkIn("a", "{\"release\": true, \"electable\": false}");
+        checkIn("b", "{\"electable\": false}");
+        checkIn("c", "{}");
+
+        browser.awaitText(".notice.doubtful", "b is not primary. c is primary");
+    }
+
+    @Test
+    void aDialogStaysOpenUntilItsRequestHasEndedAndTheFocusReturns() throws Exception {
+        open("/#/pools/" + pool);
+        browser.run(HOLDS_OPERATIONS);
+        browser.click("[data-action=pause]");
+        browser.type("dialog input[name=reason]", "network");
+        confirm();
+        browser.awaitThat("window.proceed");
+
+        browser.press(ESCAPE, ESCAPE, ESCAPE);
+
+        assertThat(browser.holds("document.querySelectorAll('dialog[open] .buttons :disabled').length === 2"))
+                .isTrue();
+        browser.run("proceed()");
+        browser.awaitThat("document.activeElement.dataset.action === 'resume'");
+    }
+
+    @Test
+    void theNoticeOfAPauseEndsWithItAndItsTimeIsLocal() throws Exception {
+        browser.devtools("Emulation.setTimezoneOverride", "{\"timezoneId\": \"Asia/Tokyo\"}");
+        open("/#/pools/" + pool);
+        browser.click("[data-action=pause]");
+        browser.type("dialog input[name=reason]", "network");
+        confirm();
+        browser.awaitText(".notice", "is paused");
+        browser.awaitText(".findings", "since");
+        assertThat(browser.text(".findings")).contains(" " + browser.text(".changes time"));
+
+        node.rest().send("POST", "/v1/pools/" + pool + ":resume", "{}");
+
+        browser.awaitThat("!document.querySelector('.notice')");
+    }
+
+    @Test
+    void spacesAreNoReason() throws Exception {
+        open("/#/pools/" + pool);
+        browser.click("[data-action=pause]");
+        browser.type("dialog input[name=reason]", "   ");
+
+        confirm();
+
+        assertThat(browser.holds("document.querySelector('dialog[open]:not([aria-busy]) input[name=reason]:invalid')"))
+                .isTrue();
+    }
+
+    @Test
+    void onAPhoneTheNoticeOfAMoveIsInViewAndNothingScrollsSideways() throws Exception {
+        browser.resize(320, 600);
+        open("/#/pools/" + pool);
+        browser.click("[data-action='make b']");
+        browser.type("dialog input[name=reason]", "new kernel");
+        confirm();
+
+        browser.awaitThat("scrollY > 0 && document.querySelector('.notice')?.getBoundingClientRect().top >= 0");
+        assertThat(
+                        browser.holds(
+                                "[document.documentElement, document.querySelector('nav')].every((each) => each.scrollWidth <= each.clientWidth)"))
+                .isTrue();
+    }
+
+    @Test
+    void theRangeOfTheTimelineIsInTheAddress() throws Exception {
+        open("/#/pools/" + pool);
+
+        browser.click(".timeline .choice button:nth-of-type(4)");
+
+        browser.awaitThat("location.hash.endsWith('?since=all')");
+        browser.go("about:blank");
+        open("/#/pools/" + pool + "?since=all");
+        browser.awaitText(".timeline .choice [aria-pressed=true]", "All");
+    }
+
+    @Test
+    void aHealthyLeaseDoesNotRunOutBetweenSlowResponses() throws Exception {
+        open("/#/pools/" + pool);
+        String left = """
+                return import('./console/pool-text.js').then(({ lease }) => lease(
+                  { leaseRemainingMs: '2900', settings: { leaseTtlMs: '3000', checkInIntervalMs: '1000' }, findings: [%s] }, 6000).left)""";
+
+        assertThat(browser.run(left.formatted("")).getAsInt()).isEqualTo(2_000);
+        assertThat(browser.run(left.formatted("{ check: 'renewal' }")).getAsInt())
+                .isZero();
+    }
+
+    @Test
+    void theOverviewCountsAPoolThatKeepsFailingAndShowsItsLastReason() throws Exception {
+        int before = failovers();
+        List<String> turns = List.of("a", "b", "a", "b");
+        for (String primary : turns) {
+            checkIn(primary, "{\"electable\": false, \"unelectableReason\": \"no database\"}");
+            checkIn(primary, "{\"electable\": false, \"unelectableReason\": \"no database\", \"release\": true}");
+            checkIn(primary.equals("a") ? "b" : "a", "{}");
+        }
+
+        open("/#/");
+
+        browser.awaitText("#tile-keeps_failing strong", "1");
+        browser.awaitText(".attention .findings", "no database");
+        assertThat(browser.holds(
+                        "[...document.querySelectorAll('.tile span')].every((each) => each.offsetHeight < 30)"))
+                .isTrue();
+        await().atMost(Browser.PATIENCE).until(() -> failovers() >= before + turns.size());
+    }
+
+    private static int failovers() throws Exception {
+        return node.rest().read("/v1/cluster/activity").getAsJsonArray("periods").asList().stream()
+                .mapToInt(period -> period.getAsJsonObject().get("failovers").getAsInt())
+                .sum();
     }
 
     @Test
@@ -264,7 +495,7 @@ final class ConsoleActionsIT {
         confirm();
         browser.awaitThat("window.proceed");
 
-        checkIn("a", "{\"electable\": false}");
+        node.rest().send("POST", "/v1/pools/" + pool + "/instances/a:cordon", "{}"); // As another drain would.
         browser.run("proceed()");
 
         browser.awaitText(".notice", pool + ": no other instance can be primary");
@@ -385,7 +616,7 @@ final class ConsoleActionsIT {
 
         browser.click("dialog button.primary");
 
-        browser.awaitText("dialog .trouble", "no other instance is live, electable and not cordoned");
+        browser.awaitText("dialog .trouble", "no instance would take over by now, instead of b");
     }
 
     @Test

@@ -187,14 +187,13 @@ final class ConsoleEventsIT {
         open("#/");
         browser.awaitText(".latest", "report time limit reached: report");
         browser.click(".latest li[data-key*='JOB export'] summary");
-        browser.awaitText(
-                ".latest .no-output", "the log of db-3. To see it here, give coordctl cron the option --error-lines 5");
+        browser.awaitText(".latest .no-output", "see the log of db-3.");
 
         open("#/jobs");
 
         browser.awaitText("tr[data-key='report report']", "reached its time limit on db-3");
-        assertThat(browser.text("tr[data-key='export export']")).contains("failed on db-3", "--error-lines 5");
-        assertThat(browser.text(".job-table")).containsOnlyOnce("--error-lines");
+        assertThat(browser.text("tr[data-key='export export']")).contains("failed on db-3", "see the log of db-3");
+        assertThat(browser.text(".job-table")).containsOnlyOnce("see the log");
     }
 
     @Test
@@ -210,7 +209,7 @@ final class ConsoleEventsIT {
     @Test
     void oneClickShowsTheFailedJobAlthoughALaterRunHasSucceeded() throws Exception {
         open("#/");
-        browser.awaitText("#tile-failed_jobs strong", "3");
+        browser.awaitText("#tile-failed_jobs.bad strong", "2");
 
         browser.click("#tile-failed_jobs");
 
@@ -219,6 +218,8 @@ final class ConsoleEventsIT {
                 .contains("backup", "0 3 * * *", "Europe/Berlin", "ok on db-1 · 1m 1s")
                 .contains("manage.py backup", "/etc/cron.d/shop:4", "OSError: <b>disk</b> is full")
                 .doesNotContain("Traceback?");
+        assertThat(browser.text("tr[data-key='nightly backup'] .badge")).isEqualTo("failed earlier");
+        assertThat(browser.text("tr[data-key='export export'] .badge")).isEqualTo("failed");
         assertThat(browser.holds("document.querySelector('.run-strip .bad + .good')"))
                 .isTrue();
     }
@@ -244,6 +245,44 @@ final class ConsoleEventsIT {
         browser.awaitText(".changes", "job backup was resumed by the console from 127.0.0.1: done");
         confirm("run", "catch up");
         browser.awaitText(".job-table", "run requested");
+        browser.awaitText("#job-notice", "A run was requested");
+    }
+
+    @Test
+    void aJobIsFoundByAPartOfItsTitle() throws Exception {
+        open("#/jobs");
+
+        browser.type("#search", "PY BACK");
+
+        browser.awaitThat(
+                "[...document.querySelectorAll('.job-table tbody tr')].map((row) => row.dataset.key).join() === 'nightly backup'");
+    }
+
+    @Test
+    void noRunIsPromisedWithoutAPrimary() throws Exception {
+        String standby = "{\"electable\": false, \"labels\": {\"coordinator/jobs\": \"sweep|0 3 * * *|UTC\"}}";
+        checkIn("vacant", "v", standby);
+        try {
+            open("#/jobs");
+
+            browser.click("[data-action='run job vacant sweep']");
+
+            browser.awaitText("#effect", "No run would start, because vacant has no primary.");
+            assertThat(browser.holds("document.querySelector('dialog button.primary').disabled"))
+                    .isTrue();
+        } finally {
+            browser.go("about:blank");
+            node.rest().send("DELETE", "/v1/pools/vacant", "");
+        }
+    }
+
+    @Test
+    void escapeStaysOnTheEvents() throws Exception {
+        open("#/events");
+
+        browser.press("\uE00C");
+
+        assertThat(browser.holds("location.hash === '#/events'")).isTrue();
     }
 
     private static void confirm(String verb, String reason) throws Exception {
