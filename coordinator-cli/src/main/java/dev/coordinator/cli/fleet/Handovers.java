@@ -103,6 +103,7 @@ final class Handovers {
                             .setPool(pool)
                             .setTo(to)
                             .setInterruptJobs(interruptsJobs)
+                            .setEpoch(before.pool().getPrimary().getEpoch())
                             .setRequestedBy(requestedBy)
                             .setComment(comment)
                             .build());

@@ -362,8 +362,10 @@ public final class PoolFindings {
         } else if (isInCrashLoop()) {
             found.warn(
                     PoolCheck.FLAPPING,
-                    "flapping: the primary has failed or restarted again and again since "
-                            + ChangeText.time(pool.crashLoopSinceWallMillis()),
+                    "flapping: the primary has failed or restarted again and again"
+                            + (pool.crashLoopBeganWallMillis() == 0
+                                    ? ", for longer than its history reaches"
+                                    : " since " + ChangeText.time(pool.crashLoopBeganWallMillis())),
                     "see the logs of the instances, and: coordctl history " + name + " --since 1h");
         }
     }
@@ -452,7 +454,8 @@ public final class PoolFindings {
                                     + clear);
                 case INTERRUPTED -> reportRuns(PoolCheck.JOB_INTERRUPTED, text, standing, seeRuns);
                 case MISSED -> reportRuns(PoolCheck.JOB_MISSED, text, standing, seeLogs);
-                case FAILED, FAILED_RECENTLY -> reportRuns(PoolCheck.JOB_FAILED, text, standing, seeRuns);
+                case FAILED -> reportRuns(PoolCheck.JOB_FAILED, text, standing, seeRuns);
+                case FAILED_RECENTLY -> found.warn(PoolCheck.JOB_FAILED_EARLIER, text, seeRuns);
                 case NOT_RUN ->
                     found.warn(
                             PoolCheck.JOB_NOT_RUN,
