@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Route for the health checks of load balancers, which look only at the HTTP status: 200 for yes, 503 for no. Each
- * route maps to a read call, and accepts its {@code consistency}.
+ * route maps to a read call. Unless the request names a {@code consistency}, that call has {@code or_last_known}, so
+ * that a short failure of the cluster takes no primary out of a load balancer.
  *
  * @param name unique among all operations
  * @param comment for the description of the API
@@ -75,6 +76,9 @@ record LoadBalancerProbe(
                     new HashMap<>(gatewayRequest.requestTarget().parameters());
             if (redirects) {
                 scheme(parameters.remove(REDIRECT));
+            }
+            if (parameters.isEmpty()) {
+                parameters.put("or_last_known", List.of("true"));
             }
             action.handle(gatewayRequest, parameters, httpExchange);
         });

@@ -152,7 +152,7 @@ public final class ApiServer {
         ReplicationErrors errors = new ReplicationErrors(nodes.rosterHolder(), state.status());
         CommandScreen screen = new CommandScreen(state, settings.defaultLease(), security.checkpointWrites());
         CommandDispatcher commands = new CommandDispatcher(screen, errors, requestRateLimiter, meter);
-        QueryExecutor queries = new QueryExecutor(state.stateReader(), errors);
+        QueryExecutor queries = new QueryExecutor(state.stateReader(), errors, time);
         leases = new LeaseEndpoint(
                 new CheckInServices(
                         new CheckInRequestParser(settings.createPools(), meter),

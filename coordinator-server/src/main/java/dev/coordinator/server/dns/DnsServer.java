@@ -18,6 +18,7 @@ import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.dns.DnsAnswer.Result;
 import dev.coordinator.server.dns.PoolQuestion.MatchingInstance;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
+import dev.coordinator.server.replication.LastKnownState;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.time.Time;
 import io.netty.bootstrap.ServerBootstrap;
@@ -39,6 +40,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -47,8 +50,8 @@ import java.util.function.Supplier;
 /**
  * DNS server of a node, over UDP and TCP.
  *
- * <p>Each answer about a pool comes from a linearizable read, so a node that lags or has lost the majority never returns
- * an old primary. One thread reads all queries, so a flood takes no more than that.
+ * <p>Each answer about a pool comes from a linearizable read, or without a quorum from the {@link LastKnownState}. One
+ * thread reads all queries, so a flood takes no more than that.
  */
 public final class DnsServer implements AutoCloseable {
 
@@ -184,11 +187,31 @@ public final class DnsServer implements AutoCloseable {
             pending.decrementAndGet();
             reply.accept(DnsAnswer.without(Result.FAILED));
         } else {
-            read(question.get(), time.nanoTime() + ELECTION_NANOS, answer -> {
+            var unused = answer(question.get()).thenAccept(answer -> {
                 pending.decrementAndGet();
                 reply.accept(answer);
             });
         }
+    }
+
+    /** The own state is never used at once, so that a resolver that asks several nodes hears one with a quorum first. */
+    private CompletableFuture<DnsAnswer> answer(PoolQuestion question) {
+        CompletableFuture<DnsAnswer> answer = new CompletableFuture<>();
+        Future<?> patience = time.schedule(
+                LastKnownState.PATIENCE,
+                () -> LastKnownState.read(
+                        stateReader,
+                        question.pool(),
+                        question::read,
+                        found -> found.ifPresent(
+                                known -> answer.complete(answer(question, known.result(), known.ageMillis())))));
+        read(question, time.nanoTime() + ELECTION_NANOS, answer);
+        return answer.whenComplete((any, failure) -> patience.cancel(false));
+    }
+
+    private DnsAnswer answer(PoolQuestion question, Optional<List<MatchingInstance>> found, long ageMillis) {
+        return found.map(instances -> question.answer(instances, ageMillis, zone))
+                .orElseGet(() -> DnsAnswer.without(Result.UNKNOWN_NAME));
     }
 
     /** CoreDNS takes any response for health, also SERVFAIL. So a node without a majority doesn't respond. */
@@ -220,25 +243,25 @@ public final class DnsServer implements AutoCloseable {
                         && anonymous.authentication().isPermitted(RequiredPermission.ofPool(Permission.READ, pool)));
     }
 
-    private void read(PoolQuestion question, long retryUntilNanos, Consumer<DnsAnswer> reply) {
+    private void read(PoolQuestion question, long retryUntilNanos, CompletableFuture<DnsAnswer> reply) {
         long beganNanos = time.nanoTime();
         stateReader.readLinearizable(question::read, new StateReader.ReadCallback<Optional<List<MatchingInstance>>>() {
             @Override
             public void succeeded(long logIndex, Optional<List<MatchingInstance>> found) {
                 long ageMillis = TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - beganNanos) + 1;
-                reply.accept(found.map(instances -> question.answer(instances, ageMillis, zone))
-                        .orElseGet(() -> DnsAnswer.without(Result.UNKNOWN_NAME)));
+                reply.complete(answer(question, found, ageMillis));
             }
 
             @Override
             public void failed(CommandFailure commandFailure) {
                 if (commandFailure == CommandFailure.NO_LEADER
+                        && !reply.isDone()
                         && time.nanoTime() - retryUntilNanos < 0
                         && !loops.group().isShuttingDown()) {
                     var unused = time.schedule(
                             RETRY_DELAY, () -> loops.group().execute(() -> read(question, retryUntilNanos, reply)));
                 } else {
-                    reply.accept(DnsAnswer.without(Result.FAILED));
+                    reply.complete(DnsAnswer.without(Result.FAILED));
                 }
             }
         });

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -70,6 +71,9 @@ public final class Replica implements ReplicatedStateMachine {
     private volatile long replayEnd;
 
     private volatile boolean hasAppliedEntry;
+
+    /** When the last entry after the replay was applied. */
+    private volatile OptionalLong lastEntryNanos = OptionalLong.empty();
 
     /**
      * Creates an empty state.
@@ -171,6 +175,9 @@ public final class Replica implements ReplicatedStateMachine {
         keys.applied(logEntry.keys(), roster, logEntry.roster().isPresent(), machine.time());
         appliedIndex.advanceTo(index);
         hasAppliedEntry = true;
+        if (index > replayEnd) {
+            lastEntryNanos = OptionalLong.of(commandPipeline.monotonicNanos());
+        }
         return new AppliedEntry(index, machine.time(), machine.nextDue(), changes, commandResults, roster, batch);
     }
 
@@ -278,6 +285,14 @@ public final class Replica implements ReplicatedStateMachine {
         } finally {
             stateLock.unlock();
         }
+    }
+
+    /** See {@link StateReader#ageOfState}. */
+    Optional<Duration> ageOfState() {
+        OptionalLong applied = lastEntryNanos;
+        return applied.isPresent()
+                ? Optional.of(Duration.ofNanos(commandPipeline.monotonicNanos() - applied.getAsLong()))
+                : Optional.empty();
     }
 
     boolean knowsLeader() {

@@ -9,6 +9,7 @@ import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.Replica.AppliedIndex;
 import dev.coordinator.server.replication.StateReader.StateCopy;
 import dev.coordinator.time.Time;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +57,11 @@ public final class ReplicaReader implements StateReader {
         } catch (RejectedExecutionException e) {
             readCallback.failed(CommandFailure.OVERLOADED);
         }
+    }
+
+    @Override
+    public Optional<Duration> ageOfState() {
+        return replica.ageOfState();
     }
 
     @Override

@@ -3,6 +3,8 @@ package dev.coordinator.server.replication;
 import dev.coordinator.lease.LeaseStateMachine;
 import dev.coordinator.lease.StateSnapshot;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Reader of this node's state. Safe for use by any thread; only {@link #copyState} blocks. */
@@ -16,6 +18,12 @@ public interface StateReader {
      * applied something since startup, and while it replays its log.
      */
     <T> void readStale(Function<LeaseStateMachine, T> query, ReadCallback<T> readCallback);
+
+    /**
+     * Time since this node has applied an entry that came from a leader. Empty if it has applied none since startup: its
+     * stored state may have any age.
+     */
+    Optional<Duration> ageOfState();
 
     /**
      * Copies the whole state that this node has applied, while the log continues. Blocks until the copy is complete.

@@ -19,6 +19,7 @@ import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.testing.ManualTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +36,7 @@ public final class ImmediateLog implements CommandSubmitter, StateReader {
 
     private record PendingCommand(Command command, CommandCallback commandCallback) {}
 
+    private volatile Optional<Duration> age = Optional.empty();
     private final LeaseStateMachine machine = new LeaseStateMachine();
     private final LeaseStateMachine own = new LeaseStateMachine();
     private final List<ChangeListener> listeners = new ArrayList<>();
@@ -163,6 +165,16 @@ public final class ImmediateLog implements CommandSubmitter, StateReader {
             fails = commandFailure;
         }
         fails.ifPresentOrElse(readCallback::failed, () -> read(machine, query, readCallback));
+    }
+
+    /** @param newAge empty: as after a restart */
+    public void setAge(Optional<Duration> newAge) {
+        age = newAge;
+    }
+
+    @Override
+    public Optional<Duration> ageOfState() {
+        return age;
     }
 
     @Override

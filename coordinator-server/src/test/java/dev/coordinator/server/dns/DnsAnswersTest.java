@@ -10,6 +10,7 @@ import dev.coordinator.server.auth.Authentication.AuthenticationFailure;
 import dev.coordinator.server.auth.Permission;
 import dev.coordinator.server.dns.PoolQuestion.MatchingInstance;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
+import dev.coordinator.server.replication.LastKnownState;
 import dev.coordinator.testing.ManualTime;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -199,6 +200,31 @@ final class DnsAnswersTest {
     void queryFailsAfterTwoSecondsWithoutALeader() {
         state.failWith(Optional.of(CommandFailure.NO_LEADER));
         assertThat(send(Dig.query("billing.primary.c.test", "A"))).isEmpty();
+
+        time.advance(Duration.ofSeconds(2));
+
+        await().untilAsserted(() -> assertThat(results).containsExactly(DnsAnswer.Result.FAILED));
+    }
+
+    @Test
+    void withoutALeaderThePrimaryStaysButANodeWithAQuorumAnswersFirst() {
+        state.failWith(Optional.of(CommandFailure.NO_LEADER));
+        state.setAge(Optional.of(Duration.ofSeconds(119)));
+        List<ByteBuf> responses = send(Dig.query("billing.primary.c.test", "A"));
+        assertThat(responses).isEmpty();
+
+        time.advance(LastKnownState.PATIENCE);
+
+        await().untilAsserted(() -> assertThat(responses).map(Dig::print).containsExactly("NOERROR, A 0 10.0.0.7"));
+    }
+
+    /** An empty answer would keep the resolver from asking the next node. */
+    @ParameterizedTest
+    @CsvSource({"billing, 120", "unknown, 0"})
+    void withoutALeaderAndALeaseThatLastsTheQueryFails(String pool, int ageSeconds) {
+        state.failWith(Optional.of(CommandFailure.NO_LEADER));
+        state.setAge(Optional.of(Duration.ofSeconds(ageSeconds)));
+        assertThat(send(Dig.query(pool + ".primary.c.test", "A"))).isEmpty();
 
         time.advance(Duration.ofSeconds(2));
 

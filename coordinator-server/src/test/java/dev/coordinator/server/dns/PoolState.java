@@ -14,6 +14,7 @@ import dev.coordinator.lease.Requester;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
 import dev.coordinator.server.replication.StateReader.StateCopy;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -23,6 +24,7 @@ final class PoolState implements StateReader {
 
     private final LeaseStateMachine machine = new LeaseStateMachine();
     private volatile Optional<CommandFailure> failure = Optional.empty();
+    private volatile Optional<Duration> age = Optional.empty();
     private long millis;
 
     /** Checks an instance in; the first one of a pool becomes primary. */
@@ -64,9 +66,19 @@ final class PoolState implements StateReader {
         failure.ifPresentOrElse(readCallback::failed, () -> readCallback.succeeded(1, query.apply(machine)));
     }
 
+    /** @param newAge empty: as after a restart */
+    void setAge(Optional<Duration> newAge) {
+        age = newAge;
+    }
+
+    @Override
+    public Optional<Duration> ageOfState() {
+        return age;
+    }
+
     @Override
     public <T> void readStale(Function<LeaseStateMachine, T> query, ReadCallback<T> readCallback) {
-        throw new UnsupportedOperationException("an old state may name an old primary");
+        readCallback.succeeded(1, query.apply(machine));
     }
 
     @Override

@@ -211,6 +211,22 @@ final class ReplicaReaderTest {
     }
 
     @Test
+    void onlyAnEntryFromALeaderGivesTheStateAnAge() {
+        PipelineFixture leader = PipelineFixture.leading();
+        leader.submit(PipelineFixture.checkIn("p", "a"));
+        leader.log.commitAll(leader.replica);
+        PipelineFixture restarted = new PipelineFixture(PipelineFixture.PLENTY);
+        restarted.replica.replayEndsAt(1);
+
+        restarted.replica.apply(1, leader.log.committed().get(0), Optional.empty());
+        assertThat(reads(restarted).ageOfState()).isEmpty();
+
+        restarted.replica.apply(2, leader.log.committed().get(1), Optional.empty());
+        restarted.time.advance(Duration.ofSeconds(7));
+        assertThat(reads(restarted).ageOfState()).contains(Duration.ofSeconds(7));
+    }
+
+    @Test
     void staleReadFailsOnANodeThatHasAppliedNothing() {
         Read read = new Read();
 

@@ -11,6 +11,7 @@ import dev.coordinator.lease.PoolView.InstanceView;
 import dev.coordinator.server.api.call.CommandDispatcher.ResponseMapper;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.StateReader;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.Consistency;
 import java.util.Optional;
 import java.util.function.Function;
@@ -23,8 +24,16 @@ public final class QueryExecutor {
 
     private final StateReader stateReader;
     private final ReplicationErrors errors;
+    private final Time time;
+    private final Optional<PoolName> probed;
 
-    public QueryExecutor(StateReader stateReader, ReplicationErrors errors) {
+    public QueryExecutor(StateReader stateReader, ReplicationErrors errors, Time time) {
+        this(stateReader, errors, time, Optional.empty());
+    }
+
+    private QueryExecutor(StateReader stateReader, ReplicationErrors errors, Time time, Optional<PoolName> probed) {
+        this.time = time;
+        this.probed = probed;
         this.stateReader = stateReader;
         this.errors = errors;
     }
@@ -108,9 +117,17 @@ public final class QueryExecutor {
             Function<LeaseStateMachine, T> query,
             StateReader.ReadCallback<T> readCallback) {
         switch (consistency) {
-            case LINEARIZABLE -> stateReader.readLinearizable(query, readCallback);
+            case LINEARIZABLE ->
+                probed.ifPresentOrElse(
+                        pool -> new ProbeRead<>(stateReader, pool, query, readCallback).start(time),
+                        () -> stateReader.readLinearizable(query, readCallback));
             case STALE -> stateReader.readStale(query, readCallback);
         }
+    }
+
+    /** Returns an executor whose linearizable reads are {@linkplain ProbeRead probes} of this pool. */
+    public QueryExecutor orLastKnown(PoolName pool) {
+        return new QueryExecutor(stateReader, errors, time, Optional.of(pool));
     }
 
     /** Copies the state that this node has applied; blocks. */

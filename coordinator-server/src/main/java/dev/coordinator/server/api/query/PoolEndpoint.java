@@ -85,15 +85,20 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
                 .validated(() -> new PoolName(request.getPool()))
                 .ifValid(
                         responder,
-                        name -> queries.readPool(
-                                name,
-                                consistency,
-                                machine -> machine.view(name),
-                                responder,
-                                (logIndex, view) -> GetPoolResponse.newBuilder()
-                                        .setPool(PoolProtoMapper.pool(view, required, time.millis()))
-                                        .setLogIndex(logIndex)
-                                        .build()));
+                        name -> queries(request.getOrLastKnown(), request.getPool())
+                                .readPool(
+                                        name,
+                                        consistency,
+                                        machine -> machine.view(name),
+                                        responder,
+                                        (logIndex, view) -> GetPoolResponse.newBuilder()
+                                                .setPool(PoolProtoMapper.pool(view, required, time.millis()))
+                                                .setLogIndex(logIndex)
+                                                .build()));
+    }
+
+    private QueryExecutor queries(boolean orLastKnown, String pool) {
+        return orLastKnown ? queries.orLastKnown(new PoolName(pool)) : queries;
     }
 
     @Override
@@ -183,15 +188,16 @@ public final class PoolEndpoint extends PoolServiceGrpc.PoolServiceImplBase {
                 .validated(() -> InstanceId.of(request.getInstanceId()))
                 .ifValid(
                         responder,
-                        id -> queries.readInstance(
-                                new PoolName(request.getPool()),
-                                id,
-                                consistency,
-                                responder,
-                                (logIndex, view) -> GetInstanceResponse.newBuilder()
-                                        .setInstance(PoolProtoMapper.instance(view))
-                                        .setLogIndex(logIndex)
-                                        .build()));
+                        id -> queries(request.getOrLastKnown(), request.getPool())
+                                .readInstance(
+                                        new PoolName(request.getPool()),
+                                        id,
+                                        consistency,
+                                        responder,
+                                        (logIndex, view) -> GetInstanceResponse.newBuilder()
+                                                .setInstance(PoolProtoMapper.instance(view))
+                                                .setLogIndex(logIndex)
+                                                .build()));
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -136,7 +137,33 @@ final class HttpProbesTest {
     }
 
     @Test
-    void withoutALeaderOnlyStaleReadsAreAnswered() throws Exception {
+    void withoutALeaderProbesAreAnsweredUntilTheLeaseCouldHaveEnded() throws Exception {
+        node.log.fail(CommandFailure.NO_LEADER);
+        node.log.setAge(Optional.of(Duration.ofSeconds(119)));
+
+        assertThat(status(A + ":primary")).isEqualTo(200);
+        assertThat(status(PRIMARY + "?redirect=http")).isEqualTo(307);
+        assertThat(status(B + ":standby")).isEqualTo(200);
+        assertThat(reason(http.get(B + ":primary"))).isEqualTo("NOT_PRIMARY");
+
+        node.log.setAge(Optional.of(Duration.ofSeconds(120)));
+        assertThat(reason(http.get(A + ":primary"))).isEqualTo("NO_LEADER");
+        assertThat(reason(http.get(PRIMARY))).isEqualTo("NO_LEADER");
+    }
+
+    @Test
+    void onlyProbesUseTheLastKnownState() throws Exception {
+        node.log.fail(CommandFailure.NO_LEADER);
+        node.log.setAge(Optional.of(Duration.ZERO));
+
+        assertThat(reason(http.get(A + ":primary?consistency=CONSISTENCY_LINEARIZABLE")))
+                .isEqualTo("NO_LEADER");
+        assertThat(reason(http.get(A))).isEqualTo("NO_LEADER");
+        assertThat(reason(http.get("/v1/pools/orders"))).isEqualTo("NO_LEADER");
+    }
+
+    @Test
+    void nodeThatWasRestartedWithoutALeaderAnswersOnlyStaleReads() throws Exception {
         node.log.fail(CommandFailure.NO_LEADER);
 
         assertThat(status(A + ":primary")).isEqualTo(503);

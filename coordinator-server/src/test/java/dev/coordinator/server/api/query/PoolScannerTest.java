@@ -13,6 +13,7 @@ import dev.coordinator.v1.ListHostsRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -64,6 +65,11 @@ final class PoolScannerTest implements StateReader {
     @Override
     public <T> void readStale(Function<LeaseStateMachine, T> query, ReadCallback<T> callback) {
         reads.add(() -> callback.succeeded(1, query.apply(new LeaseStateMachine())));
+    }
+
+    @Override
+    public Optional<Duration> ageOfState() {
+        return Optional.empty();
     }
 
     @Override

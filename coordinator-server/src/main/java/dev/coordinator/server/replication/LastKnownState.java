@@ -1,0 +1,54 @@
+package dev.coordinator.server.replication;
+
+import dev.coordinator.lease.LeaseStateMachine;
+import dev.coordinator.lease.PoolName;
+import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
+import dev.coordinator.server.replication.StateReader.ReadCallback;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * What a node has last learned about a pool, for load balancers and resolvers while it reaches no quorum.
+ *
+ * <p>A primary works through such a failure, and must keep its traffic. So the node's own state counts until the lease
+ * in it could have ended. A node that is cut off therefore names a replaced primary for at most one TTL.
+ *
+ * @param ageMillis time since the node has applied that state
+ */
+public record LastKnownState<T>(long logIndex, T result, long ageMillis) {
+
+    /** How long a quorum has to confirm a read, before this state is used. Shorter than the timeouts of health checks. */
+    public static final Duration PATIENCE = Duration.ofMillis(250);
+
+    /** Runs a query on this node's state. The callback receives nothing unless the pool's lease in it still lasts. */
+    public static <T> void read(
+            StateReader reader,
+            PoolName pool,
+            Function<LeaseStateMachine, T> query,
+            Consumer<Optional<LastKnownState<T>>> callback) {
+        // Before the query, so that the state is at most this old.
+        Optional<Duration> age = reader.ageOfState();
+        if (age.isEmpty()) {
+            callback.accept(Optional.empty());
+            return;
+        }
+        long ageMillis = age.get().toMillis();
+        reader.readStale(
+                machine -> machine.view(pool)
+                        .filter(view -> view.primary().isPresent() && view.leaseRemainingMillis() > ageMillis)
+                        .map(view -> query.apply(machine)),
+                new ReadCallback<Optional<T>>() {
+                    @Override
+                    public void succeeded(long logIndex, Optional<T> found) {
+                        callback.accept(found.map(result -> new LastKnownState<>(logIndex, result, ageMillis)));
+                    }
+
+                    @Override
+                    public void failed(CommandFailure failure) {
+                        callback.accept(Optional.empty());
+                    }
+                });
+    }
+}
