@@ -10,15 +10,18 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Protection against cross-site request forgery: pages of other sites can't change anything through the browser of a
+ * Protection against cross-site request forgery: pages of other sites can't read or change anything through the browser of a
  * user who may access this node.
  *
  * <p>The {@code Origin} header names the site whose page has sent a request. It must be the host to which the request
  * was sent. Without TLS that isn't enough: the owner of a domain can point its name to this node (DNS rebinding), so
- * that a page of the attacker seems to belong to this node. So the host must also be an IP address, {@code localhost},
- * or a configured name.
+ * that a page of the attacker seems to belong to this node, and its reads have no {@code Origin}. So the host of every
+ * request must be an IP address, a configured name, or a name that can't be registered. A page that changes something
+ * needs one of the first two, or {@code localhost}.
  */
 final class CsrfProtection {
+
+    private static final Set<HttpMethod> READS = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS);
 
     private final Set<String> names;
 
@@ -29,13 +32,18 @@ final class CsrfProtection {
 
     /** @param overTls whether the client has verified a certificate of the host */
     void check(FullHttpRequest request, boolean overTls) throws RequestRejectedException {
+        String host = request.headers().get(HttpHeaderNames.HOST, "");
+        if (!overTls && !isKnown(name(host)) && canBeRegistered(name(host))) {
+            throw rejected(
+                    "UNKNOWN_HOST",
+                    "without TLS, requests for " + HttpError.quoted(host) + " are allowed only if http.hosts contains "
+                            + HttpError.quoted(name(host)));
+        }
         String address = request.headers().get(HttpHeaderNames.ORIGIN);
-        boolean changesNothing =
-                request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
+        boolean changesNothing = READS.contains(request.method());
         if (address == null || changesNothing) {
             return;
         }
-        String host = request.headers().get(HttpHeaderNames.HOST, "");
         boolean isItsOwn = address.equals("https://" + host) || (!overTls && address.equals("http://" + host));
         if (!isItsOwn) {
             throw rejected(
@@ -48,6 +56,11 @@ final class CsrfProtection {
                     "requests from pages of " + HttpError.quoted(address) + " are allowed only if http.hosts contains "
                             + HttpError.quoted(name(host)));
         }
+    }
+
+    /** Nobody can register a name without a dot, such as that of a container, nor one below {@code internal}. */
+    private static boolean canBeRegistered(String name) {
+        return name.contains(".") && !name.endsWith(".internal");
     }
 
     private boolean isKnown(String name) {

@@ -111,11 +111,11 @@ final class RequestDispatcher {
 
     void dispatch(FullHttpRequest request, HttpExchange httpExchange, Client client) {
         try {
+            csrfProtection.check(request, client.overTls());
             if (request.method().equals(HttpMethod.OPTIONS)) {
                 options(request, httpExchange, client);
                 return;
             }
-            csrfProtection.check(request, client.overTls());
             RequestTarget requestTarget = RequestTarget.parse(request.uri());
             handle(router.find(request.method(), requestTarget), requestTarget, request, httpExchange, client);
         } catch (RequestRejectedException e) {

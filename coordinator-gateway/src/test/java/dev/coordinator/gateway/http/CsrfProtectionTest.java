@@ -12,8 +12,10 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Origins whose pages may send write requests. */
+/** Hosts that a node serves, and origins whose pages may send write requests. */
 final class CsrfProtectionTest {
 
     private static final String HOST = "n1.example:7402";
@@ -35,6 +37,31 @@ final class CsrfProtectionTest {
     void overPlaintextHttpAndHttpsOriginsAreAccepted() {
         assertThatCode(() -> hosts.check(from("http://" + HOST), false)).doesNotThrowAnyException();
         assertThatCode(() -> hosts.check(from("https://" + HOST), false)).doesNotThrowAnyException();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GET", "HEAD", "OPTIONS", "POST"})
+    void withoutTlsNoRequestForAForeignNameIsServed(String method) {
+        FullHttpRequest request = to("Rebound.example.:7402", method);
+
+        assertThat(catchThrowableOfType(RequestRejectedException.class, () -> hosts.check(request, false)))
+                .hasMessageContaining("only if http.hosts contains \"rebound.example\"");
+        assertThatCode(() -> hosts.check(request, true)).doesNotThrowAnyException();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {HOST, "", "localhost", "coordinator:7402", "host.docker.internal", "10.0.0.1", "[::1]:7402"})
+    void programsReachANodeUnderNamesThatNoStrangerOwns(String host) {
+        assertThatCode(() -> hosts.check(to(host, "GET"), false)).doesNotThrowAnyException();
+        assertThatCode(() -> hosts.check(to(host, "POST"), false)).doesNotThrowAnyException();
+    }
+
+    private static FullHttpRequest to(String host, String method) {
+        FullHttpRequest request = new DefaultFullHttpRequest(
+                HttpVersion.HTTP_1_1, HttpMethod.valueOf(method), "/v1/pools", Unpooled.EMPTY_BUFFER);
+        request.headers().set(HttpHeaderNames.HOST, host);
+        return request;
     }
 
     private static FullHttpRequest from(String address) {

@@ -122,7 +122,7 @@ final class ConfigKeys {
                     "Web console: with operations, without them, or off. `auto` is `on` with `api.access` or on loopback, else `read_only`.");
     static final ConfigKey<List<String>> HTTP_HOSTS = ConfigKey.of("http.hosts", ValueFormats.hosts(), List.of())
             .declare(
-                    "Further host names under which browsers may change something, such as that of a proxy. Only needed without TLS.");
+                    "Further host names under which clients and browsers reach this node, such as that of a proxy. Only needed without TLS.");
 
     static final ConfigKey<Optional<HostPort>> DNS_LISTEN = ConfigKey.of(
                     "dns.listen", ValueFormats.addressOrOff(), Optional.empty())

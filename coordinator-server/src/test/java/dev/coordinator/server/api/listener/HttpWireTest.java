@@ -121,8 +121,8 @@ final class HttpWireTest {
         assertThat(http.raw(CHECK_IN, "Host: 10.0.0.1", "Origin: http://10.0.0.1", "Connection: close", END))
                 .startsWith("HTTP/1.1 200");
         assertThat(http.raw(CHECK_IN, "Host: evil.example", "Connection: close", END))
-                .as("not sent by a browser")
-                .startsWith("HTTP/1.1 200");
+                .as("a read of a page has no Origin either")
+                .startsWith("HTTP/1.1 403");
     }
 
     @Test
