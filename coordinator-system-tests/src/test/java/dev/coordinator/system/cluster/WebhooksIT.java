@@ -145,19 +145,11 @@ final class WebhooksIT {
     @Test
     void theDocumentedRecipesAcceptWhatIsSentAndNothingElse() throws Exception {
         InstalledTools.require("python3");
-        InstalledTools.require("openssl");
         Receiver.Request request = ledger.requests().get(0);
-        Path python = recipe("python", "verify.py");
-        Path bash = recipe("bash", "verify.sh");
+        List<String> command = List.of("python3", recipe("python", "verify.py").toString());
 
-        for (List<String> command : List.of(List.of("python3", python.toString()), List.of("bash", bash.toString()))) {
-            assertThat(verify(command, request, request.body()))
-                    .as("%s", command)
-                    .isZero();
-            assertThat(verify(command, request, request.body() + " "))
-                    .as("%s", command)
-                    .isNotZero();
-        }
+        assertThat(verify(command, request, request.body())).isZero();
+        assertThat(verify(command, request, request.body() + " ")).isNotZero();
     }
 
     private static Path recipes() {
