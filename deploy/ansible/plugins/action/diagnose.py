@@ -63,7 +63,7 @@ class ActionModule(SiteAction):
         folder, admin = shlex.quote(str(site.folder)), shlex.quote(str(site.connection_file("admin")))
         console = next(iter(site.nodes.values())).endpoint(HTTP_PORT)
         lines = [
-            f"Console: https://{console}/ with the token in {admin}. Its CA is {site.folder}/pki/ca.crt.",
+            f"Console: https://{console}/ with the token in {admin}. Browsers import {site.folder}/pki/browser-ca.pem.",
             f"Commands: {self._as_admin()} status",
             f"Keep {folder} secret, and back it up{' again' if plan['changes_folder'] and not plan['is_new'] else ''}."
             " It has the CA's key, which no node has.",

@@ -152,7 +152,7 @@ public record CertificateAuthority(X509Certificate certificate, PrivateKey key) 
         }
     }
 
-    private static BigInteger serial() {
+    static BigInteger serial() {
         return new BigInteger(SERIAL_BITS, RANDOM).add(BigInteger.ONE);
     }
 

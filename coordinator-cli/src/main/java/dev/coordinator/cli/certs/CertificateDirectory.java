@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.operator.OperatorCreationException;
 
 /**
  * Directory of an authority and its certificates: {@code NAME.crt} and {@code NAME.key} of each, readable by their
@@ -197,6 +198,36 @@ public final class CertificateDirectory {
         }
         write(key(name), PemBlock.write("PRIVATE KEY", key.getEncoded()), "rw-------");
         write(certificate(name), PemBlock.write("CERTIFICATE", certificate.getEncoded()), "rw-r--r--");
+    }
+
+    /** The file that a browser imports in place of the CA. */
+    public Path browserRoot() {
+        return path.resolve("browser-ca.pem");
+    }
+
+    /** Brings the {@link BrowserRoot} up to date for these hosts. Does nothing while the CA's key is kept elsewhere. */
+    public void updateBrowserRoot(Collection<String> hosts) throws IOException, GeneralSecurityException {
+        BrowserRoot root = new BrowserRoot(first(AUTHORITY), hosts);
+        if (!Files.exists(key(AUTHORITY)) || root.matches(presentBrowserRoot())) {
+            return;
+        }
+        try {
+            write(browserRoot(), PemBlock.write("CERTIFICATE", root.signedBy(authority())), "rw-r--r--");
+        } catch (OperatorCreationException failed) {
+            throw new GeneralSecurityException(browserRoot() + " could not be signed", failed);
+        }
+    }
+
+    /** Empty if the file is missing or damaged. */
+    private byte[] presentBrowserRoot() throws IOException {
+        try {
+            return PemBlock.all(Files.isRegularFile(browserRoot()) ? TextFiles.read(browserRoot()) : "").stream()
+                    .findFirst()
+                    .map(PemBlock::bytes)
+                    .orElse(new byte[0]);
+        } catch (IllegalArgumentException damaged) {
+            return new byte[0];
+        }
     }
 
     private static void write(Path file, String text, String permissions) throws IOException {

@@ -184,6 +184,9 @@ public final class CertsCommand extends CliCommand {
                     + (subject.hosts().isEmpty() ? "" : " for " + String.join(", ", subject.hosts())) + ", valid "
                     + validity + ".");
         }
+        directory.updateBrowserRoot(directory.subjects().stream()
+                .flatMap(subject -> subject.hosts().stream())
+                .toList());
         if (isShortened) {
             context.printNotice("The authority ends in "
                     + DurationText.rough(Duration.between(now, end).toMillis())

@@ -284,6 +284,7 @@ public final class SetupCommand extends CliCommand {
                     new SetupSteps(folder, before, before, context.layout()));
         }
         List<Path> written = folder.write(before, next);
+        folder.updateBrowserRoot(after);
         Optional<PushReport> pushed = connects() ? Optional.of(push(folder, plan, next, checked)) : Optional.empty();
         if (pushed.filter(PushReport::isConfirmedByAll).isPresent()
                 && plan.running().equals(after.nodes())) {

@@ -255,6 +255,12 @@ final class SetupFolder {
         }
     }
 
+    void updateBrowserRoot(Inventory inventory) throws IOException, GeneralSecurityException {
+        pki.updateBrowserRoot(inventory.nodes().stream()
+                .flatMap(node -> inventory.hostsOf(node).stream())
+                .toList());
+    }
+
     /** The certificate that expires first among those of these nodes; empty without nodes. */
     Optional<X509Certificate> firstToExpire(List<InventoryNode> nodes) throws IOException {
         List<X509Certificate> certificates = new ArrayList<>();
