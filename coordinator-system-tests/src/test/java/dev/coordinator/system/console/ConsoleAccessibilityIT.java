@@ -74,6 +74,7 @@ final class ConsoleAccessibilityIT {
         browser = Browser.open(folder);
         node = ClusterSpec.embedded("dev-node").startOne(folder);
         await().atMost(Browser.PATIENCE).until(node.rest()::isReady);
+        node.removeTtlCap();
         for (String pool : List.of("demo", LONG)) {
             node.rest()
                     .send(

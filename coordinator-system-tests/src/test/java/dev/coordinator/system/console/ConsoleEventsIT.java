@@ -38,6 +38,7 @@ final class ConsoleEventsIT {
                 .startOne(folder);
         // The node opens its HTTP port after that of gRPC.
         await().atMost(Browser.PATIENCE).ignoreException(ConnectException.class).until(node.rest()::isReady);
+        node.removeTtlCap();
         hostDies();
         jobFailsOnce();
         jobEndsWithoutErrorOutput("export", "FAILED");

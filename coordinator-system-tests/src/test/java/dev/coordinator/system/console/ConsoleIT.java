@@ -41,6 +41,7 @@ final class ConsoleIT {
         browser = Browser.open(folder);
         node = ClusterSpec.embedded("dev-node").startOne(folder);
         await().atMost(Browser.PATIENCE).until(node.rest()::isReady);
+        node.removeTtlCap();
         checkIn("accounts", "a", "{}");
         checkIn("accounts", "b", "{}");
         checkIn("invoices", "app-1", "{}");

@@ -158,6 +158,7 @@ final class ConsoleScreenshots {
 
     private void failJobs() throws Exception {
         Instant due = Instant.now().truncatedTo(ChronoUnit.HOURS);
+        nodes.anyAlive().removeTtlCap();
         site.send("PATCH", "shop-cron/settings", "{\"checkInIntervalMs\": 3600000, \"leaseTtlMs\": 10800000}");
         site.send("POST", "shop-cron/instances/web-1:checkIn", """
                 {"labels": {"coordinator/jobs": "backup|0 * * * *|UTC;sitemap|0 * * * *|UTC"},
