@@ -1,4 +1,4 @@
-# Rendered from the chart, with insecure=true. ChartTest writes it with -Dgolden=write.
+# Rendered from the chart, with insecure=true,spread=ScheduleAnyway. ChartTest writes it with -Dgolden=write.
 ---
 # Source: coordinator/templates/network.yaml
 apiVersion: networking.k8s.io/v1
@@ -175,6 +175,8 @@ spec:
                 {id: coordinator-1, raft: "coordinator-1.coordinator-nodes.$(NAMESPACE).svc:7401", api: "coordinator-1.coordinator-nodes.$(NAMESPACE).svc:7400"},
                 {id: coordinator-2, raft: "coordinator-2.coordinator-nodes.$(NAMESPACE).svc:7401", api: "coordinator-2.coordinator-nodes.$(NAMESPACE).svc:7400"},
                 ]
+            - name: COORDINATOR_HTTP_HOSTS
+              value: "coordinator.$(NAMESPACE),coordinator.$(NAMESPACE).svc,coordinator.$(NAMESPACE).svc.cluster.local"
             - name: COORDINATOR_INSECURE
               value: "true"
           ports:

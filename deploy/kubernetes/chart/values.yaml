@@ -22,6 +22,10 @@ tls:
 # No TLS: every pod that the network policy admits controls the cluster.
 insecure: false
 
+# With TLS, a client certificate may check in and read. Those with these names may do everything, like coordctl in a
+# node's pod. Example: ["URI:urn:coordinator:client:ops"]. The setting api.access replaces these rules.
+operators: []
+
 # Other keys of docs/reference/configuration.md, for example: {raft.election_timeout: 1s}
 settings: {}
 # Secret with files that settings name, such as access rules. They are in /etc/coordinator/files.
@@ -37,9 +41,11 @@ resources:
   requests: {cpu: 250m, memory: 1Gi}
   limits: {memory: 1Gi}
 
-# ScheduleAnyway: spread the pods if possible. DoNotSchedule: a pod waits until it has a machine of its own, in a zone with
-# the fewest pods. The machines then need the label topology.kubernetes.io/zone, unless zones is false.
-spread: ScheduleAnyway
+# Machines: a pod waits until it has a machine of its own, and prefers a zone of its own.
+# DoNotSchedule: it also waits for a zone with the fewest pods. The machines then need the label
+# topology.kubernetes.io/zone, unless zones is false.
+# ScheduleAnyway: pods may share a machine, whose failure can then stop the cluster. For trials.
+spread: Machines
 zones: true
 
 # Sites of the nodes: see "Sites" in docs/operate/kubernetes.md. Set one of these two.
@@ -54,7 +60,7 @@ witnessSite: ""
 dnsPort: 0
 # An upgrade that sets or changes the DNS port needs --force. To confirm that, set this to the number in the message.
 forcedUpgrade: 0
-# Domain of the Kubernetes cluster, for the names in cert-manager's certificate.
+# Domain of the Kubernetes cluster, for the names in cert-manager's certificate, and in http.hosts.
 clusterDomain: cluster.local
 
 # An upgrade is refused if it would stop a second node. To upgrade anyway, set this to the number in the message.

@@ -13,6 +13,11 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{ if .Values.tls.certManager }}{{ .Release.Name }}-node{{ else }}{{ .Values.tls.secret }}{{ end }}
 {{- end }}
 
+{{- /* "true" if the nodes use the rules of access.yaml. */}}
+{{- define "coordinator.hasOwnAccess" -}}
+{{ if and (include "coordinator.tlsSecret" .) (not (hasKey (.Values.settings | default dict) "api.access")) }}true{{ end }}
+{{- end }}
+
 {{- define "coordinator.clusterId" -}}
 {{ .Values.clusterId | default (printf "%s/%s" .Release.Namespace .Release.Name | sha256sum | trunc 32) }}
 {{- end }}
@@ -36,11 +41,21 @@ doesn't read those of values.yaml.
 {{- $selector := dict "matchLabels" (include "coordinator.selector" . | fromYaml) }}
 {{- $zone := "topology.kubernetes.io/zone" }}
 {{- $hasZones := ne (toString .Values.zones) "false" }}
-{{- $machines := dict "topologyKey" "kubernetes.io/hostname" "maxSkew" 1 "whenUnsatisfiable" .Values.spread "labelSelector" $selector }}
+{{- $machine := "kubernetes.io/hostname" }}
+{{- $spread := .Values.spread | default "Machines" }}
+{{- if not (has $spread (list "Machines" "DoNotSchedule" "ScheduleAnyway")) }}
+{{- fail (printf "spread must be Machines, DoNotSchedule or ScheduleAnyway, not %v." $spread) }}
+{{- end }}
 {{- /* The grace period is shutdown.grace, and 20 s to close the log. */}}
-{{- $fields := dict "automountServiceAccountToken" false "enableServiceLinks" false "terminationGracePeriodSeconds" 30
-    "topologySpreadConstraints" (list $machines) }}
-{{- if eq .Values.spread "DoNotSchedule" }}
+{{- $fields := dict "automountServiceAccountToken" false "enableServiceLinks" false "terminationGracePeriodSeconds" 30 }}
+{{- $apart := dict }}
+{{- $machines := dict "topologyKey" $machine "maxSkew" 1 "whenUnsatisfiable" $spread "labelSelector" $selector }}
+{{- if eq $spread "Machines" }}
+{{- $_ := set $apart "requiredDuringSchedulingIgnoredDuringExecution" (list (dict "topologyKey" $machine "labelSelector" $selector)) }}
+{{- else }}
+{{- $_ := set $fields "topologySpreadConstraints" (list $machines) }}
+{{- end }}
+{{- if eq $spread "DoNotSchedule" }}
 {{- if $hasZones }}
 {{- $_ := set $fields "topologySpreadConstraints" (list (set (deepCopy $machines) "topologyKey" $zone) $machines) }}
 {{- end }}
@@ -49,7 +64,10 @@ doesn't read those of values.yaml.
 {{- else if $hasZones }}
 {{- /* Not a second constraint: the scheduler ignores all of them for a machine that lacks the label of one. */}}
 {{- $term := dict "weight" 100 "podAffinityTerm" (dict "topologyKey" $zone "labelSelector" $selector) }}
-{{- $_ := set $fields "affinity" (dict "podAntiAffinity" (dict "preferredDuringSchedulingIgnoredDuringExecution" (list $term))) }}
+{{- $_ := set $apart "preferredDuringSchedulingIgnoredDuringExecution" (list $term) }}
+{{- end }}
+{{- with $apart }}
+{{- $_ := set $fields "affinity" (dict "podAntiAffinity" .) }}
 {{- end }}
 {{- with .Values.imagePullSecrets }}
 {{- $_ := set $fields "imagePullSecrets" . }}

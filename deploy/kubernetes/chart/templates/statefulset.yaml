@@ -1,6 +1,7 @@
 {{- $name := .Release.Name }}
 {{- $tls := include "coordinator.tlsSecret" . }}
 {{- $dns := include "coordinator.dnsPort" . }}
+{{- $hasOwnAccess := include "coordinator.hasOwnAccess" . }}
 {{- if not (or $tls .Values.insecure) }}
 {{- fail "Set tls.certManager=true, tls.secret=NAME, or insecure=true." }}
 {{- end }}
@@ -100,7 +101,9 @@ spec:
                 {id: {{ $name }}-{{ $i }}, raft: "{{ $host }}:7401", api: "{{ $host }}:7400"},
                 {{- end }}
                 ]
-            {{- $settings := dict "insecure" true }}
+            {{- $service := printf "%s.$(NAMESPACE)" $name }}
+            {{- $hosts := printf "%s,%s.svc,%s.svc.%s" $service $service $service (.Values.clusterDomain | default "cluster.local") }}
+            {{- $settings := dict "insecure" true "http.hosts" $hosts }}
             {{- if $tls }}
             {{- $ca := "/etc/coordinator/tls/ca.crt" }}
             {{- $certificate := "/etc/coordinator/tls/tls.crt" }}
@@ -112,6 +115,9 @@ spec:
             - {name: COORDCTL_CA, value: {{ $ca }}}
             - {name: COORDCTL_CERT, value: {{ $certificate }}}
             - {name: COORDCTL_KEY, value: {{ $key }}}
+            {{- end }}
+            {{- if $hasOwnAccess }}
+            {{- $_ := set $settings "api.access" "/etc/coordinator/access/access.yaml" }}
             {{- end }}
             {{- if $dns }}
             {{- $_ := set $settings "dns.listen" (print "0.0.0.0:" $dns) }}
@@ -157,6 +163,9 @@ spec:
             {{- if $tls }}
             - {name: tls, mountPath: /etc/coordinator/tls, readOnly: true}
             {{- end }}
+            {{- if $hasOwnAccess }}
+            - {name: access, mountPath: /etc/coordinator/access, readOnly: true}
+            {{- end }}
             {{- if .Values.files }}
             - {name: files, mountPath: /etc/coordinator/files, readOnly: true}
             {{- end }}
@@ -166,6 +175,10 @@ spec:
         {{- if $tls }}
         - name: tls
           secret: {secretName: {{ $tls }}, defaultMode: 0440}
+        {{- end }}
+        {{- if $hasOwnAccess }}
+        - name: access
+          configMap: {name: {{ $name }}-access}
         {{- end }}
         {{- with .Values.files }}
         - name: files

@@ -5,11 +5,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.TemplateCommand;
+import dev.coordinator.gateway.http.CallerHeaders.PresentedCertificate;
+import dev.coordinator.server.auth.AccessControl;
+import dev.coordinator.server.auth.AccessControl.AuthenticationResult.Authenticated;
+import dev.coordinator.server.auth.Authentication;
+import dev.coordinator.server.auth.Authentication.CallerCredentials;
+import dev.coordinator.server.auth.Permission;
+import dev.coordinator.server.auth.RequiredPermission;
 import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.NodeConfiguration;
+import dev.coordinator.server.metrics.MetricsRegistry;
 import dev.coordinator.testing.FullTier;
+import dev.coordinator.testing.ManualTime;
 import io.fabric8.certmanager.api.model.v1.Certificate;
 import io.fabric8.certmanager.api.model.v1.Issuer;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -27,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +62,7 @@ final class ChartTest {
 
     private static final Map<String, Class<? extends HasMetadata>> KINDS = Map.of(
             "StatefulSet", StatefulSet.class,
+            "ConfigMap", ConfigMap.class,
             "Service", Service.class,
             "NetworkPolicy", NetworkPolicy.class,
             "PodDisruptionBudget", PodDisruptionBudget.class,
@@ -97,8 +109,13 @@ final class ChartTest {
 
     @Test
     void plainManifestsAreThoseOfTheChart() throws IOException {
-        String header = "# Rendered from the chart, with insecure=true. ChartTest writes it with -Dgolden=write.\n";
-        String rendered = header + template().set("insecure", true).call();
+        String header =
+                "# Rendered from the chart, with insecure=true,spread=ScheduleAnyway. ChartTest writes it with -Dgolden=write.\n";
+        String rendered = header
+                + template()
+                        .set("insecure", true)
+                        .set("spread", "ScheduleAnyway")
+                        .call();
         if ("write".equals(System.getProperty("golden"))) {
             Files.writeString(RENDERED, rendered);
         }
@@ -119,7 +136,7 @@ final class ChartTest {
 
         List<HasMetadata> objects = objects(rendered);
 
-        assertThat(objects).hasSize(11);
+        assertThat(objects).hasSize(12);
         NodeConfiguration configuration = configuration(objects);
         assertThat(configuration.cluster().nodes()).hasSize(5);
         assertThat(configuration.self().api()).hasToString("ha-0.ha-nodes.prod.svc:7400");
@@ -219,12 +236,65 @@ final class ChartTest {
         PodSpec strict = pod(render(folder, "{insecure: true, spread: DoNotSchedule}"));
         PodSpec withoutZones = pod(render(folder, "{insecure: true, spread: DoNotSchedule, zones: false}"));
 
-        assertThat(spreadKeys(usual)).containsExactly("kubernetes.io/hostname");
+        assertThat(spreadKeys(usual)).isEmpty();
         assertThat(usual.getAffinity().getPodAntiAffinity().getPreferredDuringSchedulingIgnoredDuringExecution())
                 .extracting(term -> term.getPodAffinityTerm().getTopologyKey())
                 .containsExactly("topology.kubernetes.io/zone");
         assertThat(spreadKeys(strict)).containsExactly("topology.kubernetes.io/zone", "kubernetes.io/hostname");
         assertThat(spreadKeys(withoutZones)).containsExactly("kubernetes.io/hostname");
+    }
+
+    @Test
+    void nodesShareAMachineOnlyOnRequest(@TempDir Path folder) throws IOException {
+        PodSpec usual = pod(render(folder, "{insecure: true, zones: false}"));
+        PodSpec trial = pod(render(folder, "{insecure: true, spread: ScheduleAnyway}"));
+
+        assertThat(usual.getAffinity().getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution())
+                .extracting(term -> term.getTopologyKey())
+                .containsExactly("kubernetes.io/hostname");
+        assertThat(trial.getAffinity().getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution())
+                .isEmpty();
+        assertThatThrownBy(() -> render(folder, "{insecure: true, spread: never}"))
+                .hasMessageContaining("ScheduleAnyway, not never");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "URI:urn:coordinator:client:client, false",
+        "DNS:orders.of.another.ca.example,  false",
+        "URI:urn:coordinator:client:alice,  true",
+        "URI:urn:coordinator:raft-peer,     true"
+    })
+    void onlyOperatorsAndNodesMayDoMoreThanCheckInAndRead(String certificate, boolean isOperator, @TempDir Path folder)
+            throws Exception {
+        List<HasMetadata> objects =
+                render(folder, "{tls: {secret: pki}, operators: ['URI:urn:coordinator:client:alice']}");
+        Path file = Files.writeString(
+                folder.resolve("access.yaml"),
+                first(ConfigMap.class, objects).getData().get("access.yaml"));
+
+        assertThat(configuration(objects).api().access()).hasValue(Path.of("/etc/coordinator/access/access.yaml"));
+        var credentials = new CallerCredentials(
+                Optional.empty(), new PresentedCertificate(List.of(certificate), Long.MAX_VALUE), false, "127.0.0.1");
+        Authentication caller = ((Authenticated)
+                        AccessControl.open(file, new MetricsRegistry("test").access(), new ManualTime())
+                                .authenticate(credentials))
+                .authentication();
+        assertThat(caller.isPermitted(RequiredPermission.checkIn("orders", "a")))
+                .isTrue();
+        for (Permission permission : Permission.values()) {
+            assertThat(caller.isPermitted(RequiredPermission.ofAllPools(permission)))
+                    .as(permission.name())
+                    .isEqualTo(isOperator
+                            || List.of(Permission.CHECK_IN, Permission.READ, Permission.SET_LEASE_TTL)
+                                    .contains(permission));
+        }
+    }
+
+    @Test
+    void withoutTlsNodesKnowTheNamesOfTheirService(@TempDir Path folder) throws Exception {
+        assertThat(configuration(render(folder, "insecure: true")).http().hosts())
+                .containsExactly("ha.prod", "ha.prod.svc", "ha.prod.svc.cluster.local");
     }
 
     @Test
