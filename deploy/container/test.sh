@@ -211,7 +211,7 @@ leader() {
 for node in n1 n2 n3; do start_node "$node"; done
 for node in n1 n2 n3; do await "$node is ready" is_healthy "$node"; done
 
-await "the lease outlasts this test" inside n1 coordctl pool set demo --lease-ttl 1h
+await "the lease outlasts this test" inside n1 coordctl pool set demo --lease-ttl 10m
 epoch=$(epoch_at n1)
 old=$(answer "there is a leader" leader n1)
 survivors=(n1 n2 n3)

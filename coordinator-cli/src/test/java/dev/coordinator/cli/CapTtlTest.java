@@ -46,12 +46,14 @@ class CapTtlTest {
     }
 
     @Test
-    void aCapIsNotRaised() {
+    void aHigherCapWarnsOfTheExistingBackups() {
         policy.setMaxLeaseTtlMs(300_000);
 
-        golden.check(2, cli.run("cluster", "cap-ttl", "6m", "--yes"));
-
+        golden.check(1, cli.run("cluster", "cap-ttl", "6m"));
         assertThat(node.requests(CapLeaseTtlRequest.class)).isEmpty();
+
+        golden.check(0, cli.run("cluster", "cap-ttl", "6m", "--yes"));
+        assertThat(policy.getMaxLeaseTtlMs()).isEqualTo(360_000);
     }
 
     @Test

@@ -45,6 +45,13 @@ final class IdAllocator {
         return new LeaseEpoch(++lastEpoch);
     }
 
+    /** Continues all numbers above {@code last}, unless they are higher. */
+    void skipTo(long last) {
+        lastEpoch = Math.max(lastEpoch, last);
+        lastHandle = Math.max(lastHandle, last);
+        lastNonce = Math.max(lastNonce, last);
+    }
+
     /** Whether a lost cluster may have granted this epoch. */
     boolean isPossiblyGranted(long epoch) {
         return possiblyGrantedEpochs.stream().anyMatch(lost -> lost.contains(epoch));

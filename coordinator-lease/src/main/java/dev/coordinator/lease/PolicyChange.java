@@ -19,7 +19,7 @@ public sealed interface PolicyChange {
     /** Removes the preferences for this prefix and for longer ones. */
     record ClearSitePreferences(String prefix) implements PolicyChange {}
 
-    /** Sets or lowers the {@link TtlCap}. */
+    /** Sets or lowers the {@link TtlCap}. Since version 10 of the rules, it also raises it. */
     record CapTtl(long millis) implements PolicyChange {}
 
     /**
@@ -27,6 +27,12 @@ public sealed interface PolicyChange {
      * in a log proves that the cap was committed.
      */
     record ConfirmTtlCap(long millis) implements PolicyChange {}
+
+    /**
+     * Continues epochs, handles and nonces at the wall clock in microseconds, and so above those of a lost cluster that
+     * nobody has restored. Since version 10 of the rules.
+     */
+    record CountFromClock() implements PolicyChange {}
 
     /** Sets the {@link StateBudget}. The leader derives it from the heaps of the nodes. Since version 6 of the rules. */
     record SetStateBudget(long bytes) implements PolicyChange {}

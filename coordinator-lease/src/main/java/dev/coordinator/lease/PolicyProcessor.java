@@ -41,7 +41,19 @@ final class PolicyProcessor {
         if (change instanceof PolicyChange.SetStateBudget budget) {
             return setStateBudget(budget.bytes());
         }
+        if (change instanceof PolicyChange.CountFromClock) {
+            return countFromClock();
+        }
         throw new IllegalStateException("no processor for " + change);
+    }
+
+    /** A clock that is centuries ahead must not use up the epochs. */
+    private CommandResult countFromClock() {
+        if (!context.usesRules(RulesVersion.V10)) {
+            return CommandResult.Rejected.needsRules(RulesVersion.V10);
+        }
+        context.idAllocator().skipTo(1000 * Math.min(context.wallMillis(), LeaseEpoch.LIMIT / 2000));
+        return CommandResult.BARRIER_PASSED;
     }
 
     private CommandResult setStateBudget(long bytes) {
@@ -115,12 +127,14 @@ final class PolicyProcessor {
      */
     private CommandResult capTtl(long millis) {
         TtlCap current = pools.policy().ttlCap();
-        if (millis < TtlCap.MIN_MILLIS || millis > current.millis()) {
-            String why = current.equals(TtlCap.NONE) ? "" : ", because a cap can't be raised";
+        boolean mayRaise = context.usesRules(RulesVersion.V10);
+        long max = mayRaise ? TtlCap.NONE.millis() : current.millis();
+        if (millis < TtlCap.MIN_MILLIS || millis > max) {
+            String why = mayRaise || current.equals(TtlCap.NONE) ? "" : ", because a cap can't be raised";
             return CommandResult.Rejected.of(
                     RejectionReason.OUT_OF_RANGE,
                     "max_lease_ttl_ms",
-                    TtlCap.MIN_MILLIS + " to " + current.millis() + why,
+                    TtlCap.MIN_MILLIS + " to " + max + why,
                     Long.toString(millis));
         }
         List<Pool> above = pools.all().stream()
@@ -131,7 +145,7 @@ final class PolicyProcessor {
         if (!inUse.isEmpty()) {
             return poolsAboveCap(inUse, millis);
         }
-        TtlCap cap = new TtlCap(millis, current.confirmedMillis(), endOfAllLeases(current));
+        TtlCap cap = new TtlCap(millis, Math.max(millis, current.confirmedMillis()), endOfAllLeases(current));
         pools.setPolicy(pools.policy().with(cap));
         for (Pool unused : above) {
             pools.beforeChange(unused);

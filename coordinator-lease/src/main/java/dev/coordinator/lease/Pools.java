@@ -204,6 +204,10 @@ final class Pools {
         return List.copyOf(byName.subMap(prefix, prefix + Character.MAX_VALUE).values());
     }
 
+    boolean usesRules(RulesVersion version) {
+        return ledger.usesRules(version);
+    }
+
     ClusterPolicy policy() {
         return policy;
     }

@@ -26,7 +26,7 @@ final class SettingsProcessor {
         StatedLease lease = known.map(Pool::statedLease).orElse(cap.initialLease());
         SettingsOverrides before = known.map(Pool::settingsOverrides).orElse(SettingsOverrides.NONE);
         PoolSettings after = lease.below(overridesAfter(before, lease, change)).effective();
-        List<Violation> violations = SettingsValidator.violationsOf(after, cap);
+        List<Violation> violations = SettingsValidator.violationsOf(after, cap, pools.usesRules(RulesVersion.V10));
         if (!violations.isEmpty()) {
             return new CommandResult.Rejected(RejectionReason.INVALID_SETTINGS, violations);
         }

@@ -24,10 +24,14 @@ final class SettingsValidator {
     }
 
     /** As above, in a cluster that may have a cap. */
-    static List<Violation> violationsOf(PoolSettings settings, TtlCap cap) {
+    static List<Violation> violationsOf(PoolSettings settings, TtlCap cap, boolean canRaiseCap) {
         List<Violation> found = violationsOf(settings);
         if (settings.leaseTtlMillis() > cap.millis() && cap.millis() < PoolSetting.LEASE_TTL.max()) {
-            found.add(violation(settings, PoolSetting.LEASE_TTL, "at most the cluster's TTL cap = " + cap.millis()));
+            found.add(violation(
+                    settings,
+                    PoolSetting.LEASE_TTL,
+                    "at most the cluster's TTL cap = " + cap.millis()
+                            + (canRaiseCap ? TtlCap.remedy(settings.leaseTtlMillis()) : "")));
         }
         return found;
     }

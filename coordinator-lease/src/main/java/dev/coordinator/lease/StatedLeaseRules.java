@@ -77,7 +77,8 @@ final class StatedLeaseRules {
             return uses + "an operator has set its timing";
         }
         if (stated > cap.millis()) {
-            return uses + "the cluster's TTL is capped at " + cap.millis() + " ms";
+            return uses + "the cluster's TTL is capped at " + cap.millis() + " ms"
+                    + (context.usesRules(RulesVersion.V10) ? TtlCap.remedy(stated) : "");
         }
         if (isStatedByLiveInstance(pool)) {
             return uses + "another live instance states it";

@@ -5,8 +5,8 @@ import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
 /**
  * Upper limit for the TTL of all pools, which shortens the wait after a restore.
  *
- * <p>A restore must outwait every lease that the old cluster granted after the backup. It can rely on the cap in the
- * backup only because a cap is never raised or removed.
+ * <p>A restore must outwait every lease that the old cluster granted after the backup. It relies on the cap in the
+ * backup, so the operator who raises a cap must replace the earlier backups.
  *
  * @param millis no pool has a longer TTL
  * @param confirmedMillis a cap that was certainly committed; at least {@code millis}. The log of a survivor may end with
@@ -18,6 +18,9 @@ public record TtlCap(long millis, long confirmedMillis, ClusterTime earlierLease
     /** Minimum of a cap. */
     public static final long MIN_MILLIS = StatedLease.MIN_MILLIS;
 
+    /** Cap of a new cluster. */
+    public static final long INITIAL_MILLIS = 10 * 60_000;
+
     /** For a cluster without a cap: only the limit of all clusters applies. */
     public static final TtlCap NONE =
             new TtlCap(ClusterLimits.MAX_LEASE_MILLIS, ClusterLimits.MAX_LEASE_MILLIS, ClusterTime.ZERO);
@@ -25,6 +28,15 @@ public record TtlCap(long millis, long confirmedMillis, ClusterTime earlierLease
     /** How long a cluster that is restored from the state at {@code time} grants no lease. */
     public long restoreWaitMillis(ClusterTime time) {
         return Math.max(confirmedMillis, earlierLeasesEnd.millisSince(time));
+    }
+
+    /** End of a sentence that refuses a TTL: how to permit it. Empty if no cluster permits it. */
+    static String remedy(long ttlMillis) {
+        if (ttlMillis > ClusterLimits.MAX_LEASE_MILLIS) {
+            return "";
+        }
+        long minutes = (ttlMillis + 59_999) / 60_000;
+        return " (`coordctl cluster cap-ttl " + minutes + "m` raises it)";
     }
 
     /** TTL of a pool for which none is set or stated, if the usual default exceeds the cap; otherwise 0. */

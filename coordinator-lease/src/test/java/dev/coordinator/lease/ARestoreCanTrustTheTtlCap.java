@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.coordinator.lease.StateSnapshot.PoolSnapshot;
 
 /**
- * Every earlier state could be the backup from which the cluster is restored now. So no lease may last longer than the
+ * Every state since the cap was last raised could be the backup from which the cluster is restored now. So no lease may last longer than the
  * shortest wait that any of these states has promised.
  */
 final class ARestoreCanTrustTheTtlCap implements StateInvariant {
@@ -16,9 +16,11 @@ final class ARestoreCanTrustTheTtlCap implements StateInvariant {
     public void check(WalkStep walkStep) {
         StateSnapshot after = walkStep.after();
         TtlCap cap = after.policy().ttlCap();
+        if (cap.millis() > walkStep.before().policy().ttlCap().millis()) {
+            assertThat(after.rules().isAtLeast(RulesVersion.V10)).isTrue();
+            shortestWaitMillis = Long.MAX_VALUE;
+        }
         shortestWaitMillis = Math.min(shortestWaitMillis, cap.restoreWaitMillis(after.time()));
-        assertThat(cap.millis())
-                .isLessThanOrEqualTo(walkStep.before().policy().ttlCap().millis());
         for (PoolSnapshot pool : after.pools()) {
             assertThat(pool.settings().leaseTtlMillis()).isLessThanOrEqualTo(cap.millis());
             assertThat(

@@ -17,10 +17,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "cap-ttl",
         description = {
-            "Cap the lease TTL of all pools, so that a restore waits only that long. This can't be undone.",
+            "Cap the lease TTL of all pools, so that a restore waits only that long.",
             "",
-            "A restored cluster grants no lease until every lease of the old one has ended. Without a cap, that takes"
-                    + " 3h. A cap can be lowered later, but never raised or removed, because backups rely on it. The"
+            "A restored cluster grants no lease until every lease of the old one has ended. A new cluster has a cap"
+                    + " of 10m. A backup has the cap of its time, so replace your backups after you have raised it. The"
                     + " cluster rejects a cap below the TTL of a pool. Safe to repeat.",
         },
         footer = {
@@ -45,11 +45,8 @@ public final class CapTtlCommand extends ClusterOperation {
         }
         try (ClusterClient cluster = context.clusterClient()) {
             long present = readPolicy(cluster).getMaxLeaseTtlMs();
-            if (cap.toMillis() > present) {
-                throw new UsageException("The lease TTL is capped at " + DurationText.exact(present)
-                        + ". A cap can't be raised, because backups rely on it.");
-            }
-            if (cap.toMillis() < present && !yes && !context.confirm(warning(), "cap")) {
+            boolean raises = cap.toMillis() > present;
+            if (cap.toMillis() != present && !yes && !context.confirm(List.of(warning(present)), "cap")) {
                 return ExitStatus.FAILED.code();
             }
             cluster.write(
@@ -60,7 +57,8 @@ public final class CapTtlCommand extends ClusterOperation {
                             .setComment(requester.comment())
                             .build());
             GetPolicyResponse policy = readPolicy(cluster);
-            context.printResult(policy, outcome(policy));
+            context.printResult(
+                    policy, outcome(policy) + (raises ? " Delete the earlier ones: they wait too briefly." : ""));
         }
         return ExitStatus.OK.code();
     }
@@ -69,9 +67,15 @@ public final class CapTtlCommand extends ClusterOperation {
         return cluster.read(PolicyServiceGrpc.getGetPolicyMethod(), GetPolicyRequest.getDefaultInstance());
     }
 
-    private List<String> warning() {
-        return List.of("No pool of this cluster can ever have a lease TTL above " + DurationText.exact(cap.toMillis())
-                + " again. Leave room for the applications that you will add.");
+    private String warning(long present) {
+        String wanted = DurationText.exact(cap.toMillis());
+        return cap.toMillis() < present
+                ? "No pool of this cluster can then have a lease TTL above " + wanted
+                        + ". Leave room for the applications that you will add."
+                : "A restore of an existing backup waits only " + DurationText.exact(present)
+                        + ", and so does a recovery"
+                        + " from a node that misses this change. With leases of up to " + wanted
+                        + ", a pool could then have two primaries.";
     }
 
     private static String outcome(GetPolicyResponse policy) {

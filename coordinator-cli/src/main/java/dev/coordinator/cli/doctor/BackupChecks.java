@@ -2,16 +2,34 @@ package dev.coordinator.cli.doctor;
 
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.StatusResponse;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Check of the age of the last backup. It is silent in a cluster that has neither a backup nor a caller for them. */
+/** Checks of the age of the last backup, and of the wait after its restore. */
 final class BackupChecks {
+
+    /** The longest TTL of any cluster. */
+    private static final long NO_CAP_MILLIS = Duration.ofHours(3).toMillis();
 
     private BackupChecks() {}
 
-    /** A node that is new or was down has missed backups, so the newest one counts, and the limit that any node knows. */
+    static Stream<Finding> restoreWait(InspectionData data) {
+        return data
+                .policy()
+                .filter(policy -> policy.getMaxLeaseTtlMs() == NO_CAP_MILLIS)
+                .map(policy -> Finding.warning(
+                        Finding.CLUSTER,
+                        "the lease TTL has no cap, so after a restore no pool would get a primary for 3h",
+                        "coordctl cluster cap-ttl 10m, or the longest TTL that you need; then save a backup"))
+                .stream();
+    }
+
+    /**
+     * Silent in a cluster that has neither a backup nor a caller for them. A node that is new or was down has missed
+     * backups, so the newest one counts, and the limit that any node knows.
+     */
     static Stream<Finding> age(InspectionData data) {
         List<StatusResponse> nodes =
                 data.respondingMembers().filter(StatusResponse::hasLastBackup).toList();

@@ -10,12 +10,15 @@ import dev.coordinator.cli.doctor.ClockRateProbe.ClockRateMeasurement;
 import dev.coordinator.cli.doctor.InspectionData.PoolReadResult;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.Consistency;
+import dev.coordinator.v1.GetPolicyRequest;
+import dev.coordinator.v1.GetPolicyResponse;
 import dev.coordinator.v1.Host;
 import dev.coordinator.v1.ListHostsRequest;
 import dev.coordinator.v1.ListHostsResponse;
 import dev.coordinator.v1.ListSitesRequest;
 import dev.coordinator.v1.ListSitesResponse;
 import dev.coordinator.v1.OverviewServiceGrpc;
+import dev.coordinator.v1.PolicyServiceGrpc;
 import dev.coordinator.v1.StatusResponse;
 import java.time.Duration;
 import java.time.Instant;
@@ -78,7 +81,19 @@ public final class ClusterInspector {
                 clock,
                 pools,
                 readSites(second),
-                readHosts(second, pools));
+                readHosts(second, pools),
+                readPolicy(second));
+    }
+
+    private Optional<GetPolicyResponse> readPolicy(ClusterStatus status) {
+        return Optional.ofNullable(status.endpointsByNode().get(status.leaderId()))
+                .filter(leader -> QuorumStatus.of(status.nodes()).hasQuorum())
+                .flatMap(leader -> cluster.callNode(
+                                leader,
+                                PolicyServiceGrpc.getGetPolicyMethod(),
+                                GetPolicyRequest.getDefaultInstance(),
+                                cluster.timeout())
+                        .response());
     }
 
     /** Hosts only explain the findings of pools. Without a quorum no instance can check in, so all would seem down. */

@@ -61,6 +61,7 @@ public record DoctorReport(List<CheckFinding> entries) {
             new DoctorCheck("access", AccessChecks::sameRules),
             new DoctorCheck("same-webhooks", WebhookChecks::sameWebhooks),
             new DoctorCheck("backup", BackupChecks::age),
+            new DoctorCheck("restore-wait", BackupChecks::restoreWait),
             new DoctorCheck("largest-caller", BudgetChecks::largestCaller),
             new DoctorCheck("host-down", PoolChecks::hostsDown),
             new DoctorCheck("pools-readable", PoolChecks::readability));

@@ -4,6 +4,7 @@ import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.cluster.QuorumStatus;
 import dev.coordinator.cli.doctor.ClockRateProbe.ClockRateMeasurement;
 import dev.coordinator.cli.doctor.InspectionData.PoolReadResult;
+import dev.coordinator.v1.GetPolicyResponse;
 import dev.coordinator.v1.Host;
 import dev.coordinator.v1.ListSitesResponse;
 import dev.coordinator.v1.NodeRole;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  * @param clock empty if there was no leader with a quorum whose clock could be read twice
  * @param sites with the verdicts on their loss; empty if no node names a site, or none has answered
  * @param hosts of the instances; empty if no pool needs attention, or the leader has not listed them
+ * @param policy of the cluster; empty without a quorum
  */
 public record InspectionData(
         Instant time,
@@ -40,7 +42,8 @@ public record InspectionData(
         Optional<ClockRateMeasurement> clock,
         PoolReadResult pools,
         ListSitesResponse sites,
-        List<Host> hosts) {
+        List<Host> hosts,
+        Optional<GetPolicyResponse> policy) {
 
     public InspectionData {
         earlier = List.copyOf(earlier);

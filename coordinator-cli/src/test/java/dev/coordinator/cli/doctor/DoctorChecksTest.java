@@ -16,6 +16,7 @@ import dev.coordinator.cli.doctor.ClockRateProbe.ClockRateMeasurement;
 import dev.coordinator.cli.doctor.Finding.Severity;
 import dev.coordinator.cli.doctor.InspectionData.PoolReadResult;
 import dev.coordinator.cli.text.TextLayout;
+import dev.coordinator.v1.GetPolicyResponse;
 import dev.coordinator.v1.ListSitesResponse;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeLink;
@@ -45,6 +46,7 @@ class DoctorChecksTest {
     private List<NodeView> later = earlier;
     private final List<Pool> pools = new ArrayList<>(List.of(Samples.HELD));
     private final ListSitesResponse.Builder sites = ListSitesResponse.newBuilder();
+    private Optional<GetPolicyResponse> policy = Optional.empty();
     private Optional<ClockRateMeasurement> clock = Optional.empty();
 
     @Test
@@ -449,6 +451,17 @@ class DoctorChecksTest {
     }
 
     @Test
+    void onlyAClusterWithoutACapIsToldWhatARestoreCosts() {
+        policy = Optional.of(
+                GetPolicyResponse.newBuilder().setMaxLeaseTtlMs(3_600_000).build());
+        assertFindings();
+
+        policy = Optional.of(
+                GetPolicyResponse.newBuilder().setMaxLeaseTtlMs(10_800_000).build());
+        assertFindings("warning restore-wait cluster");
+    }
+
+    @Test
     void withoutEndpointsTheRemedyIsAConnectionFile() {
         List<NodeView> none = List.of();
         InspectionData data = new InspectionData(
@@ -462,7 +475,8 @@ class DoctorChecksTest {
                 Optional.empty(),
                 PoolReadResult.failed("unread"),
                 sites.build(),
-                List.of());
+                List.of(),
+                policy);
 
         assertThat(NodeChecks.reachability(data))
                 .singleElement()
@@ -506,6 +520,7 @@ class DoctorChecksTest {
                 clock,
                 reading,
                 sites.build(),
-                List.of());
+                List.of(),
+                policy);
     }
 }

@@ -74,6 +74,7 @@ final class HostChecksTest {
                 Optional.empty(),
                 noPools,
                 ListSitesResponse.getDefaultInstance(),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 }

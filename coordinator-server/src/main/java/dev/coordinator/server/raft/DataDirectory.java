@@ -43,9 +43,12 @@ public final class DataDirectory implements Closeable {
      * Files that a file system or an interrupted {@link #bootstrap} may have left. If the directory is a user's home, the
      * launch scripts keep their class archives in {@code .cache}.
      */
-    private static final Set<String> NOT_DATA = Set.of("lost+found", ".cache", "lock", "identity.tmp", "snapshot.tmp");
+    private static final Set<String> NOT_DATA =
+            Set.of("lost+found", ".cache", "lock", "identity.tmp", "snapshot.tmp", "automatic", "automatic.tmp");
 
     private static final String STARTED_MARKER = "begun";
+
+    private static final String AUTOMATIC_MARKER = "automatic";
 
     private final Path root;
     private final FileChannel lock;
@@ -81,6 +84,22 @@ public final class DataDirectory implements Closeable {
      */
     public static void bootstrap(Path root, String clusterId, NodeId node) throws IOException {
         create(root, new DirectoryIdentity(DirectoryIdentity.FORMAT, clusterId, node, StorageId.FIRST), fresh -> {});
+    }
+
+    /**
+     * Like {@link #bootstrap(Path, String, NodeId)}, for a start that no operator has decided. The cluster may then be the
+     * successor of one that has lost all its data.
+     */
+    public static void bootstrapAutomatically(Path root, String clusterId, NodeId node) throws IOException {
+        create(
+                root,
+                new DirectoryIdentity(DirectoryIdentity.FORMAT, clusterId, node, StorageId.FIRST),
+                fresh -> fresh.writeFiles(Map.of(AUTOMATIC_MARKER, "")));
+    }
+
+    /** Whether {@link #bootstrapAutomatically} has created the directory. */
+    public static boolean isAutomatic(Path root) {
+        return Files.exists(root.resolve(AUTOMATIC_MARKER));
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.coordinator.server.replication;
 import dev.coordinator.lease.Change;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Command;
+import dev.coordinator.lease.InitialPolicy;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.cluster.RosterUpdate;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,6 +91,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
     /** The last batch with commands that this node has appended, until it is applied. */
     private @Nullable InFlightBatch lastWithCommands;
 
+    private List<Command> initialPolicy = List.of();
     private long queuedSinceNanos;
     private ClusterTime lastAppliedTime = ClusterTime.ZERO;
     private LeaderRoute leaderRoute = LeaderRoute.UNKNOWN;
@@ -118,6 +121,13 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
         this.time = time;
         this.metrics = metrics;
         this.peerMessageHandler = new PeerMessageHandler(this, callbackExecutor);
+    }
+
+    /** Sets what this node appends if it becomes the first leader of a new cluster. To be called before the log starts. */
+    public void setInitialPolicy(InitialPolicy policy) {
+        synchronized (lock) {
+            initialPolicy = policy.commands();
+        }
     }
 
     /**
@@ -330,15 +340,23 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
             clock.start(leadership.time());
             LeaderRoute.Local local = new LeaderRoute.Local(leadership.term());
             leaderRoute = local;
-            leadership
-                    .initialCommand()
-                    .map(command -> PendingCommand.of(QuotaKey.LEADER, command, CommandCallback.IGNORED))
-                    .ifPresent(command -> enqueue(command, Urgency.NOW));
+            leadership.initialCommand().ifPresent(this::enqueueFirstEntry);
             if (log != null) {
                 appendNextBatch(local);
                 dispatch();
             }
         }
+    }
+
+    /** No other command may come before these: it would be decided without them. Under the lock. */
+    private void enqueueFirstEntry(Command initialCommand) {
+        if (!commandQueue.isEmpty()) {
+            List<PendingCommand> early = commandQueue.takeAll();
+            callbackExecutor.execute(() -> failNoLeader(early));
+        }
+        Stream.concat(Stream.of(initialCommand), initialPolicy.stream())
+                .map(command -> PendingCommand.of(QuotaKey.LEADER, command, CommandCallback.IGNORED))
+                .forEach(command -> enqueue(command, Urgency.NOW));
     }
 
     @Override

@@ -184,7 +184,7 @@ class ProcessExitIT {
     }
 
     private static void pool(String name) {
-        cluster.pool(name, "15m", "1h");
+        cluster.pool(name, "200s", "10m");
     }
 
     /** Creates a pool, with the instance a as its primary. */

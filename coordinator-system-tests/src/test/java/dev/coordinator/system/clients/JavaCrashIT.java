@@ -103,7 +103,7 @@ class JavaCrashIT {
 
     /** Creates a pool, and returns when a process has become its primary as the instance a. */
     private static Process startPrimary(String endpoint, String pool, Path state) throws IOException {
-        cluster.pool(pool, "15m", "1h");
+        cluster.pool(pool, "200s", "10m");
         Path log = cluster.file(pool + ".log");
         ProcessBuilder java = ClusterFixture.withCleanEnvironment(
                 Map.of(),

@@ -141,7 +141,7 @@ final class BackupIT {
                 .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
                 .until(() -> pool(channel).getState().equals(PoolState.POOL_STATE_QUIET));
         assertThat(pool(channel).getGrantsNothingForMs())
-                .isBetween(TimeUnit.HOURS.toMillis(2), TimeUnit.HOURS.toMillis(3));
+                .isBetween(TimeUnit.MINUTES.toMillis(5), TimeUnit.MINUTES.toMillis(10));
         CheckInResponse quiet = checkIn(channel, "pool-1", 1_000_000);
         assertThat(quiet.getRole()).isEqualTo(Role.ROLE_STANDBY);
 

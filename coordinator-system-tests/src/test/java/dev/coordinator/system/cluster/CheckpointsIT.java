@@ -54,7 +54,7 @@ final class CheckpointsIT {
         clusters.add(nodes);
         int follower = (nodes.awaitLeader() + 1) % 3;
         long epoch =
-                checkIn(nodes, follower, request("a").setLeaseTtlMs(3_600_000)).getEpoch();
+                checkIn(nodes, follower, request("a").setLeaseTtlMs(600_000)).getEpoch();
         write(nodes, follower, request("a"), epoch, "in-snapshot");
         awaitSnapshots(write(nodes, follower, request("a"), epoch, "too").getLogIndex());
         write(nodes, follower, request("a").setRelease(true), epoch, "in-log");
@@ -65,10 +65,10 @@ final class CheckpointsIT {
         follower = (nodes.awaitLeader() + 1) % 3;
 
         CheckInResponse granted =
-                checkIn(nodes, follower, request("a").setHoldingEpoch(0).setLeaseTtlMs(3_600_000));
+                checkIn(nodes, follower, request("a").setHoldingEpoch(0).setLeaseTtlMs(600_000));
         assertThat(granted.getCheckpoints())
                 .isEqualTo(Checkpoints.newBuilder().putAllValues(all).build());
-        assertThat(granted.getLeaseValidMs()).isEqualTo(3_240_000);
+        assertThat(granted.getLeaseValidMs()).isEqualTo(540_000);
         assertThat(checkIn(nodes, follower, request("a").setHoldingEpoch(granted.getEpoch()))
                         .hasCheckpoints())
                 .isFalse();
@@ -109,7 +109,7 @@ final class CheckpointsIT {
                 nodes,
                 node,
                 request.setHoldingEpoch(epoch)
-                        .setLeaseTtlMs(3_600_000)
+                        .setLeaseTtlMs(600_000)
                         .setCheckpointWrite(
                                 CheckpointWrite.newBuilder().setEpoch(epoch).putValues(name, "1")));
         assertThat(response.getCheckpointWrite().getOutcome())

@@ -87,6 +87,7 @@ final class FullClusterRun {
         try (ClusterFixture cluster =
                 new ClusterFixture(folder, ClusterSpec.nodes(3).withRaft("snapshot_interval: 30s"))) {
             NodeCluster nodes = cluster.nodes();
+            nodes.anyAlive().removeTtlCap();
             await("a budget").atMost(PATIENCE).until(() -> memory(nodes, 0).getBudgetBytes() > 0);
             assertThat(checkIn(nodes, "billing-1")).isEqualTo(Role.ROLE_PRIMARY);
 

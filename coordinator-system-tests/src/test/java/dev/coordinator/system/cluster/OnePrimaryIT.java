@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class OnePrimaryIT {
 
     /** No lease of this length ends during the test. */
-    private static final Duration LONG_LEASE = Duration.ofHours(1);
+    private static final Duration LONG_LEASE = Duration.ofMinutes(10);
 
     @TempDir
     Path folder;

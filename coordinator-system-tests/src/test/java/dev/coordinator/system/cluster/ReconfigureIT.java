@@ -133,7 +133,10 @@ final class ReconfigureIT {
                     configure(node, "n" + node, OLD, "--data", folder + "/n" + node + "/data", "--cluster-id", id);
             assertThat(run.status()).as(run.err()).isZero();
         }
-        authority.leaf("ops").writeTo(folder, "ops");
+        authority
+                .leaf("ops")
+                .names(GeneralName.uniformResourceIdentifier, "urn:coordinator:client:ops")
+                .writeTo(folder, "ops");
         return id;
     }
 

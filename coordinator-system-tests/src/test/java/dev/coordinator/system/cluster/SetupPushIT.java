@@ -235,6 +235,25 @@ class SetupPushIT {
         assertThat(RevocationStore.read(restored).tokens().ids()).contains(AccessTokens.id(leaked));
         assertThat(tryInstall("rebuilt", "n2", "--restore=" + backup + ".other").status())
                 .isNotZero();
+        assertThat(restored.resolve("replaces")).as("old nodes retire").exists();
+    }
+
+    @Test
+    @Order(8)
+    void aDrillRetiresNoNodeEvenAtItsAddress() {
+        Path backup = folder.resolve("monday.backup");
+        succeeds(setup("drill", "--node=" + addresses.get("n1"), "--restore=" + backup));
+
+        CommandRun run = CommandRun.of(
+                "install",
+                folder.resolve("drill/n1.node").toString(),
+                "--restore=" + backup,
+                "--config=" + folder.resolve("drill/n1.yaml"),
+                "--data=" + folder.resolve("drill/data"));
+
+        assertThat(run.status()).as(run.output()).isZero();
+        assertThat(run.output()).contains("Nothing is granted for 10m").doesNotContain("retire");
+        assertThat(folder.resolve("drill/data/replaces")).doesNotExist();
     }
 
     private static String freeAddress() throws IOException {

@@ -56,7 +56,7 @@ final class ResolverRecipesIT {
         cluster.run("ip address add 10.0.0.2/24 dev eth0");
         post("billing/instances/a:checkIn", "{\"address\": \"10.0.0.7:8080\"}");
         post("billing/instances/b:checkIn", "{}");
-        cluster.run("curl -fsS -X PATCH -H 'Content-Type: application/json' -d '{\"leaseTtlMs\": 3600000}'"
+        cluster.run("curl -fsS -X PATCH -H 'Content-Type: application/json' -d '{\"leaseTtlMs\": 600000}'"
                 + " http://127.0.0.1:7402/v1/pools/billing/settings");
         post("billing/instances/a:checkIn", "{\"address\": \"10.0.0.7:8080\"}");
     }

@@ -122,8 +122,8 @@ public final class MixedLoad {
                 .updatePoolSettings(UpdatePoolSettingsRequest.newBuilder()
                         .setPool(pool)
                         .setSettings(PoolSettings.newBuilder()
-                                .setCheckInIntervalMs(Duration.ofMinutes(10).toMillis())
-                                .setLeaseTtlMs(Duration.ofHours(1).toMillis())
+                                .setCheckInIntervalMs(Duration.ofMinutes(3).toMillis())
+                                .setLeaseTtlMs(Duration.ofMinutes(10).toMillis())
                                 .setDrainTimeoutMs(Duration.ofMinutes(30).toMillis() + turn))
                         .build());
     }

@@ -2,8 +2,10 @@ package dev.coordinator.system.harness;
 
 import dev.coordinator.server.node.CommandRun;
 import dev.coordinator.server.node.command.ServerExitStatus;
+import dev.coordinator.v1.CapLeaseTtlRequest;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.ListPoolsRequest;
+import dev.coordinator.v1.PolicyServiceGrpc;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.StatusRequest;
 import dev.coordinator.v1.StatusResponse;
@@ -15,6 +17,7 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -155,6 +158,14 @@ public final class TestNode implements AutoCloseable {
     /** Of a node without TLS. */
     public String url() {
         return "http://" + addresses().http();
+    }
+
+    /** Permits leases of up to three hours in this node's cluster, which begins with a cap of ten minutes. */
+    public void removeTtlCap() {
+        PolicyServiceGrpc.newBlockingStub(channel())
+                .capLeaseTtl(CapLeaseTtlRequest.newBuilder()
+                        .setMaxLeaseTtlMs(Duration.ofHours(3).toMillis())
+                        .build());
     }
 
     /** HTTP client of a node without TLS. */

@@ -1,6 +1,8 @@
 package dev.coordinator.server.node.runtime;
 
+import dev.coordinator.lease.InitialPolicy;
 import dev.coordinator.lease.RulesVersion;
+import dev.coordinator.lease.TtlCap;
 import dev.coordinator.server.api.ApiServer;
 import dev.coordinator.server.api.access.ApiSecurity;
 import dev.coordinator.server.api.backup.BackupContext;
@@ -161,6 +163,8 @@ public final class CoordinatorNode implements AutoCloseable {
                     configuration, outbox, commandPipeline, metricsRegistry.webhooks(), threads, time);
             StartupChecks.requireFreeAddresses(configuration);
             Path data = configuration.node().dataDir();
+            commandPipeline.setInitialPolicy(new InitialPolicy(
+                    Math.max(TtlCap.INITIAL_MILLIS, defaultLease.millis()), DataDirectory.isAutomatic(data)));
             UpgradeFile upgradeFile = new UpgradeFile(data, () -> DataDirectory.logGeneration(data));
             RaftNode log = RaftNode.start(
                     ConfigurationMapper.raft(configuration, tls.raft()),

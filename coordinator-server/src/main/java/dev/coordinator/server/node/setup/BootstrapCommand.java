@@ -50,7 +50,8 @@ public final class BootstrapCommand implements Callable<Integer> {
             names = "--wait",
             description = {
                 "For automatic starts: wait until the other nodes confirm that this node has never run.",
-                "Nodes that are stopped can't object, so of 3 nodes both others must respond, of 5 nodes 3."
+                "Nodes that are stopped can't object, so of 3 nodes both others must respond, of 5 nodes 3.",
+                "The cluster's epochs begin at the clock, so that they don't repeat after the loss of all data."
             })
     private boolean wait;
 
@@ -67,13 +68,21 @@ public final class BootstrapCommand implements Callable<Integer> {
         if (wait) {
             check.awaitPermission(loaded, reason -> spec.commandLine().getErr().println(reason), time);
         }
-        createData(loaded, ifNeeded, check, spec.commandLine().getOut(), time);
+        createData(loaded, ifNeeded, wait, check, spec.commandLine().getOut(), time);
         return ServerExitStatus.OK;
     }
 
-    /** @param ifNeeded whether it is no error that this node already has its data directory */
+    /**
+     * @param ifNeeded whether it is no error that this node already has its data directory
+     * @param isAutomatic see {@link DataDirectory#bootstrapAutomatically}
+     */
     static void createData(
-            NodeConfiguration loaded, boolean ifNeeded, NewClusterCheck check, PrintWriter out, Time time)
+            NodeConfiguration loaded,
+            boolean ifNeeded,
+            boolean isAutomatic,
+            NewClusterCheck check,
+            PrintWriter out,
+            Time time)
             throws IOException, InterruptedException {
         String node = loaded.node().id();
         if (ifNeeded
@@ -92,7 +101,12 @@ public final class BootstrapCommand implements Callable<Integer> {
         }
         check.requireNew(loaded, 0, time);
         NodeUser user = NodeUser.ofDataDirectory(loaded.node().dataDir());
-        DataDirectory.bootstrap(loaded.node().dataDir(), loaded.cluster().id(), new NodeId(node));
+        if (isAutomatic) {
+            DataDirectory.bootstrapAutomatically(
+                    loaded.node().dataDir(), loaded.cluster().id(), new NodeId(node));
+        } else {
+            DataDirectory.bootstrap(loaded.node().dataDir(), loaded.cluster().id(), new NodeId(node));
+        }
         out.printf(
                 "Created the data directory of node %s of cluster %s: %s%n",
                 node, loaded.cluster().id(), loaded.node().dataDir());

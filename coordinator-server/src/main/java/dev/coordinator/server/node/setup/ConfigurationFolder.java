@@ -86,6 +86,17 @@ final class ConfigurationFolder {
         return rules;
     }
 
+    /** Adds an access file with this text, and returns its name. */
+    Path addAccessRules(String text) throws IOException {
+        Path rules = folder.resolve("access.yaml");
+        PendingFile file = new PendingFile(target(rules), ByteString.copyFromUtf8(text), "rw-r-----", "access file");
+        if (!overwrite && differs(file.file(), file.content())) {
+            throw usage(rules + " exists. To use it, add --access " + rules + ". To replace it, use --overwrite.");
+        }
+        pending.add(file);
+        return rules;
+    }
+
     private void addCopy(String name, Path from, Path to) throws IOException {
         PendingFile copy = PendingFile.copy(from, to, "rw-r-----", name);
         if (!overwrite && differs(copy.file(), copy.content())) {

@@ -71,6 +71,15 @@ public final class ConfigureCommand implements Callable<Integer> {
     private @Nullable Path access;
 
     @CommandLine.Option(
+            names = "--operator",
+            split = ",",
+            paramLabel = "NAME",
+            description = "Without --access: the client certificates that may do everything. Others may only check in"
+                    + " and read. Default for a node that gets its first certificates: " + DefaultAccessRules.OPERATOR
+                    + ".")
+    private List<String> operators = new ArrayList<>();
+
+    @CommandLine.Option(
             names = "--http",
             description = "Also serve HTTP at the node's address: for clients without gRPC, the web console and"
                     + " metrics. The port is " + ConfigurationLoader.DEFAULT_HTTP_PORT + ", or that of --http-port.")
@@ -147,6 +156,7 @@ public final class ConfigureCommand implements Callable<Integer> {
         NodeConfigurator configurator = new NodeConfigurator(node, cluster, file, spec)
                 .tls(tls)
                 .access(access)
+                .operators(operators)
                 .insecure(insecure)
                 .clusterId(clusterId)
                 .join(join)

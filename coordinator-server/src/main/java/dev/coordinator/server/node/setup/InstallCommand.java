@@ -404,6 +404,7 @@ public final class InstallCommand implements Callable<Integer> {
                 .clusterId(step.clusterId().orElse(null))
                 .join(step.joins())
                 .restore(backup, restoreOptions, confirmation)
+                .folderRules(file.access())
                 .data(isConfigured && backup != null ? restoredDataDirectory(file) : data)
                 .overwrite(isConfigured || overwrite)
                 .settings(settings::applyToNew)

@@ -64,6 +64,7 @@ final class NodeConfigurator {
 
     private @Nullable Path tls;
     private @Nullable Path access;
+    private List<String> operators = List.of();
     private @Nullable Integer httpPort;
     private boolean insecure;
     private @Nullable String clusterId;
@@ -71,6 +72,7 @@ final class NodeConfigurator {
     private @Nullable Path data;
     private boolean overwrite;
     private @Nullable Path backup;
+    private String folderRules = "";
     private RestoreOptions restoreOptions = new RestoreOptions();
     private ClusterIdConfirmation confirmation = new ClusterIdConfirmation();
 
@@ -103,6 +105,17 @@ final class NodeConfigurator {
 
     NodeConfigurator access(@Nullable Path rules) {
         access = rules;
+        return this;
+    }
+
+    NodeConfigurator operators(List<String> names) {
+        operators = List.copyOf(names);
+        return this;
+    }
+
+    /** @param rules those of a node file, which tell a restore from a drill */
+    NodeConfigurator folderRules(String rules) {
+        folderRules = rules;
         return this;
     }
 
@@ -173,6 +186,10 @@ final class NodeConfigurator {
                 : Optional.empty();
         List<ClusterNode> nodes = nodes(text);
         Optional<Path> rules = access == null ? Optional.empty() : Optional.of(files.addAccessFile(access, time));
+        Optional<DefaultAccessRules> defaults = defaultRules(text);
+        Optional<Path> defaultsFile = defaults.isEmpty()
+                ? Optional.empty()
+                : Optional.of(files.addAccessRules(defaults.get().text()));
         List<String> ids = possibleClusterIds(text, directory, nodes);
         boolean moves = replaces
                 && nodes.stream()
@@ -192,6 +209,7 @@ final class NodeConfigurator {
 
         certificates.ifPresent(folder -> setTls(text, folder, node));
         rules.ifPresent(copy -> setAccess(text, copy));
+        defaultsFile.ifPresent(path -> text.set("api.access", path));
         List<Path> written = new ArrayList<>(files.outdatedCopies());
         if (!replaces || !text.yaml().equals(before)) {
             written.add(configFile);
@@ -213,11 +231,27 @@ final class NodeConfigurator {
                     + (isEmptyCluster ? " If applications use that node, stop them first: epochs begin again." : ""));
         }
         out.println("Wrote " + configFile);
+        defaults.ifPresent(own -> out.println(own.summary(defaultsFile.orElseThrow())));
         if (moves) {
             out.println("This node has a new address, which the cluster must learn: coordctl cluster move, or if most"
                     + " nodes move, coordinator-server readdress --config " + configFile);
         }
         return new Configured(loaded, isNew, written);
+    }
+
+    /** A node that already admits certificates without rules keeps doing so unless asked, or its operators were locked out. */
+    private Optional<DefaultAccessRules> defaultRules(ConfigurationText existing) throws CommandException {
+        boolean hasRules = access != null || existing.find("api.access").isPresent();
+        boolean hadCertificates = existing.find("api.tls.client_ca").isPresent();
+        if (operators.isEmpty()) {
+            return tls == null || hasRules || hadCertificates
+                    ? Optional.empty()
+                    : Optional.of(DefaultAccessRules.of(List.of(DefaultAccessRules.OPERATOR)));
+        }
+        if (hasRules || (tls == null && !hadCertificates)) {
+            throw usage("--operator needs --tls, and a node without an access file. Name the operators in that file.");
+        }
+        return Optional.of(DefaultAccessRules.of(operators));
     }
 
     private void requireConsistentOptions() throws CommandException {
@@ -464,11 +498,11 @@ final class NodeConfigurator {
             return !exists;
         }
         if (backup != null && !exists) {
-            RestoreCommand.createData(loaded, backup, restoreOptions, check, confirmation, out, time);
+            RestoreCommand.createData(loaded, backup, restoreOptions, folderRules, check, confirmation, out, time);
         } else if (join && !exists) {
             JoinCommand.createData(loaded, out);
         } else {
-            BootstrapCommand.createData(loaded, true, check, out, time);
+            BootstrapCommand.createData(loaded, true, false, check, out, time);
         }
         return !exists;
     }

@@ -107,12 +107,17 @@ public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClust
     }
 
     /**
-     * The cluster whose nodes are told to retire. By default, only a backup from {@code recover} has one: its operator
-     * has confirmed that the cluster is lost, while any other backup may be restored for a test.
+     * The cluster whose nodes are told to retire. By default there is one only if the restore is no drill: the backup is
+     * from {@code recover}, or the cluster's own folder has prepared it. The folder of a drill has other tokens.
+     *
+     * @param folderRules the access rules of the folder of {@code coordctl setup}, with the hashes of its tokens
      */
-    Optional<String> replacedClusterId() {
+    Optional<String> replacedClusterId(String folderRules) {
         BackupMetadata metadata = stored.backup().metadata();
-        return options.retiresOldNodes().orElse(metadata.source() == BackupMetadata.BackupOrigin.SURVIVOR)
+        boolean isOwnFolder = stored.backup().tokens().callers().keySet().stream()
+                .anyMatch(id -> folderRules.contains("sha256:" + id));
+        return options.retiresOldNodes()
+                        .orElse(isOwnFolder || metadata.source() == BackupMetadata.BackupOrigin.SURVIVOR)
                 ? Optional.of(metadata.clusterId())
                 : Optional.empty();
     }
@@ -180,8 +185,9 @@ public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClust
         @CommandLine.Option(
                 names = "--retire-old-nodes",
                 negatable = true,
-                description = "Whether nodes of the backup's cluster stop for good when they find this node at the"
-                        + " address of one of them. Default: only for a backup from `recover`. Never use it in a test.")
+                description =
+                        "Whether nodes of the backup's cluster stop for good when they find this node at the"
+                                + " address of one of them. Default: for a backup from `recover`, and with the files of the cluster's own folder. Never use it in a test.")
         private @Nullable Boolean retiresOldNodes;
 
         Optional<Boolean> retiresOldNodes() {

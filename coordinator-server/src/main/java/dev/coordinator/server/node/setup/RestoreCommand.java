@@ -24,6 +24,7 @@ import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -40,7 +41,7 @@ import picocli.CommandLine;
             "Run it on every node before any of them starts, with the cluster.id that",
             "`coordinator-server new-cluster-id --restore BACKUP` printed. Refuses if there is",
             "data, or if the id was created for another file. Epochs continue above all old",
-            "ones. Nothing is granted for 3 h, or for the cap of the TTL if the backup has",
+            "ones. Nothing is granted for the backup's cap of the TTL, or for 3 h without",
             "one, because instances may still hold leases that the backup doesn't contain."
         },
         footer = {
@@ -76,6 +77,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 loaded,
                 file,
                 options,
+                "",
                 check,
                 clusterIdConfirmation,
                 spec.commandLine().getOut(),
@@ -83,10 +85,12 @@ public final class RestoreCommand implements Callable<Integer> {
         return ServerExitStatus.OK;
     }
 
+    /** @param folderRules the access rules of the folder of {@code coordctl setup}; empty for a restore without it */
     static void createData(
             NodeConfiguration loaded,
             Path file,
             RestoreOptions options,
+            String folderRules,
             NewClusterCheck check,
             ClusterIdConfirmation clusterIdConfirmation,
             PrintWriter out,
@@ -105,16 +109,22 @@ public final class RestoreCommand implements Callable<Integer> {
         long index = restore.stored().backup().metadata().logIndex();
         check.requireNew(loaded, index, time);
         NodeUser user = NodeUser.ofDataDirectory(loaded.node().dataDir());
+        Optional<String> replaced = restore.replacedClusterId(folderRules);
         new InitialSnapshot(index, to -> SnapshotCodec.write(state, to))
                 .bootstrap(
                         ConfigurationMapper.raft(loaded),
-                        restore.replacedClusterId(),
+                        replaced,
                         RevocationStore.filesToRestore(restore.stored().backup().tokens()));
-        printResult(out, loaded, restore, state);
+        printResult(out, loaded, restore, state, replaced);
         user.ownNewDataDirectory(loaded.node().dataDir(), out);
     }
 
-    private static void printResult(PrintWriter out, NodeConfiguration loaded, Restore restore, StateSnapshot state) {
+    private static void printResult(
+            PrintWriter out,
+            NodeConfiguration loaded,
+            Restore restore,
+            StateSnapshot state,
+            Optional<String> replaced) {
         Backup backup = restore.stored().backup();
         String self = loaded.node().id();
         out.printf(
@@ -131,11 +141,10 @@ public final class RestoreCommand implements Callable<Integer> {
                                 + DurationText.atMost(state.quietUntil().millisSince(state.time()))
                                 + " after the cluster has its first leader.");
         if (!restore.options().unsafeNow() && state.policy().ttlCap().confirmedMillis() < TtlCap.NONE.millis()) {
-            out.println("That wait relies on the backup's cap of the TTL. If a cluster without this cap");
-            out.println("has run since, start the nodes only when all of its leases have ended.");
+            out.println("That wait relies on the backup's cap of the TTL. If a higher cap or none has");
+            out.println("applied since, start the nodes only when all of its leases have ended.");
         }
-        restore.replacedClusterId()
-                .ifPresent(old -> out.printf("Nodes of cluster %s that reach this node will retire.%n", old));
+        replaced.ifPresent(old -> out.printf("Nodes of cluster %s that reach this node will retire.%n", old));
         String others = loaded.cluster().nodes().stream()
                 .map(ClusterNode::id)
                 .filter(id -> !id.equals(self))

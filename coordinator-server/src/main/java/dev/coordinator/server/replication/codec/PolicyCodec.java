@@ -29,6 +29,8 @@ final class PolicyCodec {
             out.setClearSitePrefix(clear.prefix());
         } else if (change instanceof PolicyChange.CapTtl cap) {
             out.setCapTtlMs(cap.millis());
+        } else if (change instanceof PolicyChange.CountFromClock) {
+            out.setCountFromClock(true);
         } else if (change instanceof PolicyChange.ConfirmTtlCap confirm) {
             out.setConfirmTtlCapMs(confirm.millis());
         } else if (change instanceof PolicyChange.SetStateBudget budget) {
@@ -48,6 +50,7 @@ final class PolicyCodec {
             case CAP_TTL_MS -> new PolicyChange.CapTtl(in.getCapTtlMs());
             case CONFIRM_TTL_CAP_MS -> new PolicyChange.ConfirmTtlCap(in.getConfirmTtlCapMs());
             case STATE_BUDGET_BYTES -> new PolicyChange.SetStateBudget(in.getStateBudgetBytes());
+            case COUNT_FROM_CLOCK -> new PolicyChange.CountFromClock();
             case CHANGE_NOT_SET -> throw new DecodingException("a change of policy that this release does not know");
         };
         return new Command.ChangePolicy(change, OperatorActionCodec.decode(in.getActor()));

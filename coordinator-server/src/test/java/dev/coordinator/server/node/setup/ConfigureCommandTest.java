@@ -15,6 +15,7 @@ import dev.coordinator.server.config.NodeConfiguration.ClientAuth;
 import dev.coordinator.server.config.PathText;
 import dev.coordinator.server.node.CommandRun;
 import dev.coordinator.server.node.command.ServerExitStatus;
+import dev.coordinator.server.tls.CertificatePermissions;
 import dev.coordinator.server.tls.TestAuthority;
 import dev.coordinator.testing.FreePorts;
 import dev.coordinator.testing.FullTier;
@@ -45,6 +46,8 @@ final class ConfigureCommandTest {
 
     @TempDir
     private Path folder;
+
+    private static final String CLIENT = "URI:urn:coordinator:client:";
 
     private static final String ACCESS = """
             principals:
@@ -146,8 +149,9 @@ final class ConfigureCommandTest {
         Path file = folder.resolve("etc-n1/coordinator.yaml");
         Path access = Files.writeString(folder.resolve("rules.yaml"), ACCESS);
         Path secret = Files.writeString(folder.resolve("webhook.secret"), "whsec_" + "A".repeat(43) + "=\n");
-        String edited =
-                Files.readString(file).replace("api:\n", "api:\n  access: " + access + "\n") + """
+        String edited = Files.readString(file)
+                        .replace(folder.resolve("etc-n1/access.yaml").toString(), access.toString())
+                + """
                 # Not from `configure`.
                 http.console: off
                 log: {level: debug}
@@ -187,6 +191,57 @@ final class ConfigureCommandTest {
         assertThat(output.toString()).contains("did you mean api.access?");
         assertThat(file).hasContent("api: {acces: rules.yaml}\n");
         assertThat(folder.resolve("data-n1")).doesNotExist();
+    }
+
+    @Test
+    void withoutAnAccessFileOnlyTheOperatorMayDoMoreThanCheckInAndRead() throws Exception {
+        assertThat(configure(
+                        "n1",
+                        "--cluster",
+                        nodes("n1"),
+                        "--tls",
+                        certificates("one").toString()))
+                .isZero();
+
+        Path rules = read("n1").api().access().orElseThrow();
+        assertThat(CertificatePermissions.of(rules, CLIENT + "orders"))
+                .isEqualTo(CertificatePermissions.OF_APPLICATIONS);
+        assertThat(CertificatePermissions.of(rules, CLIENT + "ops")).isEqualTo(CertificatePermissions.OF_OPERATORS);
+        assertThat(CertificatePermissions.of(rules, "URI:urn:coordinator:raft-peer"))
+                .isEqualTo(CertificatePermissions.OF_OPERATORS);
+        assertThat(read("n1").api().tls().clientAuth()).isEqualTo(ClientAuth.REQUIRED);
+        assertThat(output.toString()).contains("the certificates of ops and of the nodes may do everything");
+    }
+
+    @Test
+    void nodeWithCertificatesAndNoRulesKeepsItsOperatorsUntilTheyAreNamed() throws Exception {
+        String[] options = {
+            "--cluster", nodes("n1"), "--tls", certificates("one").toString(), "--overwrite"
+        };
+        assertThat(configure("n1", options)).isZero();
+        Path file = folder.resolve("etc-n1/coordinator.yaml");
+        Files.writeString(file, Files.readString(file).replaceFirst(" *access: .*\n", ""));
+
+        assertThat(configure("n1", options)).isZero();
+        assertThat(read("n1").api().access()).isEmpty();
+
+        assertThat(configure("n1", append(options, "--operator", "alice,bob"))).isZero();
+        Path rules = read("n1").api().access().orElseThrow();
+        assertThat(CertificatePermissions.of(rules, CLIENT + "bob")).isEqualTo(CertificatePermissions.OF_OPERATORS);
+        assertThat(CertificatePermissions.of(rules, CLIENT + "ops")).isEqualTo(CertificatePermissions.OF_APPLICATIONS);
+    }
+
+    @Test
+    void operatorsNeedCertificatesAndAValidName() throws Exception {
+        String pki = certificates("one").toString();
+
+        assertThat(configure("n1", "--cluster", nodes("n1"), "--operator", "ops"))
+                .isEqualTo(ServerExitStatus.USAGE);
+        assertThat(configure("n1", "--cluster", nodes("n1"), "--tls", pki, "--operator", "*"))
+                .isEqualTo(ServerExitStatus.USAGE);
+
+        assertThat(output.toString()).contains("--operator needs --tls", "--operator must be the name");
+        assertThat(folder.resolve("etc-n1")).doesNotExist();
     }
 
     @Test
