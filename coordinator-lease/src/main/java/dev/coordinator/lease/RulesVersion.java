@@ -65,7 +65,9 @@ public enum RulesVersion {
      * Instances report their work as {@link WorkFacts}, and no rule reads a label for that. A failed term never
      * ends as planned. An instance that joins while terms fail ranks below those that have failed before, and no failback
      * goes to either. A primary with a part that keeps failing gives way. An operator's command can have a {@link
-     * Precondition}. Not released yet.
+     * Precondition}. A planned move lets a running job finish, and a cordoned primary is renewed meanwhile. A pool
+     * doesn't forget an installed host. The cap of the TTL can be raised, and a new cluster can count its epochs from the
+     * clock. Not released yet.
      */
     V10(10);
 

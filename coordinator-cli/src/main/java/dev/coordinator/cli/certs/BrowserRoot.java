@@ -1,7 +1,7 @@
 package dev.coordinator.cli.certs;
 
 import dev.coordinator.cli.certs.CertificateAuthority.CertificateSubject;
-import dev.coordinator.common.text.PemFile;
+import dev.coordinator.text.internal.PemFile;
 import java.io.IOException;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
