@@ -234,7 +234,7 @@ final class RemoteKeySetTest {
         assertInvalid(rules("http://issuer.example/keys", ""), "jwt[0].keys: must be https, or http to this machine");
         assertInvalid(rules("https:///keys", ""), "jwt[0].keys: must be a URL with a valid host");
         assertInvalid(rules("https://localhost", ", refresh: 0s"), "jwt[0].refresh: must be a duration from 1s");
-        assertInvalid(rules("https://localhost", ", ca_file: keys"), "jwt[0].ca_file: contains no valid PEM");
+        assertInvalid(rules("https://localhost", ", ca_file: keys"), "jwt[0].ca_file: contains no certificate");
         assertInvalid(rules("keys", ", refresh: 1m"), "jwt[0].refresh: is allowed only if keys is a URL");
     }
 
