@@ -28,7 +28,7 @@ public final class AcceptOption {
         return risks.stream().filter(risk -> !names.contains(risk.name())).toList();
     }
 
-    /** @throws UsageException that describes each risk that isn't declared, one in a line */
+    /** Throws a {@link UsageException} that describes each risk that isn't declared, one in a line. */
     public void require(Collection<Risk> risks) {
         List<Risk> undeclared = undeclared(risks);
         if (!undeclared.isEmpty()) {

@@ -3,7 +3,6 @@ package dev.coordinator.server.api.job;
 import static dev.coordinator.server.api.TestNode.checkIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Iterables;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.RulesVersion;
@@ -122,8 +121,9 @@ final class JobFindingsTest {
     }
 
     private Severity severityOf(String record) {
-        return Iterables.getOnlyElement(write(Map.of("job/backup", record)).getFindingsList())
-                .getSeverity();
+        List<Finding> findings = write(Map.of("job/backup", record)).getFindingsList();
+        assertThat(findings).hasSize(1);
+        return findings.get(0).getSeverity();
     }
 
     @Test
