@@ -188,7 +188,11 @@ final class RandomWalk {
     }
 
     private Command operate() {
-        return new Command.Operate(pool(), operation(), OPERATOR);
+        Optional<Precondition> precondition = entries > rulesAreRaisedAt && entries % 4 == 0
+                ? Optional.of(new Precondition(
+                        anyEpoch().orElseThrow(), Optional.of(anyInstance().value())))
+                : Optional.empty();
+        return new Command.Operate(pool(), operation(), OPERATOR, precondition);
     }
 
     private OptionalLong anyEpoch() {

@@ -443,7 +443,9 @@ interface StateInvariant {
                     valuesOf(update.pool()).clear();
                 }
                 write(update.pool(), update.values());
-            } else if (command instanceof Command.Operate operate && operate.operation() instanceof Operation.Delete) {
+            } else if (command instanceof Command.Operate operate
+                    && operate.operation() instanceof Operation.Delete
+                    && !(result instanceof CommandResult.Rejected)) {
                 valuesOf(operate.pool()).clear();
             } else if (result instanceof CommandResult.CheckInResult answer) {
                 follow(command, answer);

@@ -31,7 +31,7 @@ final class ApplicationExecutors implements BeanPostProcessor, PriorityOrdered {
     /** For each executor: whether it may have a task that it has received after a mark. */
     private final Map<String, LongPredicate> isBusy = new ConcurrentHashMap<>();
 
-    private final List<PoolWatch> pools = new CopyOnWriteArrayList<>();
+    private final List<CountedPool> pools = new CopyOnWriteArrayList<>();
     private final AtomicLong marks = new AtomicLong();
 
     ApplicationExecutors(ConfigurableListableBeanFactory beans) {
@@ -66,7 +66,7 @@ final class ApplicationExecutors implements BeanPostProcessor, PriorityOrdered {
         } else if (executor instanceof ThreadPoolTaskScheduler pool) {
             return Optional.of(mark -> pool.getActiveCount() > 0);
         } else if (executor instanceof ThreadPoolExecutor pool) {
-            PoolWatch watch = new PoolWatch(pool);
+            CountedPool watch = new CountedPool(pool);
             pools.add(watch);
             return Optional.of(watch::isBusySince);
         } else if (executor instanceof ForkJoinPool pool) {
@@ -103,13 +103,13 @@ final class ApplicationExecutors implements BeanPostProcessor, PriorityOrdered {
     }
 
     /** Pool of the JDK, which only counts its tasks. */
-    private static final class PoolWatch {
+    private static final class CountedPool {
 
         private final ThreadPoolExecutor pool;
         private long tasks = -1;
         private long unchangedSince;
 
-        PoolWatch(ThreadPoolExecutor pool) {
+        CountedPool(ThreadPoolExecutor pool) {
             this.pool = pool;
         }
 

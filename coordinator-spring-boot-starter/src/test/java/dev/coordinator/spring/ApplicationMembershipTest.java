@@ -293,9 +293,9 @@ final class ApplicationMembershipTest {
     @ValueSource(booleans = {true, false})
     void leaseIsHeldForTheTasksOfAGuardedCallInAnInterruptedStart(boolean isCancelled) {
         CompletableFuture<Void> stop = stopDuringAStart(intercepted(this::awaitInterrupt));
+        advanceUntil(time, () -> application.unfinishedWork().equals(List.of("the executor parts")));
         passTime(Duration.ofSeconds(5));
         assertThat(stop).isNotDone();
-        assertThat(application.unfinishedWork()).containsExactly("the executor parts");
 
         if (isCancelled) {
             role = MemberRole.PRIMARY;

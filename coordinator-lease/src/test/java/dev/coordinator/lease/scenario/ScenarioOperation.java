@@ -7,6 +7,7 @@ import dev.coordinator.lease.Operation;
 import dev.coordinator.lease.PolicyChange;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolSetting;
+import dev.coordinator.lease.Precondition;
 import dev.coordinator.lease.Requester;
 import dev.coordinator.lease.RulesVersion;
 import dev.coordinator.lease.SettingsOverrides;
@@ -49,9 +50,20 @@ final class ScenarioOperation {
         if (clears || first.accept("writes")) {
             return new Command.UpdateCheckpoints(pool, ScenarioCheckIn.checkpoints(first), clears, requester);
         }
+        Optional<Precondition> precondition = precondition(first);
         Operation operation = operation(first);
         first.end();
-        return new Command.Operate(pool, operation, requester);
+        return new Command.Operate(pool, operation, requester, precondition);
+    }
+
+    private static Optional<Precondition> precondition(TokenReader tokenReader) {
+        if (!tokenReader.accept("expecting", "epoch")) {
+            return Optional.empty();
+        }
+        long epoch = tokenReader.number("an epoch");
+        return Optional.of(new Precondition(
+                epoch,
+                tokenReader.accept("then") ? Optional.of(instance(tokenReader).value()) : Optional.empty()));
     }
 
     private static Optional<PolicyChange> policyChange(TokenReader tokenReader) {
