@@ -167,7 +167,7 @@ public final class ImmediateLog implements CommandSubmitter, StateReader {
         fails.ifPresentOrElse(readCallback::failed, () -> read(machine, query, readCallback));
     }
 
-    /** @param newAge empty: as after a restart */
+    /** Sets the age of the state; empty: as after a restart. */
     public void setAge(Optional<Duration> newAge) {
         age = newAge;
     }

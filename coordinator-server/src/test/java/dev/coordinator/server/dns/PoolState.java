@@ -66,7 +66,7 @@ final class PoolState implements StateReader {
         failure.ifPresentOrElse(readCallback::failed, () -> readCallback.succeeded(1, query.apply(machine)));
     }
 
-    /** @param newAge empty: as after a restart */
+    /** Sets the age of the state; empty: as after a restart. */
     void setAge(Optional<Duration> newAge) {
         age = newAge;
     }
