@@ -6,6 +6,7 @@ import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ErrorReporter;
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.command.Risk;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.daemon.group.ServiceOptions;
@@ -150,8 +151,12 @@ public final class HostInstallCommand extends CliCommand {
         HostPlan plan = planner.install(wanted, ShippedUnits.ofThisProcess());
         List<HostStep> steps = plan.steps();
         reader.warnings().forEach(this::warn);
-        accept.require(
+        List<Risk> undeclared = accept.undeclared(
                 Stream.concat(reader.risks().stream(), plan.risks().stream()).toList());
+        if (!undeclared.isEmpty()) {
+            undeclared.forEach(risk -> context.printError(risk.describe()));
+            return ExitStatus.USAGE.code();
+        }
         InstalledInstances instances = new InstalledInstances(context, commands);
         LoggedKills kills = new LoggedKills(commands, wanted.unit());
         execution.carryOut(steps);
