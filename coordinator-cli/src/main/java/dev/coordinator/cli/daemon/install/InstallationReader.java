@@ -267,13 +267,30 @@ final class InstallationReader {
 
     private Installation program() throws IOException {
         String pool = request.pool().orElse(request.application());
-        DaemonArguments arguments = runArguments(pool, List.of(), this::hostName);
+        DaemonArguments arguments = runArguments(pool, programOptions(pool), this::hostName);
         List<String> command = new ArrayList<>(arguments.positional());
         command.set(0, programFile(command.get(0)));
         Installation program =
                 installation(HostUnit.ofProgram(pool), arguments, memberOf(pool, arguments), Optional.empty());
         program.settings().setWords("COMMAND", command);
         return program;
+    }
+
+    /** A program that was installed without {@code --daemons} keeps its daemons, until the user declares them. */
+    private List<String> programOptions(String pool) throws IOException {
+        List<String> options = new ArrayList<>(declarations());
+        boolean wasUndeclared = new HostPlan(cluster.root(), commands)
+                .read(HostUnit.ofProgram(pool).settingsFile())
+                .filter(settings -> !hasDaemonsOption(UnitSettings.wordsOf(settings, "RUN_OPTIONS")))
+                .isPresent();
+        if (!wasUndeclared && !hasDaemonsOption(request.others())) {
+            options.add("--daemons=stop");
+        }
+        return options;
+    }
+
+    private static boolean hasDaemonsOption(List<String> words) {
+        return words.stream().takeWhile(word -> !word.equals("--")).anyMatch(word -> word.matches("--daemons(=.*)?"));
     }
 
     /** The unit has another directory and another PATH than this shell. */
@@ -286,12 +303,12 @@ final class InstallationReader {
                         + " that systemd could start." + " Give the path of an executable file."));
     }
 
-    private DaemonArguments runArguments(String pool, List<String> serviceOptions, Supplier<String> defaultId) {
+    private DaemonArguments runArguments(String pool, List<String> ownOptions, Supplier<String> defaultId) {
         List<String> words = new ArrayList<>(List.of("--pool=" + pool));
         if (request.others().stream().noneMatch(word -> word.matches("--id(=.*)?"))) {
             words.add("--id=" + defaultId.get());
         }
-        words.addAll(serviceOptions.isEmpty() ? declarations() : serviceOptions);
+        words.addAll(ownOptions);
         words.addAll(request.others());
         RunCommand run = new RunCommand();
         run.setContext(cluster);

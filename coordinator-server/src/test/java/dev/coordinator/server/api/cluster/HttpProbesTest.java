@@ -146,7 +146,7 @@ final class HttpProbesTest {
         assertThat(status(B + ":standby")).isEqualTo(200);
         assertThat(reason(http.get(B + ":primary"))).isEqualTo("NOT_PRIMARY");
 
-        node.log.setAge(Optional.of(Duration.ofSeconds(120)));
+        node.log.setAge(Optional.of(Duration.ofMinutes(2)));
         assertThat(reason(http.get(A + ":primary"))).isEqualTo("NO_LEADER");
         assertThat(reason(http.get(PRIMARY))).isEqualTo("NO_LEADER");
     }
