@@ -184,6 +184,15 @@
                   </excludes>
                 </filter>
                 <filter>
+                  <!-- Without the protocols for time stamps, enrolment and vehicles. -->
+                  <artifact>org.bouncycastle:bcpkix-jdk18on</artifact>
+                  <excludes>
+                    <exclude>org/bouncycastle/tsp/**</exclude>
+                    <exclude>org/bouncycastle/est/**</exclude>
+                    <exclude>org/bouncycastle/its/**</exclude>
+                  </excludes>
+                </filter>
+                <filter>
                   <!-- Without the protos of Google's products. -->
                   <artifact>com.google.api.grpc:proto-google-common-protos</artifact>
                   <includes>

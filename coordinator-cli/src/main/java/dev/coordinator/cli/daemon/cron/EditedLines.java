@@ -8,10 +8,12 @@ import dev.coordinator.job.internal.JobLabels;
 import dev.coordinator.v1.HostProblem;
 import dev.coordinator.v1.HostProblemKind;
 import dev.coordinator.v1.Instance;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -50,6 +52,9 @@ final class EditedLines implements RunObjection {
     private final AtomicLong checks = new AtomicLong();
     private volatile Set<String> ownPools = Set.of();
 
+    /** Jobs whose latest run was skipped. */
+    private final Set<String> skippedPools = ConcurrentHashMap.newKeySet();
+
     /** The checks up to this number began before a read that has found equal files. So many due jobs share one read. */
     private volatile long agreedUpTo;
 
@@ -71,19 +76,38 @@ final class EditedLines implements RunObjection {
 
     /** Usually the confirmation of the start has just named the deciding host as a standby, so nothing is read. */
     @Override
-    public CompletableFuture<Optional<String>> against(Membership job) {
+    public CompletableFuture<Optional<String>> against(Membership job, Supplier<Duration> lateness) {
+        String pool = job.member().pool();
+        boolean wasSkipped = skippedPools.remove(pool);
         Optional<String> decider = otherPrimary()
                 .map(KnownPrimary::instanceId)
-                .filter(id -> !job.status().nextInLine().contains(id));
+                .filter(id -> wasSkipped || !job.status().nextInLine().contains(id));
         if (decider.isEmpty()) {
-            return NONE.against(job);
+            return NONE.against(job, lateness);
         }
         String id = decider.get();
         long check = checks.incrementAndGet();
         return CompletableFuture.supplyAsync(
-                        () -> check > agreedUpTo && isReplaced(job.member().pool(), id), readers)
+                        () -> (check > agreedUpTo && isReplaced(pool, id))
+                                || (wasSkipped && hasJoinedSinceDue(pool, id, lateness)),
+                        readers)
                 .exceptionally(this::runsInDoubt)
-                .thenApply(isReplaced -> Optional.of(reason(id)).filter(any -> isReplaced));
+                .thenApply(isReplaced -> {
+                    if (isReplaced) {
+                        skippedPools.add(pool);
+                    }
+                    return Optional.of(reason(id)).filter(any -> isReplaced);
+                });
+    }
+
+    /** The deciding host may have run the old line, and then read the edit before this host asks. */
+    private boolean hasJoinedSinceDue(String pool, String decider, Supplier<Duration> lateness) {
+        try (ClusterView view = cluster.get()) {
+            return Optional.ofNullable(view.instancesOf(pool).get(decider))
+                    .filter(instance -> instance.getLive()
+                            && instance.getLiveForMs() < lateness.get().toMillis())
+                    .isPresent();
+        }
     }
 
     private Optional<KnownPrimary> otherPrimary() {

@@ -268,7 +268,8 @@ final class ScheduledProgram {
         if (!runner.isScheduledRun()) {
             return false;
         }
-        CompletableFuture<Optional<String>> check = objection.against(membership);
+        CompletableFuture<Optional<String>> check =
+                objection.against(membership, () -> Duration.between(due, time.instant()));
         Optional<String> reason = term.await(check::isDone) ? check.join() : Optional.empty();
         if (reason.isPresent()) {
             alerts.accept("The run for " + due + " is skipped, because " + reason.get() + ".");

@@ -13,6 +13,7 @@ import dev.coordinator.client.MemberStatus;
 import dev.coordinator.client.Membership;
 import dev.coordinator.job.internal.JobLabels;
 import dev.coordinator.v1.Instance;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.Test;
 final class HostFilesTest {
 
     private static final Member HOST = Member.of("cron", "b").label(JobLabels.FILE, "mine");
+
+    private static final Duration LATENESS = Duration.ofMillis(300);
 
     private final FakeCluster cluster = new FakeCluster();
     private final List<String> alerts = new ArrayList<>();
@@ -83,6 +86,18 @@ final class HostFilesTest {
     }
 
     @Test
+    void aLineIsStillSkippedIfTheFilesHaveAgreedOnlyAfterItWasDue() {
+        cluster.hasFile("theirs").has("old", "a").hasHad("old", "b").has("new", "b");
+        assertThat(skips("new")).isTrue();
+
+        cluster.hasFile("mine").hasSince("new", "a", LATENESS.minusMillis(1));
+        assertThat(skips("new")).isTrue();
+
+        cluster.hasSince("new", "a", LATENESS.plusMillis(1));
+        assertThat(skips("new")).isFalse();
+    }
+
+    @Test
     void aHostThatMayNotReadRunsItsLinesAndSaysSo() {
         EditedLines blind = new EditedLines(
                 membership(HOST),
@@ -92,7 +107,9 @@ final class HostFilesTest {
                 Runnable::run,
                 alerts::add);
 
-        assertThat(blind.against(membership(HOST.inPool("cron/new"))).join()).isEmpty();
+        assertThat(blind.against(membership(HOST.inPool("cron/new")), () -> LATENESS)
+                        .join())
+                .isEmpty();
         assertThat(alerts).singleElement().asString().contains("may run in both versions");
     }
 
@@ -121,7 +138,9 @@ final class HostFilesTest {
 
     private boolean skips(String job) {
         edits.setOwnPools(cluster.poolsOf("b"));
-        return edits.against(membership(HOST.inPool("cron/" + job))).join().isPresent();
+        return edits.against(membership(HOST.inPool("cron/" + job)), () -> LATENESS)
+                .join()
+                .isPresent();
     }
 
     private static Membership membership(Member member) {
@@ -147,6 +166,12 @@ final class HostFilesTest {
 
         FakeCluster has(String job, String host) {
             return put("cron/" + job, Instance.newBuilder().setInstanceId(host));
+        }
+
+        FakeCluster hasSince(String job, String host, Duration time) {
+            return put(
+                    "cron/" + job,
+                    Instance.newBuilder().setInstanceId(host).setLive(true).setLiveForMs(time.toMillis()));
         }
 
         FakeCluster hasHad(String job, String host) {
