@@ -48,7 +48,9 @@ final class BrowserRoot {
         try {
             X509CertificateHolder present = new X509CertificateHolder(encoded);
             return present.getSubjectPublicKeyInfo().equals(ca.getSubjectPublicKeyInfo())
-                    && present.getNotAfter().equals(ca.getNotAfter())
+                    && present.toASN1Structure()
+                            .getEndDate()
+                            .equals(ca.toASN1Structure().getEndDate())
                     && constraints.equals(NameConstraints.getInstance(
                             Extensions.getExtensionParsedValue(present.getExtensions(), Extension.nameConstraints)));
         } catch (IOException damaged) {
