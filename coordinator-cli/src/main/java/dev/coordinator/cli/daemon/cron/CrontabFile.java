@@ -22,14 +22,14 @@ final class CrontabFile {
     static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
     /** The text of the file, or why it can't be read. */
-    private record FileContent(String text, Optional<String> failure) {}
+    private record CrontabText(String text, Optional<String> failure) {}
 
     private final Path path;
     private final boolean mustBeProtected;
     private final Time time;
     private OptionalLong retrySince = OptionalLong.empty();
-    private FileContent accepted = new FileContent("", Optional.of("it is not a regular file"));
-    private FileContent latest = accepted;
+    private CrontabText accepted = new CrontabText("", Optional.of("it is not a regular file"));
+    private CrontabText latest = accepted;
     private boolean wasRead;
 
     CrontabFile(Path path, Time time) {
@@ -56,7 +56,7 @@ final class CrontabFile {
      * @throws IllegalArgumentException once, if the file can no longer be read
      */
     Optional<String> readIfChanged() {
-        FileContent before = latest;
+        CrontabText before = latest;
         latest = isPipe() ? accepted : readNow();
         return latest.equals(before) && (!latest.equals(accepted) || isRetryDue())
                 ? Optional.of(accept())
@@ -86,12 +86,12 @@ final class CrontabFile {
         return accepted.text();
     }
 
-    private FileContent readNow() {
+    private CrontabText readNow() {
         try {
             Optional<String> exposure = mustBeProtected ? exposure() : Optional.empty();
-            return new FileContent(exposure.isEmpty() ? TextFiles.read(path) : "", exposure);
+            return new CrontabText(exposure.isEmpty() ? TextFiles.read(path) : "", exposure);
         } catch (IOException e) {
-            return new FileContent(
+            return new CrontabText(
                     "", Optional.of(TextFiles.reason(e.getCause() instanceof IOException cause ? cause : e)));
         }
     }
