@@ -201,9 +201,7 @@ final class DnsAnswersTest {
         state.failWith(Optional.of(CommandFailure.NO_LEADER));
         assertThat(send(Dig.query("billing.primary.c.test", "A"))).isEmpty();
 
-        time.advance(Duration.ofSeconds(2));
-
-        await().untilAsserted(() -> assertThat(results).containsExactly(DnsAnswer.Result.FAILED));
+        assertFailsAfterTheElection();
     }
 
     @Test
@@ -226,9 +224,16 @@ final class DnsAnswersTest {
         state.setAge(Optional.of(Duration.ofSeconds(ageSeconds)));
         assertThat(send(Dig.query(pool + ".primary.c.test", "A"))).isEmpty();
 
-        time.advance(Duration.ofSeconds(2));
+        assertFailsAfterTheElection();
+    }
 
-        await().untilAsserted(() -> assertThat(results).containsExactly(DnsAnswer.Result.FAILED));
+    /** The event loop may read the clock while that advances, and then sets one more timer. */
+    private void assertFailsAfterTheElection() {
+        time.advance(Duration.ofSeconds(2));
+        await().untilAsserted(() -> {
+            time.advance(Duration.ofMillis(10));
+            assertThat(results).containsExactly(DnsAnswer.Result.FAILED);
+        });
     }
 
     @Test
