@@ -21,7 +21,7 @@ import java.util.Optional;
  * Record of the starts and ends of one service, which its unit writes through a drop-in in {@code /run}. systemd itself forgets the
  * result of a run when the next one begins, and its journal may be quiet or missing.
  */
-public final class RunRecord {
+public final class RunRecord implements RunSource {
 
     private static final String STARTED = "started";
     private static final String STOPPED = "stopped";
@@ -36,13 +36,6 @@ public final class RunRecord {
               test "$$result" = success || case $$(%3$s list-jobs --no-legend -- "$$0") in *" stop "*|*" restart "*) result=stopped;; esac; \\
               echo "$$now $$result $$EXIT_STATUS" >>%1$s' %%n
             """;
-
-    /**
-     * What has happened since the last reading.
-     *
-     * @param longestPause between two runs, or since the last one
-     */
-    record Reading(List<EndedRun> ended, Duration uptime, Duration longestPause) {}
 
     private final String unit;
     private final ManagedService group;
@@ -68,12 +61,14 @@ public final class RunRecord {
         return group.runtimeFolder() + ManagedService.instanceName(unit) + ".runs";
     }
 
-    String unit() {
+    @Override
+    public String unit() {
         return unit;
     }
 
     /** Lets systemd load the drop-in, unless it has done so. */
-    synchronized void prepare() throws IOException {
+    @Override
+    public synchronized void prepare() throws IOException {
         Path dropIn = group.path(dropInOf(unit));
         String text = DROP_IN.formatted(
                 fileName(), group.gate().lease(), commands.find("systemctl").orElse("systemctl"));
@@ -91,8 +86,8 @@ public final class RunRecord {
         isLoaded = true;
     }
 
-    /** Begins an empty record, before a start of the member. */
-    synchronized void begin() throws IOException {
+    @Override
+    public synchronized void begin() throws IOException {
         position = 0;
         startedAt = Optional.empty();
         endedAt = Optional.empty();
@@ -101,9 +96,10 @@ public final class RunRecord {
         prepare();
     }
 
-    synchronized Reading read() throws IOException {
+    @Override
+    public synchronized RunReading read() throws IOException {
         if (!Files.exists(file)) {
-            return new Reading(List.of(), Duration.ZERO, Duration.ZERO);
+            return new RunReading(List.of(), Duration.ZERO, Duration.ZERO);
         }
         List<EndedRun> ended = new ArrayList<>();
         Duration longestPause = Duration.ZERO;
@@ -123,8 +119,8 @@ public final class RunRecord {
                 endedAt = Optional.of(time);
             }
         }
-        Duration now = timeIn(Files.readString(group.path("/proc/uptime")));
-        return new Reading(ended, since(startedAt, now), Comparators.max(longestPause, since(endedAt, now)));
+        Duration now = sinceBoot(group);
+        return new RunReading(ended, since(startedAt, now), Comparators.max(longestPause, since(endedAt, now)));
     }
 
     /** A line that is written while a long file is emptied is lost. */
@@ -151,6 +147,10 @@ public final class RunRecord {
 
     private static Duration since(Optional<Duration> earlier, Duration time) {
         return earlier.map(time::minus).orElse(Duration.ZERO);
+    }
+
+    static Duration sinceBoot(ManagedService group) throws IOException {
+        return timeIn(Files.readString(group.path("/proc/uptime")));
     }
 
     /** The first word is the seconds since the boot. */

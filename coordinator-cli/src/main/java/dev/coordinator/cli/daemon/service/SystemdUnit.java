@@ -35,7 +35,7 @@ final class SystemdUnit implements GroupMember {
     private final HostCommands commands;
 
     /** Of its own service, or of the one that it starts, unless that is a member too. An inspection finds it. */
-    private volatile Optional<RunRecord> record = Optional.empty();
+    private volatile Optional<RunSource> record = Optional.empty();
 
     SystemdUnit(String unit, HostCommands commands) {
         this.unit = unit;
@@ -73,7 +73,7 @@ final class SystemdUnit implements GroupMember {
         }
         GatedUnit service = inspectService(loaded, cgroups, false);
         requireLastingProcess(loaded);
-        recordRunsOf(unit, group);
+        followRunsOf(loaded, group);
         return plan(List.of(service), sockets(loaded, group), loaded);
     }
 
@@ -83,7 +83,8 @@ final class SystemdUnit implements GroupMember {
                 commands,
                 unit,
                 "Id,LoadState,Type,ConsistsOf,PAMName,ExecStart,RefuseManualStart,RefuseManualStop",
-                "Slice,ControlGroup,TriggeredBy,Triggers,Accept,TimeoutStartUSec,TimeoutStopUSec");
+                "Slice,ControlGroup,TriggeredBy,Triggers,Accept,TimeoutStartUSec,TimeoutStopUSec",
+                "StandardOutput,StandardError");
         requireLoaded(loaded);
         return loaded;
     }
@@ -116,13 +117,17 @@ final class SystemdUnit implements GroupMember {
         }
         SystemdUnit service = new SystemdUnit(triggered.get(0), commands);
         UnitProperties ofService = service.load();
-        recordRunsOf(service.unit, group);
+        followRunsOf(ofService, group);
         return plan(List.of(trigger, service.inspectService(ofService, cgroups, true)), List.of(), ofService);
     }
 
-    private synchronized void recordRunsOf(String service, ManagedService group) {
-        if (record.filter(present -> present.unit().equals(service)).isEmpty()) {
-            record = Optional.of(new RunRecord(service, group, commands));
+    private synchronized void followRunsOf(UnitProperties service, ManagedService group) {
+        String id = service.get("Id");
+        RunSource wanted =
+                RunLooks.isNeededBy(service) ? new RunLooks(id, group, commands) : new RunRecord(id, group, commands);
+        if (record.filter(present -> present.unit().equals(id) && present.getClass() == wanted.getClass())
+                .isEmpty()) {
+            record = Optional.of(wanted);
         }
     }
 
@@ -281,8 +286,8 @@ final class SystemdUnit implements GroupMember {
                         record.isPresent() ? List.of(runsIn(record.get(), now)) : List.of());
     }
 
-    private PartRuns runsIn(RunRecord service, UnitProperties own) throws IOException {
-        RunRecord.Reading reading = service.read();
+    private PartRuns runsIn(RunSource service, UnitProperties own) throws IOException {
+        RunSource.RunReading reading = service.read();
         boolean isPaced = isService()
                 ? own.time("RestartUSec").orElse(POLLING_PAUSE).compareTo(POLLING_PAUSE) >= 0
                 : isTimer() || reading.longestPause().compareTo(IDLE_PAUSE) >= 0;

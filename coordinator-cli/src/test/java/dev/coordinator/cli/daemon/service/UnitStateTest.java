@@ -49,6 +49,58 @@ final class UnitStateTest {
         assertThat(host.changes()).noneMatch(command -> command.contains("journalctl"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"StandardOutput=truncate, false", "StandardError=truncate, false", "StandardOutput=append, true"})
+    void aUnitThatTruncatesItsOutputGetsNoCommandAfterItsRun(String setting, boolean hasDropIn) throws IOException {
+        host.set(UNIT, setting);
+
+        host.service("--unit=worker").inspect().members().get(0).member().prepare();
+
+        assertThat(Files.exists(root.resolve(RunRecord.dropInOf(UNIT).substring(1))))
+                .isEqualTo(hasDropIn);
+    }
+
+    @Test
+    void withoutARecordEachEndThatALookFindsIsReportedOnce() throws IOException {
+        host.set(UNIT, "StandardOutput=truncate", "InvocationID=earlier", "ActiveState=failed", "Result=exit-code");
+        GroupMember dump = started("worker");
+        assertThat(dump.state().runs().get(0).ended()).isEmpty();
+
+        host.set(
+                UNIT,
+                "InvocationID=next",
+                "ExecMainStatus=3",
+                "ExecMainStartTimestampMonotonic=90000000",
+                "ExecMainExitTimestampMonotonic=92000000");
+
+        assertThat(dump.state().runs().get(0).ended())
+                .containsExactly(new PartRuns.EndedRun(Duration.ofSeconds(2), Optional.of("status 3")));
+        assertThat(dump.state().runs().get(0).ended()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"on-failure, 2, 2", "always, 2, 0", "on-failure, 0, 0"})
+    void withoutARecordARestartIsACrashOnlyIfNoSuccessCausesOne(String policy, int restarts, int crashes)
+            throws IOException {
+        host.set(
+                UNIT,
+                "StandardOutput=truncate",
+                "Restart=" + policy,
+                "InvocationID=1",
+                "ExecMainStartTimestampMonotonic=85000000");
+        GroupMember dump = started("worker");
+
+        host.set(UNIT, "InvocationID=2", "NRestarts=" + restarts, "ExecMainStartTimestampMonotonic=97000000");
+
+        PartRuns runs = dump.state().runs().get(0);
+        assertThat(runs.uptime()).hasSeconds(3);
+        assertThat(runs.ended())
+                .hasSize(restarts)
+                .allMatch(run -> run.length().toSeconds() == 6)
+                .filteredOn(run -> run.crash().isPresent())
+                .hasSize(crashes);
+    }
+
     @Test
     void theRecordDoesNotGrowForEver() throws IOException {
         for (int look = 0; look < 10; look++) {
