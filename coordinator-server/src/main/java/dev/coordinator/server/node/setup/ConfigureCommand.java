@@ -6,6 +6,7 @@ import dev.coordinator.server.config.ConfigurationLoader;
 import dev.coordinator.server.config.LoggingSetup;
 import dev.coordinator.server.node.command.CommandException;
 import dev.coordinator.server.node.command.ServerExitStatus;
+import dev.coordinator.server.node.command.ServerInvocation;
 import dev.coordinator.server.node.command.ServerVersion;
 import dev.coordinator.server.node.setup.RecoverCommand.ClusterIdConfirmation;
 import dev.coordinator.server.node.setup.Restore.RestoreOptions;
@@ -172,8 +173,13 @@ public final class ConfigureCommand implements Callable<Integer> {
         }
         NodeConfigurator.Configured result = configurator.configure();
         PrintWriter out = spec.commandLine().getOut();
+        boolean isService = file.toAbsolutePath().equals(NodeConfigurator.DEFAULT_CONFIG_FILE);
+        if (isService && NodeUser.runsAsRoot()) {
+            SystemService.ofThisMachine(ServerInvocation.environmentOf(spec), out, ServerInvocation.timeOf(spec))
+                    .enableIfInstalled();
+        }
         out.println("Start the node: "
-                + (file.toAbsolutePath().equals(NodeConfigurator.DEFAULT_CONFIG_FILE)
+                + (isService
                         ? "systemctl restart coordinator-server"
                         : "coordinator-server --config " + file.toAbsolutePath()));
         if (join) {

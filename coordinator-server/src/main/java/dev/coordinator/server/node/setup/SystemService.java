@@ -88,9 +88,7 @@ final class SystemService {
 
     /** Creates what a package would have created. */
     void prepare() throws IOException, InterruptedException {
-        boolean hasUnit = Stream.of("etc", "usr/lib", "lib")
-                .anyMatch(folder -> Files.exists(
-                        root.resolve(folder).resolve("systemd/system").resolve(UNIT)));
+        boolean hasUnit = hasUnit();
         if (!hasUnit) {
             requireUsableArchive();
         }
@@ -185,6 +183,24 @@ final class SystemService {
                     "the node is installed, but did not start. To see why: journalctl --unit coordinator-server");
         }
         out.println("Started the node.");
+    }
+
+    /** A package enables no node. One that is only started would be missing after a boot, and after an upgrade of the package. */
+    void enableIfInstalled() throws IOException, InterruptedException {
+        if (Files.isDirectory(root.resolve("run/systemd/system")) && hasUnit()) {
+            boolean isEnabled =
+                    programs.run(List.of("systemctl", "enable", UNIT)).succeeded();
+            out.println(
+                    isEnabled
+                            ? "The node starts at each boot."
+                            : "To start the node at each boot: systemctl enable " + UNIT);
+        }
+    }
+
+    private boolean hasUnit() {
+        return Stream.of("etc", "usr/lib", "lib")
+                .anyMatch(folder -> Files.exists(
+                        root.resolve(folder).resolve("systemd/system").resolve(UNIT)));
     }
 
     private void require(String... command) throws IOException, InterruptedException {

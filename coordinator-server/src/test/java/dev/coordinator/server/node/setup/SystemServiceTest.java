@@ -81,6 +81,20 @@ final class SystemServiceTest {
     }
 
     @Test
+    void aConfiguredNodeIsEnabledIfItHasAUnit() throws Exception {
+        Files.createDirectories(root.resolve("run/systemd/system"));
+        SystemService service = service("usr/share/coordinator");
+        service.enableIfInstalled();
+        assertThat(commands).isEmpty();
+
+        Files.createDirectories(root.resolve("usr/lib/systemd/system"));
+        Files.createFile(root.resolve("usr/lib/" + UNIT));
+        service.enableIfInstalled();
+
+        assertThat(commands).containsExactly("systemctl enable coordinator-server.service");
+    }
+
+    @Test
     void anArchiveThatTheServiceCouldNotReadIsRefused() throws IOException {
         assertThatThrownBy(service("root/coordinator-9")::prepare).hasMessageContaining("Unpack the archive in /opt");
 
