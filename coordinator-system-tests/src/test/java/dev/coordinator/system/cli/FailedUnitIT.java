@@ -93,6 +93,25 @@ final class FailedUnitIT {
         unit.destroy();
     }
 
+    @ParameterizedTest
+    @CsvSource({"other, true", "delegated-work, false"})
+    void aUnitWhoseProgramIsDockerKeepsRunningAndIsAProblemUntilThatIsDeclared(String accepted, boolean isProblem)
+            throws Exception {
+        Path started = cluster.file(accepted + ".started");
+        Path standIn = Files.writeString(cluster.file("docker"), "#!/bin/sh\ntouch \"$1\"; exec sleep 120\n");
+        assertThat(standIn.toFile().setExecutable(true)).isTrue();
+
+        Process unit = startUnit(
+                "run", "--pool=" + accepted, "--accept=" + accepted, "--", standIn.toString(), started.toString());
+
+        await("the program").until(() -> Files.exists(started));
+        cluster.run("pool", accepted, "-o", "json");
+        assertThat(cluster.output().contains("that is not declared; on a: delegated-work"))
+                .isEqualTo(isProblem);
+        unit.destroy();
+        assertThat(unit.waitFor()).isEqualTo(143);
+    }
+
     @Test
     void outsideOfAUnitAWrongOptionJoinsNothing() throws Exception {
         assertThat(cluster.run("cron", "--id=a", "--catchup=1h", "/missing/shell"))

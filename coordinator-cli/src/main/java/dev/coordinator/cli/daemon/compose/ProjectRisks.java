@@ -7,6 +7,8 @@ import dev.coordinator.cli.daemon.service.HostCommands;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** The ways in which a project can run on two hosts, or lose its data. */
 final class ProjectRisks {
@@ -21,6 +23,13 @@ final class ProjectRisks {
                     "outside-lease=" + service,
                     "The service " + service + " of an inactive profile can run on a standby",
                     "Give it the line 'cgroup_parent: " + slice + "'"));
+        }
+        for (String service : companions(override, slice, commands)) {
+            risks.add(new Risk(
+                    "outside-lease=" + service,
+                    "The service " + service
+                            + " runs beside the project, but outside the lease. It doesn't move, and can run on each host",
+                    "Add it to the active services of the Compose file, or remove its container"));
         }
         for (String service : config.startedServices()) {
             if (config.service(service).isTrue("use_api_socket")
@@ -46,5 +55,22 @@ final class ProjectRisks {
             }
         }
         return risks;
+    }
+
+    /** The services of the folder that run now, and that no stop of the project includes. */
+    private static Set<String> companions(ComposeOverride override, String slice, HostCommands commands)
+            throws IOException {
+        ComposeConfig config = override.config();
+        Set<String> services = new TreeSet<>();
+        for (ProjectContainer container : ProjectContainer.of(config, commands)) {
+            if (container.isUp()
+                    && !container.isIn(slice)
+                    && config.folder().isAt(container.folder())
+                    && (!container.belongsTo(config) || override.isLeftOutsideByChoice(container))) {
+                services.add(container.service());
+            }
+        }
+        override.leftOutside().forEach(services::remove);
+        return services;
     }
 }

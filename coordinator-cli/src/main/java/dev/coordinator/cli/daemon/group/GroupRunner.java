@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import dev.coordinator.cli.command.Risk;
 import dev.coordinator.cli.daemon.compose.ComposeProject;
 import dev.coordinator.cli.daemon.group.GroupEffect.AskMember;
 import dev.coordinator.cli.daemon.group.GroupEffect.FailTerm;
@@ -98,11 +99,12 @@ public final class GroupRunner implements SupervisedWork {
     public static GroupRunner of(
             GuardedService guarded,
             GroupChecks checks,
+            List<Risk> risksOfOptions,
             Consumer<String> reporter,
             Consumer<String> alerts,
             Consumer<Throwable> onCrash,
             Time time) {
-        GroupHost host = new SystemdGroupHost(guarded, checks.preference(), reporter);
+        GroupHost host = new SystemdGroupHost(guarded, checks.preference(), risksOfOptions, reporter);
         return new GroupRunner(guarded.service(), host, checks, alerts, onCrash, time);
     }
 

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.group;
 
+import dev.coordinator.cli.command.Risk;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.daemon.compose.ComposeProject;
 import dev.coordinator.cli.daemon.service.ContainerEngine;
@@ -22,6 +23,12 @@ import picocli.CommandLine.Option;
 
 /** Options that name the members of a group. */
 public final class ServiceOptions {
+
+    /** That of a group with the option {@code --on-standby}. */
+    public static final Risk RISK_OF_STANDBY_HOOK = new Risk(
+            "on-standby",
+            "--on-standby doesn't run if coordctl is killed, so what it should undo can stay on two hosts",
+            "Use it only for messages. For an address, use --floating-ip, and for other work a member");
 
     public static final List<String> NAMES = List.of("--unit", "--floating-ip", "--compose", "--container", "--engine");
 

@@ -23,18 +23,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The real host of a group, with systemd and the engines of containers. */
 final class SystemdGroupHost implements GroupHost {
 
     private final GuardedService guarded;
     private final Optional<HealthChecker> preference;
+    private final List<Risk> risksOfOptions;
     private final Consumer<String> reporter;
 
     /** A periodic inspection during the start may find cgroups that the guard doesn't know. */
     private volatile ServicePlan prepared;
 
-    SystemdGroupHost(GuardedService guarded, Optional<HealthChecker> preference, Consumer<String> reporter) {
+    SystemdGroupHost(
+            GuardedService guarded,
+            Optional<HealthChecker> preference,
+            List<Risk> risksOfOptions,
+            Consumer<String> reporter) {
+        this.risksOfOptions = risksOfOptions;
         this.guarded = guarded;
         this.preference = preference;
         this.reporter = reporter;
@@ -113,7 +120,7 @@ final class SystemdGroupHost implements GroupHost {
     public Optional<List<String>> undeclaredRisks() {
         try {
             List<String> accepted = guarded.service().declarations();
-            return Optional.of(guarded.service().risks(guarded.plan()).stream()
+            return Optional.of(Stream.concat(guarded.service().risks(guarded.plan()).stream(), risksOfOptions.stream())
                     .map(Risk::name)
                     .filter(name -> !accepted.contains(name))
                     .toList());

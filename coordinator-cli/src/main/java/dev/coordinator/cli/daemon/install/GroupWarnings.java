@@ -7,6 +7,7 @@ import dev.coordinator.cli.command.Risk;
 import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.daemon.compose.ComposeProject;
 import dev.coordinator.cli.daemon.compose.ProjectMounts;
+import dev.coordinator.cli.daemon.group.ServiceOptions;
 import dev.coordinator.cli.daemon.guard.ServiceStopTime;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.LeaseSettings;
@@ -62,7 +63,7 @@ final class GroupWarnings {
         if (!onPrimary.equals(group.subject())
                 && replaced.stream().noneMatch(earlier -> earlier.gate().isOpen())) {
             warnings.add("The primary has installed " + SanitizedText.of(onPrimary)
-                    + ". Give all hosts the same members: one that a host lacks can run there without the lease.");
+                    + ". Give all hosts the same members. Until then, doctor reports a problem.");
         }
         addTies(file, ownId);
         for (MemberPlan member : plan.members()) {
@@ -92,6 +93,8 @@ final class GroupWarnings {
 
     List<Risk> risks() throws IOException, InterruptedException {
         List<Risk> risks = new ArrayList<>(group.risks(plan));
+        risks.addAll(omittedMembers());
+        arguments.value("--on-standby").ifPresent(hook -> risks.add(ServiceOptions.RISK_OF_STANDBY_HOOK));
         for (FloatingAddress address : group.members(FloatingAddress.class)) {
             // A host may become primary during the probe.
             Optional<String> neighbour =
@@ -102,6 +105,15 @@ final class GroupWarnings {
             }
         }
         return risks;
+    }
+
+    /** A member that this command takes out of a group is stopped and disabled. */
+    private List<Risk> omittedMembers() throws IOException {
+        List<String> gated = new ArrayList<>(group.subjects());
+        gated.addAll(plan.unitsToStop());
+        gated.addAll(plan.sockets());
+        new InstalledGroups(cluster.root(), commands).all().forEach(each -> gated.addAll(each.subjects()));
+        return OmittedMembers.risks(labelsOfPrimary().getOrDefault(GroupLabels.MEMBERS, ""), gated, commands);
     }
 
     private boolean isOfPrimary(FloatingAddress address) {
@@ -173,10 +185,7 @@ final class GroupWarnings {
     static List<String> aboutOptions(ManagedService group, Predicate<String> isGiven) {
         int addresses = group.members(FloatingAddress.class).size();
         List<String> found = new ArrayList<>();
-        if (isGiven.test("--on-standby")) {
-            found.add("--on-standby doesn't run if coordctl is killed, so what it should undo can stay on two hosts."
-                    + (addresses == 0 ? " For an address, use --floating-ip." : ""));
-        }
+
         if (isGiven.test("--on-primary") && addresses > 0) {
             found.add(
                     "--on-primary runs before this host has the address. For a script that needs it, use a member: see"

@@ -1,11 +1,13 @@
 package dev.coordinator.cli.daemon.notify;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Comparators;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import dev.coordinator.cli.daemon.service.UnitProperties;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -13,7 +15,10 @@ import java.util.function.UnaryOperator;
 /** The systemd unit in which {@code coordctl run} runs. It decides whether coordctl or its program notifies systemd. */
 public final class SurroundingUnit {
 
-    private static final String[] PROPERTIES = {"Type", "NotifyAccess", "MainPID", "TimeoutStartUSec"};
+    private static final String[] PROPERTIES = {"Type", "NotifyAccess", "MainPID", "TimeoutStartUSec", "TimeoutStopUSec"
+    };
+
+    private static final Duration TIME_TO_LEAVE = Duration.ofSeconds(10);
 
     private final UnaryOperator<String> variables;
     private final HostCommands commands;
@@ -44,9 +49,23 @@ public final class SurroundingUnit {
         if (variables.apply("NOTIFY_SOCKET").isEmpty()) {
             return false;
         }
-        Optional<UnitProperties> unit = properties();
+        Optional<UnitProperties> unit = properties().filter(each -> each.is("NotifyAccess", "main", "exec", "all"));
         return !isMainProcess(unit)
                 || unit.filter(SurroundingUnit::listensToProgram).isPresent();
+    }
+
+    /**
+     * Shortens a wait at the beginning of a stop, so that the rest of the stop ends before systemd kills the unit.
+     *
+     * @param afterWait the time for the program and its hook
+     */
+    public Duration limitWaitAtStop(Duration wanted, Duration afterWait) {
+        return properties()
+                .flatMap(unit -> unit.time("TimeoutStopUSec"))
+                .map(limit ->
+                        Comparators.max(Duration.ZERO, limit.minus(afterWait).minus(TIME_TO_LEAVE)))
+                .map(allowed -> Comparators.min(wanted, allowed))
+                .orElse(wanted);
     }
 
     /** In doubt it is, as in a container. systemd sets the variable since its version 248. */
@@ -66,7 +85,7 @@ public final class SurroundingUnit {
         return unit.is("NotifyAccess", "all") && !mustBeReadyInTime;
     }
 
-    /** Empty if systemd can't be asked, as in a container or without D-Bus, or if the unit accepts no notification. */
+    /** Empty if systemd can't be asked, as in a container or without D-Bus. */
     private Optional<UnitProperties> properties() {
         try {
             List<String> units = unitsInCgroupPath();
@@ -78,7 +97,7 @@ public final class SurroundingUnit {
             UnitProperties shown = belongsToUser
                     ? UnitProperties.ofUserUnit(commands, variables.apply("XDG_RUNTIME_DIR"), unit, PROPERTIES)
                     : UnitProperties.of(commands, unit, PROPERTIES);
-            return Optional.of(shown).filter(each -> each.is("NotifyAccess", "main", "exec", "all"));
+            return Optional.of(shown);
         } catch (IOException unknown) {
             return Optional.empty();
         }

@@ -386,7 +386,19 @@ public final class RunCommand extends CliCommand implements UnitCommand {
                         context.layout().columns().isPresent(),
                         options.signalScope(),
                         restarts,
-                        waitForJobs.patience()));
+                        jobPatience(job.isPresent() || service.isPresent())));
+    }
+
+    /** A unit that an earlier release has written leaves no time for this wait. systemd would kill the job, without a request to stop. */
+    private Duration jobPatience(boolean mayHaveJob) {
+        Duration wanted = waitForJobs.patience();
+        if (!mayHaveJob || !FailedUnit.isShippedUnit(context)) {
+            return wanted;
+        }
+        Duration afterWait =
+                options.stopTimeout().orElse(StopTimeBudget.DEFAULT).plus(options.hookTimeout());
+        return SurroundingUnit.ofThisProcess(context::environmentVariable, new SystemCommands(context.time()))
+                .limitWaitAtStop(wanted, afterWait);
     }
 
     /**
@@ -406,6 +418,8 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         return GroupRunner.of(
                 service.get(),
                 new GroupChecks(preference, liveness, readiness),
+                options.onStandby(Map.of()).map(hook -> ServiceOptions.RISK_OF_STANDBY_HOOK).stream()
+                        .toList(),
                 this::report,
                 log.get()::alert,
                 this::crash,

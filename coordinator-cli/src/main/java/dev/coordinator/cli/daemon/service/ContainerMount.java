@@ -39,7 +39,7 @@ public record ContainerMount(String source, String target, boolean isWritable) {
     }
 
     public boolean reachesDocker() {
-        return source.matches("(/var)?/run(/docker\\.sock)?");
+        return source.matches("(/var)?/run(/docker\\.sock|/podman(/podman\\.sock)?)?");
     }
 
     /** Without the target. */

@@ -337,8 +337,36 @@ public final class EngineContainer implements GroupMember {
                     risks.add(ContainerEngine.riskOfSocketIn(name));
                 }
             }
+            risks.addAll(risksOfCompanions(container));
         }
         return risks;
+    }
+
+    /** The containers that Compose has created with this one, unless they have a gate too. */
+    private List<Risk> risksOfCompanions(EngineData own) throws IOException {
+        String folder = composeLabel(own, "project.working_dir");
+        if (folder.isEmpty()) {
+            return List.of();
+        }
+        String filter = "--filter=label=com.docker.compose.project=" + composeLabel(own, "project");
+        List<String> ids = commands.run(HostCommands.QUICK, engine().command("ps", "--all", "--quiet", filter))
+                .lines()
+                .toList();
+        return engine().inspect("container", ids, commands).stream()
+                .filter(other -> composeLabel(other, "project.working_dir").equals(folder)
+                        && !composeLabel(other, "oneoff").equals("True")
+                        && !other.text("HostConfig", "CgroupParent").startsWith("coordinator-"))
+                .map(other -> other.text("Name").replaceFirst("^/", ""))
+                .map(other -> new Risk(
+                        "outside-lease=" + other,
+                        "The container " + other + " belongs with " + name
+                                + ", but is outside the lease. It can run on a standby",
+                        "Use --compose " + folder + " in place of --container " + name))
+                .toList();
+    }
+
+    private static String composeLabel(EngineData container, String label) {
+        return container.text("Config", "Labels", "com.docker.compose." + label);
     }
 
     @Override

@@ -12,10 +12,13 @@ import java.util.regex.Pattern;
 /** Whether the folders and volumes of containers keep their data on this host. It may hang on a network file system. */
 public final class HostStorage {
 
+    /** Of FUSE only those of a network, because mergerfs and gocryptfs keep their data on the host. */
     private static final Pattern SHARED_TYPE = Pattern.compile(
-            "nfs4?|cifs|smb3|ceph|glusterfs|gfs2|ocfs2|lustre|gpfs|beegfs|afs|9p|virtiofs|autofs|fuse(\\..*)?");
-    private static final Pattern WITHOUT_DATA =
-            Pattern.compile("/(dev|proc|sys|run|var/run|lib/modules|etc/localtime|etc/timezone)(/.*)?|.*\\.sock");
+            "nfs4?|cifs|smb3|ceph|glusterfs|gfs2|ocfs2|lustre|gpfs|beegfs|afs|9p|virtiofs|autofs"
+                    + "|fuse\\.(glusterfs|ceph(-fuse)?|sshfs|s3fs|gcsfuse|rclone|juicefs|seaweedfs|(moose|lizard|m)fs)");
+
+    private static final Pattern WITHOUT_DATA = Pattern.compile(
+            "/(dev|proc|sys|run(?!/media)|var/run|lib/modules|etc/localtime|etc/timezone)(/.*)?|.*\\.sock");
 
     private final ContainerEngine engine;
     private final HostCommands commands;

@@ -89,7 +89,7 @@ public final class UnitProperties {
     }
 
     /** Reads a time such as {@code 1min 30s}. Returns empty for {@code infinity}. */
-    Optional<Duration> time(String name) {
+    public Optional<Duration> time(String name) {
         return TIME_PART
                 .matcher(get(name))
                 .results()

@@ -317,6 +317,20 @@ final class ComposeProjectTest {
                 .containsExactly("pre-start=a", "docker-socket=c", "provider=b");
     }
 
+    @ParameterizedTest
+    @CsvSource({"running, False, 1", "exited, False, 0", "running, True, 0"})
+    void aServiceOfAnotherFileIsARiskWhileItRuns(String status, String isOneOff, int risks) throws IOException {
+        docker.define("{name: shop, services: {web: {}}}");
+        docker.container("web", "HostConfig: {CgroupParent: ''}");
+        docker.container("exporter", """
+   State: {Status: %s}, HostConfig: {CgroupParent: ''}, Config: {Labels: {com.docker.compose.oneoff: '%s',
+   com.docker.compose.project.config_files: '%s/monitoring.yml'}}""".formatted(status, isOneOff, docker.folder()));
+
+        assertThat(docker.inspected().risks())
+                .hasSize(risks)
+                .allMatch(risk -> risk.name().equals("outside-lease=exporter"));
+    }
+
     @Test
     void aVolumeOfAnImageIsLocalDataUnlessTheServiceMountsSomethingThere() throws IOException {
         docker.images("Config: {Volumes: {'/data': {}, '/cache/': {}, '/config': {}}}");

@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.cli.command.Risk;
 import dev.coordinator.cli.daemon.guard.StopTimeBudget.LeaseSettings;
 import dev.coordinator.cli.daemon.service.FakeHost;
 import dev.coordinator.cli.daemon.service.MemberPlan;
@@ -9,6 +10,7 @@ import dev.coordinator.cli.daemon.service.TiedUnits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +38,35 @@ final class GroupWarningsTest {
                                         .get(0))
                         .orElse("nothing"))
                 .endsWith(end);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ActiveState=active, '', 1",
+        "UnitFileState=enabled, '', 1",
+        "UnitFileState=disabled, '', 0",
+        "ActiveState=active, worker.service, 0"
+    })
+    void aUnitOfThePrimaryIsARiskIfItWouldRunHereWithoutAGate(String state, String gated, int risks)
+            throws IOException {
+        host.addService("worker.service", state);
+
+        assertThat(OmittedMembers.risks(
+                        "the group (10.0.0.100, web.service, worker.service)", List.of("web.service", gated), host))
+                .hasSize(risks)
+                .allMatch(risk -> risk.name().equals("outside-lease=worker.service"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"the project /srv/shop, /srv/shop", "the container db, db"})
+    void aContainerOfThePrimaryIsARiskWhileItRunsHere(String member, String name) throws IOException {
+        assertThat(OmittedMembers.risks(member, List.of(), host)).isEmpty();
+
+        host.respond("ps --quiet", command -> command.toString().contains(name) ? "0a1b\n" : "");
+
+        assertThat(OmittedMembers.risks(member, List.of(), host))
+                .map(Risk::name)
+                .containsExactly("outside-lease=" + name);
     }
 
     @ParameterizedTest

@@ -74,7 +74,7 @@ class SurroundingUnitTest {
         isNotifiedByAnotherProcess("9:name=systemd:/\n0::/system.slice/nested.service\n");
         isNotifiedByAnotherProcess("0::/user.slice/user-1000.slice/user@1000.service/app.slice/own.service\n");
 
-        String properties = "--property=Type,NotifyAccess,MainPID,TimeoutStartUSec -- ";
+        String properties = "--property=Type,NotifyAccess,MainPID,TimeoutStartUSec,TimeoutStopUSec -- ";
         assertThat(asked)
                 .containsExactly(
                         "systemctl show " + properties + "web@a.service",
@@ -91,7 +91,20 @@ class SurroundingUnitTest {
         assertThat(asked).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"10min 30s, 600", "infinity, 600", "2min, 90", "30s, 0", "20s, 0"})
+    void aWaitForAJobLeavesTheTimeToStopIt(String limit, int seconds) throws IOException {
+        shown = Optional.of("TimeoutStopUSec=" + limit);
+
+        assertThat(unitIn(SYSTEM_UNIT).limitWaitAtStop(Duration.ofMinutes(10), Duration.ofSeconds(20)))
+                .hasSeconds(seconds);
+    }
+
     private boolean isNotifiedByAnotherProcess(String cgroups) throws IOException {
+        return unitIn(cgroups).isNotifiedByAnotherProcess();
+    }
+
+    private SurroundingUnit unitIn(String cgroups) throws IOException {
         HostCommands systemd = new HostCommands() {
             @Override
             public Time time() {
@@ -110,7 +123,6 @@ class SurroundingUnitTest {
             }
         };
         Path file = Files.writeString(folder.resolve("cgroup"), cgroups);
-        return new SurroundingUnit(name -> variables.getOrDefault(name, ""), systemd, file, COORDCTL)
-                .isNotifiedByAnotherProcess();
+        return new SurroundingUnit(name -> variables.getOrDefault(name, ""), systemd, file, COORDCTL);
     }
 }

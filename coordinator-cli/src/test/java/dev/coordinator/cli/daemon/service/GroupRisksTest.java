@@ -41,7 +41,8 @@ final class GroupRisksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, ext4, 1", "false, ext4, 0", "true, nfs4, 0"})
+    @CsvSource({"true, ext4, 1", "false, ext4, 0", "true, nfs4, 0", "true, fuse.mergerfs, 1", "true, fuse.glusterfs, 0"
+    })
     void aWritableFolderOfAContainerIsOneUnlessItIsShared(boolean isWritable, String type, int risks)
             throws IOException {
         host.addContainer("docker")
@@ -54,6 +55,44 @@ final class GroupRisksTest {
         assertThat(risksOf("--container=web"))
                 .hasSize(risks)
                 .allMatch(risk -> risk.name().equals("local-data=/srv/x"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/run/podman/podman.sock, 1", "/var/run/docker.sock, 1", "/run/postgresql, 0"})
+    void theSocketOfAnEngineIsOne(String source, int risks) throws IOException {
+        host.addContainer("podman")
+                .respond(
+                        "container inspect -- ",
+                        command -> "[{Mounts: [{Type: bind, Source: '" + source + "', Destination: '/x', RW: true}]}]");
+
+        assertThat(risksOf("--container=web"))
+                .hasSize(risks)
+                .allMatch(risk -> risk.name().equals("docker-socket=web"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', False, /srv/shop, 1",
+        "coordinator-db.slice, False, /srv/shop, 0",
+        "'', True, /srv/shop, 0",
+        "'', False, /opt/shop, 0"
+    })
+    void anotherContainerOfItsProjectIsOneUnlessItHasAGate(String slice, String isOneOff, String folder, int risks)
+            throws IOException {
+        String container = """
+   {Name: '/%s', HostConfig: {CgroupParent: '%s'}, Config: {Labels: {com.docker.compose.project: shop,
+    com.docker.compose.oneoff: '%s', com.docker.compose.project.working_dir: '%s'}}}""";
+        String web = container.formatted("web", "coordinator-web.slice", "False", "/srv/shop");
+        host.addContainer("docker")
+                .answer("--filter=label=com.docker.compose.project=shop", "1\n2\n")
+                .respond("container inspect -- web", command -> "[" + web + "]")
+                .respond(
+                        "container inspect -- 1 2",
+                        command -> "[" + web + "," + container.formatted("db", slice, isOneOff, folder) + "]");
+
+        assertThat(risksOf("--container=web"))
+                .hasSize(risks)
+                .allMatch(risk -> risk.name().equals("outside-lease=db"));
     }
 
     @ParameterizedTest
