@@ -103,7 +103,7 @@ public final class UnnamedJobs {
         boolean hasRoom = freeBytes >= 0 && freeNames >= 0;
         int ownRecords = Math.min(MAX_OWN_RECORDS, Math.min(freeNames, freeBytes / RECORD_BYTES));
         for (JobDefinition job : jobs) {
-            JobRecord record = skipUntil(mayHaveRunUntil, job, recordOf(job, stored, now));
+            JobRecord record = withZone(skipUntil(mayHaveRunUntil, job, recordOf(job, stored, now)), job, now);
             if (withOwnRecord.size() < ownRecords) {
                 withOwnRecord.add(job.name());
                 changes.put(job.checkpoint(), text(job, record, stored, now));
@@ -164,13 +164,18 @@ public final class UnnamedJobs {
         return JobRecord.waitingFor(job.schedule().after(now.getEpochSecond())).withEpoch(epoch.number());
     }
 
-    private JobRecord skipUntil(Instant end, JobDefinition job, JobRecord record) {
+    /** Otherwise the runner of each job would write its record again, only to add that. */
+private static JobRecord withZone(JobRecord record, JobDefinition job, Instant now) {
+ return record.zone().equals(JobRecord.ZoneMark.NONE) ? ZoneChange.mark(record, job.schedule(), now.getEpochSecond()) : record;
+}
+
+private JobRecord skipUntil(Instant end, JobDefinition job, JobRecord record) {
         if (record.next() > end.getEpochSecond()) {
             return record;
         }
         warnings.accept("Job " + job.name() + ": the runs from " + Instant.ofEpochSecond(record.next()) + " to " + end
                 + " are not made up, because a primary that keeps no record may have made them.");
-        return record.withNext(job.schedule().after(end.getEpochSecond()));
+        return record.withNext(job.schedule().after(end.getEpochSecond())).withZone(JobRecord.ZoneMark.NONE);
     }
 
     private static String text(JobDefinition job, JobRecord record, Checkpoints stored, Instant now) {

@@ -1,6 +1,5 @@
 package dev.coordinator.client.internal.job;
 
-import dev.coordinator.client.internal.job.JobSchedule.DaylightSaving;
 import dev.coordinator.client.internal.job.JobSchedule.LocalTimes;
 import dev.coordinator.job.internal.JobRecord;
 import dev.coordinator.job.internal.JobRecord.ZoneMark;
@@ -18,7 +17,8 @@ final class ZoneChange {
 
     /** Returns the record with the local time of its next run, for the next primary. */
     static JobRecord mark(JobRecord record, JobSchedule schedule, long now) {
-        if (!(schedule instanceof LocalTimes times) || times.daylightSaving() != DaylightSaving.RUN_ONCE) {
+        if (!(schedule instanceof LocalTimes times)
+                || times.isDueTwice(LocalDateTime.ofInstant(Instant.ofEpochSecond(record.next()), times.zone()))) {
             return record.withZone(ZoneMark.NONE);
         }
         long doneUntil = record.zone().doneUntil();

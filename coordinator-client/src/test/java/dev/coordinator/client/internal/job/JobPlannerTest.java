@@ -8,8 +8,10 @@ import dev.coordinator.job.internal.JobRecord.RunResult;
 import dev.coordinator.job.internal.PendingRequests;
 import dev.coordinator.testing.SearchDepth;
 import java.time.Duration;
+import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,10 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Unless a test says otherwise, the job is due every hour, and may start a day late. */
@@ -33,6 +37,7 @@ final class JobPlannerTest {
     private static final long YEAR = 365 * DAY;
     private static final long START = 20_000 * DAY;
 
+    private JobSchedule.DaylightSaving daylightSaving = JobSchedule.DaylightSaving.RUN_ONCE;
     private JobDefinition job = job(every(HOUR), DAY, false);
     private Optional<String> stored = Optional.empty();
     private boolean mayBeOld;
@@ -87,8 +92,10 @@ final class JobPlannerTest {
         assertThat(JobPlanner.finish(job, record(), true, end).next()).isEqualTo(START + 2 * HOUR);
     }
 
-    @Test
-    void dailyJobRunsOnceADayWhateverTheZoneOfItsPrimary() {
+    @ParameterizedTest
+    @EnumSource(names = {"RUN_ONCE", "RUN_ONCE_UNLESS_HOURLY"})
+    void dailyJobRunsOnceADayWhateverTheZoneOfItsPrimary(JobSchedule.DaylightSaving rule) {
+        daylightSaving = rule;
         job = dailyAt(3, "+01:00");
         runAt(START);
         assertThat(runAt(START + 2 * HOUR)).containsExactly(START + 2 * HOUR);
@@ -116,6 +123,19 @@ final class JobPlannerTest {
     }
 
     @Test
+    void hourlyJobFollowsTheClockOfAnotherZone() {
+        UnaryOperator<LocalDateTime> hourly =
+                time -> time.truncatedTo(ChronoUnit.HOURS).plusHours(1);
+        job = job(new JobSchedule.LocalTimes(hourly, ZoneId.of("+05:00")), DAY, false);
+        runAt(START);
+
+        job = job(new JobSchedule.LocalTimes(hourly, ZoneOffset.UTC), DAY, false);
+
+        assertThat(runAt(START + HOUR)).containsExactly(START + HOUR);
+        assertThat(runAt(START + 2 * HOUR)).containsExactly(START + 2 * HOUR);
+    }
+
+    @Test
     void anEditOfTheScheduleTakesEffectAtOnceAlsoWithAnotherZone() {
         job = dailyAt(2, "Z");
         runAt(START);
@@ -129,13 +149,13 @@ final class JobPlannerTest {
         assertThat(runAt(START + 21 * HOUR)).containsExactly(START + 21 * HOUR);
     }
 
-    private static JobDefinition dailyAt(int hour, String zone) {
+    private JobDefinition dailyAt(int hour, String zone) {
         JobSchedule schedule = new JobSchedule.LocalTimes(
                 time -> time.toLocalDate()
                         .plusDays(time.getHour() < hour ? 0 : 1)
                         .atTime(hour, 0),
                 ZoneId.of(zone),
-                JobSchedule.DaylightSaving.RUN_ONCE);
+                daylightSaving);
         return job(schedule, DAY, false);
     }
 
