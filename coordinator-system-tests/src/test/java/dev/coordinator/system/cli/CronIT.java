@@ -266,6 +266,21 @@ final class CronIT {
     }
 
     @Test
+    void anUnrelatedCrontabWithAJobOfTheSameNameIsRefusedUntilThatIsDeclared() throws Exception {
+        Process first = cron("unrelated", "a", "# name: backup\n0 0 0 29 2 * true\n");
+        awaitOutput(file("unrelated", "a").toString(), "jobs", "-o", "json");
+        String other = "# name: backup\n0 0 0 29 2 * false\n";
+
+        assertThat(cron("unrelated", "b", other).waitFor()).isEqualTo(2);
+        awaitLog("unrelated", "b", "--accept other-crontab");
+
+        Process declared = cron("unrelated", "c", other, "--accept=other-crontab");
+        awaitLog("unrelated", "c", "Standby; a is primary");
+        first.destroy();
+        declared.destroy();
+    }
+
+    @Test
     void anEditedLineRunsOnceWhileTheHostsHaveDifferentFiles() throws Exception {
         Path runs = cluster.file("edited-runs");
         String old = "* * * * * * echo $COORDINATOR_DUE $COORDINATOR_INSTANCE >>" + runs;

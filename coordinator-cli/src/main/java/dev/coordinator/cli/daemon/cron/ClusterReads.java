@@ -22,7 +22,12 @@ final class ClusterReads implements EditedLines.ClusterView {
 
     @Override
     public Set<String> jobPoolsBelow(String prefix) {
-        return RecordedJobs.list(cluster, prefix);
+        return jobFilesBelow(prefix).keySet();
+    }
+
+    @Override
+    public Map<String, String> jobFilesBelow(String prefix) {
+        return RecordedJobs.filesByPool(cluster, prefix);
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.coordinator.cli.command.CliCommand;
 import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.cli.command.TzVariable;
 import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
 import dev.coordinator.cli.daemon.guard.DaemonsOption;
 import dev.coordinator.cli.daemon.run.FailedUnit;
@@ -303,7 +304,7 @@ public final class CronCommand extends CliCommand implements UnitCommand {
         } else {
             CrontabFile file = new CrontabFile(path, context.time());
             if (!hasRunBefore) {
-                requireSomeJob(file, dialect, specs);
+                requireNoOtherFile(requireSomeJob(file, dialect, specs));
             }
             crontabs = CrontabSet.ofFile(file, specs, log, context.time());
         }
@@ -315,7 +316,7 @@ public final class CronCommand extends CliCommand implements UnitCommand {
     }
 
     /** At the first start on a host, a file that is missing or has only wrong lines is a mistake in the command line. */
-    private void requireSomeJob(CrontabFile file, Dialect dialect, JobSpecs specs) {
+    private Crontab requireSomeJob(CrontabFile file, Dialect dialect, JobSpecs specs) {
         Crontab crontab = requireValid(
                 path,
                 () -> specs.of(CrontabParser.parseValidLines(file.read(), dialect), path)
@@ -324,6 +325,22 @@ public final class CronCommand extends CliCommand implements UnitCommand {
         // secret.
         if (crontab.jobs().isEmpty() && !crontab.rejections().isEmpty() && !FailedUnit.isShippedUnit(context)) {
             throw new UsageException(path + ": " + crontab.describeRejections() + ".");
+        }
+        return crontab;
+    }
+
+    /** {@code install} has checked the crontab of a unit. A start needs no cluster, so it continues if that can't be asked. */
+    private void requireNoOtherFile(Crontab crontab) {
+        if (FailedUnit.isShippedUnit(context)
+                || crontab.jobs().values().stream()
+                        .allMatch(job -> job.givenName().isEmpty())) {
+            return;
+        }
+        try (ClusterReads cluster = new ClusterReads(context)) {
+            accept.require(OtherCrontab.findElsewhere(crontab, path, member(), cluster).stream()
+                    .toList());
+        } catch (StatusRuntimeException | ClusterUnavailableException unknown) {
+            // The hosts still report that their files differ.
         }
     }
 

@@ -101,8 +101,8 @@ final class CronDaemon {
                     .setDaemon(true)
                     .setNameFormat("cron-reader")
                     .build());
-            edits = Optional.of(
-                    new EditedLines(host.membership(), () -> new ClusterReads(context), reader, log::alert));
+            edits = Optional.of(new EditedLines(
+                    host.membership(), () -> new ClusterReads(context), reader, log::alert, context.time()));
             try {
                 return followCrontabs(host);
             } finally {
@@ -137,6 +137,7 @@ final class CronDaemon {
                 reload(host, reader, naming, readsAtOnce);
                 readsAtOnce = false;
                 comparison.observe(membership.member(), membership.primary());
+                edits.orElseThrow().observe();
             } else if (!hintPrinted && context.time().since(start).compareTo(context.timeout()) >= 0) {
                 hintPrinted = true;
                 RunLog.printNoResponseHint(context);

@@ -235,8 +235,8 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings, List<Rejec
     }
 
     /**
-     * Returns the name that releases up to 1.2.0 give to the job with this name. It differs if they may take it from the
-     * value of a variable.
+     * Returns the name that earlier releases give to the job with this name. It differs if they take it from a redirection, or may take it
+     * from the value of a variable.
      */
     static String formerName(String name, CrontabEntry entry) {
         return entry.givenName().isPresent()
@@ -248,13 +248,24 @@ record Crontab(Map<String, CrontabEntry> jobs, List<String> warnings, List<Rejec
     /** Returns the name of the program that the command probably runs, so that people recognize the job. */
     private static String hint(String command) {
         PlainWord word = firstPlainWord(command);
-        String before = command.substring(0, word.start());
-        if (!before.contains("=") || QUOTING.matchesNoneOf(before)) {
+        if (!mayNameValue(command) && !isOutput(word, command)) {
             return word.text();
         }
-        // The word may be part of a value, and so a password. The title reads quotes as the shell does.
+        // The title reads quotes and redirections as the shell does.
         String program = Splitter.on(' ').splitToList(CommandTitle.of(command)).get(0);
         return HINT.matcher(program).matches() ? shortened(program) : "job";
+    }
+
+    /** Whether the first plain word may be part of a value, and so a password. */
+    static boolean mayNameValue(String command) {
+        String before = command.substring(0, firstPlainWord(command).start());
+        return before.contains("=") && QUOTING.matchesAnyOf(before);
+    }
+
+    /** As the word "null" of {@code >/dev/null} is. */
+    private static boolean isOutput(PlainWord word, String command) {
+        return command.substring(0, word.start()).stripTrailing().endsWith(">")
+                || command.substring(word.start()).matches("(?s)[^\\s;&|]*>[^\\s;&|]*/.*");
     }
 
     /** @param start its position in the command */

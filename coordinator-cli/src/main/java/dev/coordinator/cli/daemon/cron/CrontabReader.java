@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
  * Reader of crontabs that may have run before, on this host or on others. A job must keep its name, and all hosts must
  * agree on it: under another name it would lose its record and its pause, and run twice.
  *
- * <p>Releases name some lines differently: those with the comment of a tool, and those that begin with a quoted value.
- * Such a line takes the name under which the cluster has a job. Only a new job gets the name of this release.
+ * <p>Releases name some lines differently: those with the comment of a tool, those that begin with a quoted value, and those
+ * whose first plain word is a redirection. Such a line takes the name under which the cluster has a job. Only a new job gets the name of this release.
  */
 final class CrontabReader implements FollowedCrontab.Reader {
 
@@ -36,7 +36,7 @@ final class CrontabReader implements FollowedCrontab.Reader {
         Optional<Set<String>> poolsBelow(String prefix);
     }
 
-    /** @param isFormer whether the name may contain the value of a variable */
+    /** @param isFormer whether only earlier releases give that name to a new job */
     private record Candidate(String name, CrontabEntry entry, boolean isFormer) {}
 
     /**
@@ -115,7 +115,8 @@ final class CrontabReader implements FollowedCrontab.Reader {
         chosen.forEach(each -> jobs.put(each.name(), each.entry()));
         List<String> warnings = new ArrayList<>(usual.warnings());
         chosen.stream()
-                .filter(Candidate::isFormer)
+                .filter(each ->
+                        each.isFormer() && Crontab.mayNameValue(each.entry().command()))
                 .map(CrontabReader::passwordWarning)
                 .forEach(warnings::add);
         if (hasConventions) {

@@ -1,10 +1,12 @@
 package dev.coordinator.cli.daemon.cron;
 
+import com.google.common.collect.Sets;
 import dev.coordinator.cli.daemon.run.RunObjection;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.KnownPrimary;
 import dev.coordinator.client.Membership;
 import dev.coordinator.job.internal.JobLabels;
+import dev.coordinator.time.Time;
 import dev.coordinator.v1.HostProblem;
 import dev.coordinator.v1.HostProblemKind;
 import dev.coordinator.v1.Instance;
@@ -38,6 +40,9 @@ final class EditedLines implements RunObjection {
 
         Set<String> jobPoolsBelow(String prefix);
 
+        /** The path of the crontab in which the primary of each job has read it, by pool; empty if that is unknown. */
+        Map<String, String> jobFilesBelow(String prefix);
+
         /** By id, also those that have left. */
         Map<String, Instance> instancesOf(String pool);
 
@@ -45,15 +50,21 @@ final class EditedLines implements RunObjection {
         void close();
     }
 
+    private static final Duration LONGEST_WITHOUT_LOOK = Duration.ofSeconds(5);
+
     private final Membership hosts;
     private final Supplier<ClusterView> cluster;
     private final Executor readers;
     private final Consumer<String> alerts;
+    private final Time time;
     private final AtomicLong checks = new AtomicLong();
     private volatile Set<String> ownPools = Set.of();
 
-    /** Jobs whose latest run was skipped. */
-    private final Set<String> skippedPools = ConcurrentHashMap.newKeySet();
+    /** Jobs that the deciding host had in another version when this one got them, or skipped their latest run. */
+    private final Set<String> replacedPools = ConcurrentHashMap.newKeySet();
+
+    /** When the files were last seen to differ. */
+    private volatile long differedNanos;
 
     /** The checks up to this number began before a read that has found equal files. So many due jobs share one read. */
     private volatile long agreedUpTo;
@@ -62,26 +73,56 @@ final class EditedLines implements RunObjection {
     private volatile Optional<String> skippedFor = Optional.empty();
 
     /** @param hosts the membership in the pool of the hosts */
-    EditedLines(Membership hosts, Supplier<ClusterView> cluster, Executor readers, Consumer<String> alerts) {
+    EditedLines(Membership hosts, Supplier<ClusterView> cluster, Executor readers, Consumer<String> alerts, Time time) {
+        this.time = time;
+        this.differedNanos = time.nanoTime();
         this.hosts = hosts;
         this.cluster = cluster;
         this.readers = readers;
         this.alerts = alerts;
     }
 
-    /** Call it when the file was read. */
+    /** Call it when the file was read, before its new jobs start. */
     void setOwnPools(Set<String> pools) {
+        Set<String> added = Set.copyOf(Sets.difference(pools, ownPools));
         ownPools = Set.copyOf(pools);
+        replacedPools.retainAll(pools);
+        otherPrimary().filter(primary -> hasOtherFile()).ifPresent(primary -> {
+            differedNanos = time.nanoTime();
+            replacedPools.addAll(added);
+            readers.execute(() -> keepReplaced(added, primary.instanceId()));
+        });
+    }
+
+    private void keepReplaced(Set<String> added, String decider) {
+        try (ClusterView view = cluster.get()) {
+            boolean hasOtherVersion = hasOtherVersion(view, decider);
+            added.stream()
+                    .filter(pool -> !hasOtherVersion || isIn(view.instancesOf(pool), decider))
+                    .forEach(replacedPools::remove);
+        } catch (RuntimeException unreadable) {
+            replacedPools.removeAll(added); // In doubt, they run.
+        }
+    }
+
+    /** Call it about every second. */
+    void observe() {
+        if (hasOtherFile()) {
+            differedNanos = time.nanoTime();
+        }
     }
 
     /** Usually the confirmation of the start has just named the deciding host as a standby, so nothing is read. */
     @Override
     public CompletableFuture<Optional<String>> against(Membership job, Supplier<Duration> lateness) {
         String pool = job.member().pool();
-        boolean wasSkipped = skippedPools.remove(pool);
+        if (time.since(differedNanos).compareTo(lateness.get().plus(LONGEST_WITHOUT_LOOK)) > 0 && !hasOtherFile()) {
+            replacedPools.remove(pool);
+        }
         Optional<String> decider = otherPrimary()
                 .map(KnownPrimary::instanceId)
-                .filter(id -> wasSkipped || !job.status().nextInLine().contains(id));
+                .filter(id -> replacedPools.contains(pool)
+                        || !job.status().nextInLine().contains(id));
         if (decider.isEmpty()) {
             return NONE.against(job, lateness);
         }
@@ -89,12 +130,14 @@ final class EditedLines implements RunObjection {
         long check = checks.incrementAndGet();
         return CompletableFuture.supplyAsync(
                         () -> (check > agreedUpTo && isReplaced(pool, id))
-                                || (wasSkipped && hasJoinedSinceDue(pool, id, lateness)),
+                                || (replacedPools.contains(pool) && hasJoinedSinceDue(pool, id, lateness)),
                         readers)
                 .exceptionally(this::runsInDoubt)
                 .thenApply(isReplaced -> {
                     if (isReplaced) {
-                        skippedPools.add(pool);
+                        replacedPools.add(pool);
+                    } else {
+                        replacedPools.remove(pool);
                     }
                     return Optional.of(reason(id)).filter(any -> isReplaced);
                 });
@@ -136,20 +179,26 @@ final class EditedLines implements RunObjection {
             if (isIn(view.instancesOf(pool), decider)) {
                 return false;
             }
-            Set<String> own = ownPools;
-            Set<String> all = view.jobPoolsBelow(prefix + "/");
-            boolean isReplaced = all.stream()
-                            .filter(other -> !own.contains(other))
-                            .anyMatch(other -> isIn(view.instancesOf(other), decider))
-                    && all.stream()
-                            .map(view::instancesOf)
-                            .anyMatch(instances -> instances.containsKey(decider)
-                                    && instances.containsKey(hosts.member().instanceId()));
+            boolean isReplaced = hasOtherVersion(view, decider);
+
             if (isReplaced) {
                 skippedFor = file;
             }
             return isReplaced;
         }
+    }
+
+    /** Whether that host has a job that this one lacks, in a version of the same crontab. */
+    private boolean hasOtherVersion(ClusterView view, String decider) {
+        Set<String> own = ownPools;
+        Set<String> all = view.jobPoolsBelow(hosts.member().pool() + "/");
+        return all.stream()
+                        .filter(other -> !own.contains(other))
+                        .anyMatch(other -> isIn(view.instancesOf(other), decider))
+                && all.stream()
+                        .map(view::instancesOf)
+                        .anyMatch(instances -> instances.containsKey(decider)
+                                && instances.containsKey(hosts.member().instanceId()));
     }
 
     private static boolean isIn(Map<String, Instance> instances, String id) {

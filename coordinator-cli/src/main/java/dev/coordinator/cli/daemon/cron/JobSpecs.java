@@ -106,11 +106,15 @@ record JobSpecs(
         return entry.daemons().orElse(options.daemons());
     }
 
+    /** The path of a crontab, as the cluster shows it. */
+    static String placeOf(Path file) {
+        return JobReportLimits.lastOf(file.toAbsolutePath().normalize().toString(), JobReportLimits.MAX_FILE);
+    }
+
     private RunSettings settings(CrontabEntry entry, Path file) {
         JobSource source = JobSource.newBuilder()
                 .setTitle(title(entry))
-                .setFile(
-                        JobReportLimits.lastOf(file.toAbsolutePath().normalize().toString(), JobReportLimits.MAX_FILE))
+                .setFile(placeOf(file))
                 .setLine(entry.line())
                 .build();
         return new RunSettings(source, timeLimit(entry), options.errorLines());

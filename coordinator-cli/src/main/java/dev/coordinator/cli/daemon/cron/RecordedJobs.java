@@ -11,7 +11,8 @@ import dev.coordinator.v1.ListJobsResponse;
 import dev.coordinator.v1.PoolServiceGrpc;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -37,7 +38,7 @@ final class RecordedJobs implements CrontabReader.Records {
         }
         try (ClusterClient cluster = context.clusterClient()) {
             requirePermission(cluster, prefix);
-            return Optional.of(list(cluster, prefix));
+            return Optional.of(filesByPool(cluster, prefix).keySet());
         } catch (StatusRuntimeException e) {
             Status.Code code = e.getStatus().getCode();
             wasDenied = code == Status.Code.PERMISSION_DENIED || code == Status.Code.UNIMPLEMENTED;
@@ -63,13 +64,14 @@ final class RecordedJobs implements CrontabReader.Records {
         }
     }
 
-    static Set<String> list(ClusterClient cluster, String prefix) {
-        Set<String> pools = new HashSet<>();
+    static Map<String, String> filesByPool(ClusterClient cluster, String prefix) {
+        Map<String, String> pools = new HashMap<>();
         ListJobsRequest.Builder request =
                 ListJobsRequest.newBuilder().setPrefix(prefix).setPageSize(PAGE_SIZE);
         for (int pages = 0; pages < MAX_PAGES; pages++) {
             ListJobsResponse page = cluster.read(JobServiceGrpc.getListJobsMethod(), request.build());
-            page.getJobsList().forEach(job -> pools.add(job.getPool()));
+            page.getJobsList()
+                    .forEach(job -> pools.put(job.getPool(), job.getSource().getFile()));
             if (page.getNextPageToken().isEmpty()) {
                 return pools;
             }

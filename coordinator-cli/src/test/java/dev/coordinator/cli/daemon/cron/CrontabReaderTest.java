@@ -21,6 +21,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An upgrade renames no job, all hosts agree on the names, and a new name contains no password. */
@@ -138,6 +139,23 @@ final class CrontabReaderTest {
         Crontab existing = reader.parse("@daily " + command, SPECS);
         assertThat(existing.jobs()).containsOnlyKeys(former);
         assertThat(existing.warnings()).singleElement().asString().contains("the value of a variable");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "flock -w 0 /tmp/x.lock /srv/2fa >/dev/null 2>&1, job, null",
+        "/srv/report.sh>/dev/null, report.sh, null",
+        "/srv/2fa > /var/log/out, job, out",
+        "/srv/report.sh >/dev/null, report.sh, report.sh"
+    })
+    void aRedirectionNamesOnlyAJobThatAlreadyHasThatName(String command, String hint, String formerHint) {
+        assertThat(reader.parse("@daily " + command, SPECS).jobs()).containsOnlyKeys(name(hint, command));
+
+        inCluster.add(SPECS.pool(name(formerHint, command)));
+
+        Crontab existing = reader.parse("@daily " + command, SPECS);
+        assertThat(existing.jobs()).containsOnlyKeys(name(formerHint, command));
+        assertThat(existing.warnings()).isEmpty();
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.coordinator.cli.daemon.cron;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import com.google.common.reflect.Reflection;
 import dev.coordinator.cli.command.Risk;
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
@@ -12,7 +13,9 @@ import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.MemberStatus;
 import dev.coordinator.client.Membership;
 import dev.coordinator.job.internal.JobLabels;
+import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.Instance;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -22,8 +25,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Hosts with different files under one prefix. This host is b, and a is the primary of the hosts' pool. */
 final class HostFilesTest {
@@ -34,7 +40,12 @@ final class HostFilesTest {
 
     private final FakeCluster cluster = new FakeCluster();
     private final List<String> alerts = new ArrayList<>();
-    private final EditedLines edits = new EditedLines(membership(HOST), () -> cluster, Runnable::run, alerts::add);
+    private final ManualTime time = new ManualTime();
+    private final EditedLines edits =
+            new EditedLines(membership(HOST), () -> cluster, Runnable::run, alerts::add, time);
+
+    /** As the check-ins of this host show it. */
+    private String fileOfDecider = "theirs";
 
     @Test
     void theNewVersionOfALineWaitsForTheDecidingHost() {
@@ -97,6 +108,39 @@ final class HostFilesTest {
         assertThat(skips("new")).isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 0, true", "false, 0, false", "true, 60, false"})
+    void aFirstRunIsSkippedOnlyIfTheOldLineMayHaveBeenDueToo(
+            boolean isEdit, int secondsSinceAgreement, boolean isSkipped) {
+        cluster.hasFile("theirs").has("same", "a").has("same", "b").has("new", "b");
+        if (isEdit) {
+            cluster.has("old", "a").hasHad("old", "b");
+        }
+        edits.setOwnPools(cluster.poolsOf("b"));
+        time.advance(Duration.ofHours(1));
+        edits.observe();
+
+        fileOfDecider = "mine";
+        time.advance(Duration.ofSeconds(secondsSinceAgreement));
+        cluster.hasFile("mine")
+                .hasSince("new", "a", LATENESS.minusMillis(1))
+                .hasSince("same", "a", LATENESS.minusMillis(1));
+
+        assertThat(skips("new")).isEqualTo(isSkipped);
+        assertThat(skips("same")).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"backup, /srv/b/crontab, true", "backup, /srv/a/crontab, false", "report, /srv/b/crontab, false"})
+    void aPlainStartIsRefusedOnlyForACommonNameFromAFileElsewhere(String job, Path file, boolean isRefused) {
+        Crontab crontab =
+                CrontabParser.parse("# name: " + job + "\n@daily dump", new Dialect(false, false, ZoneOffset.UTC));
+        cluster.hasFile("theirs").has("backup", "a");
+
+        assertThat(OtherCrontab.findElsewhere(crontab, file, HOST, cluster).isPresent())
+                .isEqualTo(isRefused);
+    }
+
     @Test
     void aHostThatMayNotReadRunsItsLinesAndSaysSo() {
         EditedLines blind = new EditedLines(
@@ -105,7 +149,8 @@ final class HostFilesTest {
                     throw new IllegalStateException("denied");
                 },
                 Runnable::run,
-                alerts::add);
+                alerts::add,
+                time);
 
         assertThat(blind.against(membership(HOST.inPool("cron/new")), () -> LATENESS)
                         .join())
@@ -143,13 +188,14 @@ final class HostFilesTest {
                 .isPresent();
     }
 
-    private static Membership membership(Member member) {
-        Optional<KnownPrimary> primary = Optional.of(
-                new KnownPrimary("a", new Epoch(1), Instant.EPOCH, "", Map.of(JobLabels.FILE, "theirs"), true));
+    private Membership membership(Member member) {
+        Supplier<Optional<KnownPrimary>> primary = () -> Optional.of(
+                new KnownPrimary("a", new Epoch(1), Instant.EPOCH, "", Map.of(JobLabels.FILE, fileOfDecider), true));
         return Reflection.newProxy(Membership.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "member" -> member;
-            case "primary" -> primary;
-            case "status" -> new MemberStatus(MemberRole.STANDBY, "", primary, List.of(), false, Optional.empty());
+            case "primary" -> primary.get();
+            case "status" ->
+                new MemberStatus(MemberRole.STANDBY, "", primary.get(), List.of(), false, Optional.empty());
             default -> throw new UnsupportedOperationException(method.getName());
         });
     }
@@ -195,6 +241,11 @@ final class HostFilesTest {
             return pools.keySet().stream()
                     .filter(pool -> pool.startsWith(prefix))
                     .collect(Collectors.toSet());
+        }
+
+        @Override
+        public Map<String, String> jobFilesBelow(String prefix) {
+            return Maps.asMap(jobPoolsBelow(prefix), pool -> "/srv/a/crontab");
         }
 
         @Override
