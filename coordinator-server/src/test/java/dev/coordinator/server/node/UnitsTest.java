@@ -44,7 +44,7 @@ final class UnitsTest {
         String service = timer.replace(".timer", ".service");
 
         if (values(timer, "OnCalendar").isEmpty()) {
-            assertThat(values(timer, "OnActiveSec")).hasSize(1); // It starts again with each boot.
+            assertThat(values(timer, "OnBootSec")).hasSize(1); // It starts again with each boot.
         } else {
             assertThat(values(timer, "Persistent")).containsExactly("yes");
         }
