@@ -1,9 +1,9 @@
 package dev.coordinator.cli.daemon.compose;
 
 import dev.coordinator.cli.daemon.service.ContainerEngine;
-import dev.coordinator.cli.daemon.service.ContainerRuns;
 import dev.coordinator.cli.daemon.service.HostCommands;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,10 +15,10 @@ import java.util.Set;
 final class ContainerEnds {
 
     /** One run of a container. */
-    private record ContainerRun(String id, String startedAt) {
+    private record ContainerRun(String id, Instant startedAt) {
 
         ContainerRun(ProjectContainer container) {
-            this(container.id(), container.data().text("State", "StartedAt"));
+            this(container.id(), container.look().startedAt());
         }
     }
 
@@ -61,14 +61,7 @@ final class ContainerEnds {
     }
 
     private boolean hasStopEvent(ContainerRun run) throws IOException {
-        List<String> events = ContainerEngine.DOCKER.command(
-                "events",
-                "--since=" + run.startedAt(),
-                ContainerEngine.untilNow(commands),
-                "--format={{.Action}} {{.Actor.Attributes.signal}}",
-                "--filter=container=" + run.id(),
-                "--filter=event=kill",
-                "--filter=event=stop");
-        return commands.run(HostCommands.QUICK, events).lines().anyMatch(event -> !ContainerRuns.isReload(event));
+        return ContainerEngine.endEventsOfDocker(run.id(), run.startedAt(), commands).stream()
+                .anyMatch(event -> !event.startsWith("die"));
     }
 }

@@ -9,6 +9,7 @@ import com.google.common.primitives.Ints;
 import dev.coordinator.cli.command.Risk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -31,6 +32,9 @@ public enum ContainerEngine {
     /** By default, Podman keeps its events in the journal, which may drop them. A container keeps this option of its start. */
     private static final String PODMAN_EVENTS = "--events-backend=file";
 
+    /** HUP, USR1, USR2 and WINCH, with which an operator asks for a reload. */
+    private static final List<String> RELOADS = List.of("kill 1", "kill 10", "kill 12", "kill 28");
+
     private final ImmutableList<String> localOptions;
 
     ContainerEngine(List<String> localOptions) {
@@ -50,7 +54,8 @@ public enum ContainerEngine {
     /**
      * Podman's monitor, conmon, must outlive both the container and coordctl: only it records that a container has ended, and
      * without that record Podman 4 never starts the container again. Podman moves it into the container's slice, which the
-     * guard kills, unless it is called from a unit. So it is called from a scope of its own.
+     * guard kills, unless it is called from a unit. So it is called from a scope of its own. Newer versions also
+     * pass the OOM score of coordctl on to the container, which the kernel must kill first.
      */
     List<String> startCommand(String container) {
         return switch (this) {
@@ -62,7 +67,10 @@ public enum ContainerEngine {
                                         "--scope",
                                         "--quiet",
                                         "--collect",
-                                        "--description=Monitor of " + container),
+                                        "--description=Monitor of " + container,
+                                        "choom",
+                                        "--adjust=0",
+                                        "--"),
                                 command(PODMAN_EVENTS, "start", container).stream())
                         .toList();
         };
@@ -100,12 +108,12 @@ public enum ContainerEngine {
                 : EngineData.ofJson(commands.run(HostCommands.QUICK, command)).items();
     }
 
-    /** The risk of a container or service that can use the socket of Docker. */
+    /** The risk of a container or service that can use the socket of Docker or Podman. */
     public static Risk riskOfSocketIn(String owner) {
         return new Risk(
                 "docker-socket=" + owner,
                 owner
-                        + " mounts the socket of Docker. A container that it creates has no gate, and continues after a move",
+                        + " mounts the socket of an engine. A container that it creates has no gate, and continues after a move",
                 "Remove that mount");
     }
 
@@ -163,8 +171,28 @@ public enum ContainerEngine {
         return all.subList(Math.max(0, all.size() - count), all.size());
     }
 
+    /**
+     * Returns what Docker remembers of the end of a run and its causes, in order: "kill SIGNAL", "die STATUS" and "stop". A request
+     * to reload is left out. Podman records no signals.
+     */
+    public static List<String> endEventsOfDocker(String id, Instant start, HostCommands commands) throws IOException {
+        List<String> events = DOCKER.command(
+                "events",
+                "--since=" + start,
+                untilNow(commands),
+                "--format={{.Action}} {{or .Actor.Attributes.signal .Actor.Attributes.exitCode}}",
+                "--filter=container=" + id,
+                "--filter=event=die",
+                "--filter=event=kill",
+                "--filter=event=stop");
+        return commands.run(HostCommands.QUICK, events)
+                .lines()
+                .filter(event -> !RELOADS.contains(event))
+                .toList();
+    }
+
     /** The option that ends a list of events. Docker rounds a relative time down, which would leave the latest ones out. */
-    public static String untilNow(HostCommands commands) {
+    private static String untilNow(HostCommands commands) {
         return "--until=" + commands.time().instant();
     }
 

@@ -19,9 +19,6 @@ public final class ContainerRuns {
     /** More ends in one look change no verdict. */
     private static final int MAX_ENDS = 10;
 
-    /** HUP, USR1, USR2 and WINCH, with which an operator asks for a reload. */
-    private static final List<String> RELOADS = List.of("kill 1", "kill 10", "kill 12", "kill 28");
-
     /**
      * What the engine shows.
      *
@@ -106,24 +103,10 @@ public final class ContainerRuns {
         if (engine != ContainerEngine.DOCKER) {
             return Optional.empty();
         }
-        List<String> events = engine.command(
-                "events",
-                "--since=" + run.startedAt(),
-                ContainerEngine.untilNow(commands),
-                "--format={{.Action}} {{or .Actor.Attributes.signal .Actor.Attributes.exitCode}}",
-                "--filter=container=" + run.id(),
-                "--filter=event=die",
-                "--filter=event=kill");
-        return orNothing(() -> commands.run(HostCommands.QUICK, events).lines().toList()).stream()
-                .filter(event -> !isReload(event))
+        return orNothing(() -> ContainerEngine.endEventsOfDocker(run.id(), run.startedAt(), commands)).stream()
                 .findFirst()
                 .map(event -> Ints.tryParse(event.replaceFirst("^die ", "")))
                 .flatMap(ContainerRuns::crashOf);
-    }
-
-    /** Whether an event of Docker, as "ACTION SIGNAL", only asks for a reload. */
-    public static boolean isReload(String event) {
-        return RELOADS.contains(event);
     }
 
     private static Optional<String> crashOf(int status) {

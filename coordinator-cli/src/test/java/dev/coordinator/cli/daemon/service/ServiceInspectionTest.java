@@ -174,6 +174,7 @@ final class ServiceInspectionTest {
                 .last()
                 .asString()
                 .startsWith("systemd-run --scope")
+                .contains("choom --adjust=0 --")
                 .endsWith("podman --events-backend=file start web");
     }
 
@@ -211,7 +212,7 @@ final class ServiceInspectionTest {
     @CsvSource({"die 3, 1", "kill 1;die 3, 1", "kill 15;die 143, 0", "die 0, 0"})
     void aCrashCountsAlsoIfACommandStartsTheContainerAgain(String events, int crashes) throws IOException {
         host.addContainer("docker", ".State.Status=running", ".State.StartedAt=2026-01-01T00:00:00Z")
-                .answer("--filter=event=kill", events.replace(';', '\n'));
+                .answer("--filter=event=stop", events.replace(';', '\n'));
         GroupMember web = host.service("--container", "web").members().get(0);
         assertThat(web.state().runs().get(0).ended()).isEmpty();
 
