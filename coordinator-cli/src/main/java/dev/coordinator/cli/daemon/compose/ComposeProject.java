@@ -453,7 +453,6 @@ public final class ComposeProject implements GroupMember {
         }
     }
 
-    /** A container that fails is left to its restart policy, and ends no term: it may be unimportant. */
     @Override
     public ServiceState state() throws IOException {
         ServiceState ofUnit = new UnitControl(unit(), commands).state();

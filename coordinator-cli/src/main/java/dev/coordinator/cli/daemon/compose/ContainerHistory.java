@@ -43,11 +43,11 @@ final class ContainerHistory {
     }
 
     /** Each ended run is in one report only. */
-    PartRuns report(ProjectContainer container, PartRuns.Restarts restarts) {
+    PartRuns report(ProjectContainer container, PartRuns.PartRole role, PartRuns.Restarts restarts) {
         PartRuns report = new PartRuns(
                 container.service(),
                 "the container " + container.name(),
-                PartRuns.PartRole.CONTAINER,
+                role,
                 unreported,
                 container.uptime(time.instant()),
                 restarts);

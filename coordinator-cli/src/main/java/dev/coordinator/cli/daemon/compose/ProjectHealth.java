@@ -90,20 +90,34 @@ final class ProjectHealth {
     }
 
     private List<PartRuns> runsOf(List<ProjectContainer> containers, List<String> services) throws IOException {
+        PartRuns.PartRole role = roleAmong(containers, services);
         List<PartRuns> runs = new ArrayList<>();
         for (ProjectContainer container : containers) {
             if (!services.contains(container.service())) {
                 continue;
             }
             if (container.isUp()) {
-                runs.add(historyOf(container).report(container, PartRuns.Restarts.EAGERLY));
+                runs.add(historyOf(container).report(container, role, PartRuns.Restarts.EAGERLY));
             } else if (container.status().equals("exited")
                     && container.exitStatus() != 0
                     && !ends.wasStopped(container)) {
-                runs.add(historyOf(container).report(container, PartRuns.Restarts.NOT_AFTER_CRASH));
+                runs.add(historyOf(container).report(container, role, PartRuns.Restarts.NOT_AFTER_CRASH));
             }
         }
         return runs;
+    }
+
+    /** The only lasting container is the whole project. Until that is ready, it may be restarted while it waits for a database. */
+    private PartRuns.PartRole roleAmong(List<ProjectContainer> containers, List<String> services) {
+        List<String> lasting = services.stream()
+                .filter(service -> !completed.contains(service))
+                .toList();
+        boolean isAlone = lasting.size() == 1
+                && containers.stream()
+                                .filter(each -> lasting.contains(each.service()))
+                                .count()
+                        == 1;
+        return hasBeenReady && isAlone ? PartRuns.PartRole.WHOLE : PartRuns.PartRole.CONTAINER;
     }
 
     /** While all is well, most looks need only one process. */

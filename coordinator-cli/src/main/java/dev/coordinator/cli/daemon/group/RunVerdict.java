@@ -38,6 +38,7 @@ final class RunVerdict {
     private Duration recovery = RECOVERY;
     private int failuresInARow;
     private boolean keepsCrashing;
+    private boolean hasFailed;
     private Optional<Duration> crashingSince = Optional.empty();
     private Optional<Duration> shortSince = Optional.empty();
     private boolean keepsEnding;
@@ -58,7 +59,7 @@ final class RunVerdict {
         } else if (runs.uptime().isZero() || !runs.ended().isEmpty()) {
             keepsEnding |= Elapsed.atLeast(PATIENCE, shortSince, now);
         }
-        if (keepsCrashing && runs.role() == PartRole.CONTAINER && runs.uptime().compareTo(recovery) >= 0) {
+        if (keepsCrashing && runs.uptime().compareTo(recovery) >= 0) {
             keepsCrashing = false;
             crashTimes.clear();
         }
@@ -78,6 +79,7 @@ final class RunVerdict {
             crashTimes.remove();
         }
         keepsCrashing |= latest.role() != PartRole.JOB && crashTimes.size() == MAX_CRASHES;
+        hasFailed |= latest.role() == PartRole.WHOLE && crashTimes.size() == MAX_CRASHES;
     }
 
     private void noteLength(Duration length) {
@@ -95,7 +97,7 @@ final class RunVerdict {
 
     /** Why the term has failed. */
     Optional<String> failure() {
-        return keepsCrashing && latest.role() == PartRole.WHOLE
+        return hasFailed
                 ? Optional.of(latest.subject() + " has crashed " + MAX_CRASHES + " times within "
                         + DurationText.write(CRASH_WINDOW))
                 : Optional.empty();

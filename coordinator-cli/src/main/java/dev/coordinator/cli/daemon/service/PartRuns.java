@@ -24,7 +24,7 @@ public record PartRuns(
     public enum PartRole {
         /** The member does nothing without it. */
         WHOLE,
-        /** One container of a project, which may be unimportant. */
+        /** One of several containers of a project, which may be unimportant. */
         CONTAINER,
         /** The service of a timer. */
         JOB

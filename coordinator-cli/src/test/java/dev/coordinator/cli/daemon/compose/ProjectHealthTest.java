@@ -79,7 +79,7 @@ final class ProjectHealthTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, '', 1", "143, kill 15, 0", "0, '', 0"})
+    @CsvSource({"3, die 3, 1", "3, '', 1", "143, kill 15, 0", "0, '', 0"})
     void onlyAContainerThatHasFailedByItselfIsLeftCrashed(int status, String events, int crashed) throws IOException {
         host.answer("--filter=event=stop", events);
         docker.container("web", "State: {Status: exited, ExitCode: " + status + "}");
@@ -87,6 +87,25 @@ final class ProjectHealthTest {
         assertThat(after(5).runs())
                 .filteredOn(part -> part.restarts() == PartRuns.Restarts.NOT_AFTER_CRASH)
                 .hasSize(crashed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"running, CONTAINER", "created, CONTAINER", "exited, WHOLE"})
+    void theOnlyLastingContainerIsTheWholeProjectOnceThatWasReady(String statusOfOther, PartRuns.PartRole role)
+            throws IOException {
+        docker.container("db", "State: {Status: " + statusOfOther + "}");
+        assertThat(after(1).runs()).allMatch(part -> part.role() == PartRuns.PartRole.CONTAINER);
+
+        assertThat(after(5).runs()).isNotEmpty().allMatch(part -> part.role() == role);
+    }
+
+    @Test
+    void aContainerIsNotTheWholeProjectWhileAnotherIsReplaced() throws IOException {
+        assertThat(after(5).isReady()).isTrue();
+
+        docker.remove("db");
+
+        assertThat(after(1).runs()).map(PartRuns::role).containsExactly(PartRuns.PartRole.CONTAINER);
     }
 
     @ParameterizedTest

@@ -107,6 +107,22 @@ final class RunVerdictTest {
     }
 
     @Test
+    void theCrashesOfItsStartDoNotFailAContainerThatBecomesTheWholeProject() {
+        role = PartRole.CONTAINER;
+        run(8, 1, CRASH);
+        role = PartRole.WHOLE;
+        look(10, 10);
+        assertThat(verdict.failure()).isEmpty();
+        look(2, 12);
+        run(2, 20, CRASH);
+        assertHealthy();
+
+        run(1, 20, CRASH);
+
+        assertThat(verdict.failure()).isPresent();
+    }
+
+    @Test
     void aContainerThatStaysDownAfterACrashGivesWay() {
         role = PartRole.CONTAINER;
         restarts = Restarts.NOT_AFTER_CRASH;
