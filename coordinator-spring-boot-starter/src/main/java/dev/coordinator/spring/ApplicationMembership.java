@@ -235,10 +235,9 @@ final class ApplicationMembership implements PrimaryListener, NamedWork {
                 .isPresent();
     }
 
-    /** Whether the role is known, and this instance doesn't hold the lease. */
-    boolean isStandby() {
-        return joined().filter(membership -> membership.isRegistered() && !membership.isPrimary())
-                .isPresent();
+    /** Whether this instance holds the lease, also while it is asked to stop. */
+    boolean holdsLease() {
+        return joined().filter(Membership::isPrimary).isPresent();
     }
 
     private boolean isPrimary() {

@@ -86,7 +86,7 @@ final class MethodGuard {
             }
             return run(call, method, pool, run.get(), isPartOfRun, isJob);
         } catch (NotPrimaryException e) {
-            throw isRequest(method) ? WebRequests.unavailable(e, call.getMethod()) : e;
+            throw forCaller(e, call, isRequest(method));
         } finally {
             place.ifPresent(StartQueue.Place::close);
         }
@@ -102,15 +102,20 @@ final class MethodGuard {
         MethodSettings method = settingsOf(call);
         ApplicationMembership pool = pools.get(method.pool());
         boolean isOwnTick = method.isScheduled() && CallOrigins.isTick();
-        if (isOwnTick || !pool.isStandby()) {
+        boolean mayWaitForRole = pools.latestStart().delays(() -> false);
+        if (isOwnTick || mayWaitForRole || pool.holdsLease()) {
             return call.proceed();
         }
         try {
             skip(call, method, pool, CallOrigins.isTick());
             return null;
         } catch (NotPrimaryException e) {
-            throw method.handlesRequests() ? WebRequests.unavailable(e, call.getMethod()) : e;
+            throw forCaller(e, call, method.handlesRequests());
         }
+    }
+
+    private static RuntimeException forCaller(NotPrimaryException refusal, MethodInvocation call, boolean isRequest) {
+        return isRequest ? WebRequests.unavailable(refusal, call.getMethod()) : refusal;
     }
 
     private MethodSettings settingsOf(MethodInvocation call) {

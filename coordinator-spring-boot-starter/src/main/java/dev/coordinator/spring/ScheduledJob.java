@@ -102,7 +102,7 @@ final class ScheduledJob extends ScheduledMethodRunnable {
             pool().failingJobs().addTick(settings.jobName());
         }
         try {
-            CallOrigins.runAsTick(() -> ReflectionUtils.invokeMethod(getMethod(), getTarget(), arguments));
+            ReflectionUtils.invokeMethod(getMethod(), getTarget(), arguments);
         } catch (RejectedExecutionException e) {
             pool().failingJobs().takeTick(settings.jobName());
             throw e;

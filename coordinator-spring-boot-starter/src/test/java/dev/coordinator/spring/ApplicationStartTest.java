@@ -2,6 +2,7 @@ package dev.coordinator.spring;
 
 import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.Coordinator;
@@ -34,6 +35,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -135,6 +138,42 @@ final class ApplicationStartTest {
         assertThat(run).isCompleted();
         assertThat(done).containsExactly("started");
         assertThat(output).contains("set coordinator.enabled=false");
+    }
+
+    @EnableAsync
+    static class Mailer {
+        @Async
+        @PrimaryOnly
+        void send(List<String> done) {
+            done.add("sent");
+        }
+    }
+
+    @Test
+    void asyncCallBeforeTheJoinWaitsOnItsExecutor() {
+        quiet.withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(Mailer.class)
+                .withInitializer(context -> context.getBeanFactory()
+                        .registerSingleton(
+                                "early",
+                                new Component(
+                                        0, () -> context.getBean(Mailer.class).send(done))))
+                .run(context -> await().until(() -> done.contains("sent")));
+    }
+
+    @Test
+    void asyncCallThrowsToItsCallerAfterAStartWithoutACluster() {
+        CompletableFuture<Void> run = CompletableFuture.runAsync(
+                () -> quiet.withPropertyValues(missingCluster())
+                        .withBean(Mailer.class)
+                        .run(context -> assertThatThrownBy(
+                                        () -> context.getBean(Mailer.class).send(done))
+                                .isInstanceOf(NotPrimaryException.class)),
+                task -> new Thread(task).start());
+
+        ManualApplications.advanceUntil(time, run::isDone);
+
+        assertThat(run).isCompleted();
     }
 
     @Test

@@ -16,11 +16,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -89,19 +92,25 @@ final class CallOriginsTest {
     @EnableScheduling
     static class Scheduling {}
 
-    @Test
-    void taskOfASchedulingConfigurerIsSkipped() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void taskOfASchedulingConfigurerIsSkipped(boolean setsExecutor) {
         CompletableFuture<Ledger> ledger = new CompletableFuture<>();
-        SchedulingConfigurer configurer = tasks -> tasks.addFixedDelayTask(new FixedDelayTask(
-                () -> {
-                    ledger.join().book();
-                    done.add("skipped");
-                },
-                Duration.ofDays(1),
-                Duration.ZERO));
+        Runnable task = () -> {
+            ledger.join().book();
+            done.add("skipped");
+        };
+        ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
+        SchedulingConfigurer configurer = tasks -> {
+            if (setsExecutor) {
+                tasks.setScheduler(executor);
+            }
+            tasks.addFixedDelayTask(new FixedDelayTask(task, Duration.ofDays(1), Duration.ZERO));
+        };
         application
                 .withBean(Scheduling.class)
                 .withBean(SchedulingConfigurer.class, () -> configurer)
+                .withBean(DisposableBean.class, () -> executor::shutdownNow)
                 .run(context -> {
                     ledger.complete(onStandby(context));
 
