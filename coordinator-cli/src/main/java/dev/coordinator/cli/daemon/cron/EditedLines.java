@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -28,10 +28,12 @@ import java.util.function.Supplier;
  * <p>A host skips a run only if all this is true, so a line that was only added or removed still runs:
  *
  * <ul>
- *   <li>The deciding host has another file, without this job.
- *   <li>It has a job that this host lacks.
+ *   <li>The deciding host has not had this job for all the time since the run was due.
+ *   <li>For all that time, it has had a job that this job's file lacks.
  *   <li>The two hosts have a job in common, or have had one. Otherwise their files are no versions of one crontab.
  * </ul>
+ *
+ * <p>The due time counts, and not the moment of the question: either host may read the edit in between.
  */
 final class EditedLines implements RunObjection {
 
@@ -50,7 +52,16 @@ final class EditedLines implements RunObjection {
         void close();
     }
 
-    private static final Duration LONGEST_WITHOUT_LOOK = Duration.ofSeconds(5);
+    /** This host has seen its own fingerprint at the deciding host since then. */
+    private record FileAgreement(String decider, String fingerprint, long sinceNanos) {}
+
+    /** Those of this host's file, and of its version before. A job may still ask just after it has left the file. */
+    private record OwnPools(Set<String> latest, Set<String> former) {
+
+        Set<String> ofFileWith(String pool) {
+            return latest.contains(pool) ? latest : former;
+        }
+    }
 
     private final Membership hosts;
     private final Supplier<ClusterView> cluster;
@@ -58,13 +69,9 @@ final class EditedLines implements RunObjection {
     private final Consumer<String> alerts;
     private final Time time;
     private final AtomicLong checks = new AtomicLong();
-    private volatile Set<String> ownPools = Set.of();
 
-    /** Jobs that the deciding host had in another version when this one got them, or skipped their latest run. */
-    private final Set<String> replacedPools = ConcurrentHashMap.newKeySet();
-
-    /** When the files were last seen to differ. */
-    private volatile long differedNanos;
+    private volatile OwnPools ownPools = new OwnPools(Set.of(), Set.of());
+    private volatile Optional<FileAgreement> agreement = Optional.empty();
 
     /** The checks up to this number began before a read that has found equal files. So many due jobs share one read. */
     private volatile long agreedUpTo;
@@ -74,83 +81,101 @@ final class EditedLines implements RunObjection {
 
     /** @param hosts the membership in the pool of the hosts */
     EditedLines(Membership hosts, Supplier<ClusterView> cluster, Executor readers, Consumer<String> alerts, Time time) {
-        this.time = time;
-        this.differedNanos = time.nanoTime();
         this.hosts = hosts;
         this.cluster = cluster;
         this.readers = readers;
         this.alerts = alerts;
+        this.time = time;
     }
 
     /** Call it when the file was read, before its new jobs start. */
     void setOwnPools(Set<String> pools) {
-        Set<String> added = Set.copyOf(Sets.difference(pools, ownPools));
-        ownPools = Set.copyOf(pools);
-        replacedPools.retainAll(pools);
-        otherPrimary().filter(primary -> hasOtherFile()).ifPresent(primary -> {
-            differedNanos = time.nanoTime();
-            replacedPools.addAll(added);
-            readers.execute(() -> keepReplaced(added, primary.instanceId()));
-        });
-    }
-
-    private void keepReplaced(Set<String> added, String decider) {
-        try (ClusterView view = cluster.get()) {
-            boolean hasOtherVersion = hasOtherVersion(view, decider);
-            added.stream()
-                    .filter(pool -> !hasOtherVersion || isIn(view.instancesOf(pool), decider))
-                    .forEach(replacedPools::remove);
-        } catch (RuntimeException unreadable) {
-            replacedPools.removeAll(added); // In doubt, they run.
+        if (!pools.equals(ownPools.latest())) {
+            ownPools = new OwnPools(Set.copyOf(pools), ownPools.latest());
         }
     }
 
-    /** Call it about every second. */
+    /** Call it regularly, from one thread. */
     void observe() {
-        if (hasOtherFile()) {
-            differedNanos = time.nanoTime();
-        }
+        agreement = otherPrimary()
+                .filter(primary -> ownFingerprint().equals(primary.labels().get(JobLabels.FILE)))
+                .map(KnownPrimary::instanceId)
+                .map(decider -> agreementWith(decider)
+                        .orElseGet(() -> new FileAgreement(decider, ownFingerprint(), time.nanoTime())));
     }
 
-    /** Usually the confirmation of the start has just named the deciding host as a standby, so nothing is read. */
+    private Optional<FileAgreement> agreementWith(String decider) {
+        return agreement.filter(
+                seen -> seen.decider().equals(decider) && seen.fingerprint().equals(ownFingerprint()));
+    }
+
+    /**
+     * Usually nothing is read: the files agreed when the run was due, and the confirmation of the start has just named the
+     * deciding host as a standby.
+     */
     @Override
     public CompletableFuture<Optional<String>> against(Membership job, Supplier<Duration> lateness) {
-        String pool = job.member().pool();
-        if (time.since(differedNanos).compareTo(lateness.get().plus(LONGEST_WITHOUT_LOOK)) > 0 && !hasOtherFile()) {
-            replacedPools.remove(pool);
-        }
-        Optional<String> decider = otherPrimary()
-                .map(KnownPrimary::instanceId)
-                .filter(id -> replacedPools.contains(pool)
-                        || !job.status().nextInLine().contains(id));
-        if (decider.isEmpty()) {
+        Optional<String> other = otherPrimary().map(KnownPrimary::instanceId);
+        if (other.isEmpty()) {
             return NONE.against(job, lateness);
         }
-        String id = decider.get();
+        String decider = other.get();
+        boolean agreedWhenDue = agreementWith(decider)
+                .filter(seen -> time.since(seen.sinceNanos()).compareTo(lateness.get()) >= 0)
+                .isPresent();
+        if (agreedWhenDue && job.status().nextInLine().contains(decider)) {
+            return NONE.against(job, lateness);
+        }
         long check = checks.incrementAndGet();
         return CompletableFuture.supplyAsync(
-                        () -> (check > agreedUpTo && isReplaced(pool, id))
-                                || (replacedPools.contains(pool) && hasJoinedSinceDue(pool, id, lateness)),
+                        () -> !(agreedWhenDue && stillAgrees(decider, check))
+                                && isReplaced(job.member().pool(), decider, lateness),
                         readers)
                 .exceptionally(this::runsInDoubt)
-                .thenApply(isReplaced -> {
-                    if (isReplaced) {
-                        replacedPools.add(pool);
-                    } else {
-                        replacedPools.remove(pool);
-                    }
-                    return Optional.of(reason(id)).filter(any -> isReplaced);
-                });
+                .thenApply(isReplaced -> Optional.of(reason(decider)).filter(any -> isReplaced));
     }
 
-    /** The deciding host may have run the old line, and then read the edit before this host asks. */
-    private boolean hasJoinedSinceDue(String pool, String decider, Supplier<Duration> lateness) {
-        try (ClusterView view = cluster.get()) {
-            return Optional.ofNullable(view.instancesOf(pool).get(decider))
-                    .filter(instance -> instance.getLive()
-                            && instance.getLiveForMs() < lateness.get().toMillis())
-                    .isPresent();
+    /** The labels that this host knows are as old as its last check-in. */
+    private boolean stillAgrees(String decider, long check) {
+        if (check > agreedUpTo) {
+            long covered = checks.get();
+            try (ClusterView view = cluster.get()) {
+                if (fingerprintOf(decider, view).equals(Optional.of(ownFingerprint()))) {
+                    agreedUpTo = covered;
+                }
+            }
         }
+        return check <= agreedUpTo;
+    }
+
+    private boolean isReplaced(String pool, String decider, Supplier<Duration> lateness) {
+        try (ClusterView view = cluster.get()) {
+            Predicate<String> hadSinceDue =
+                    job -> Optional.ofNullable(view.instancesOf(job).get(decider))
+                            .filter(instance -> !instance.getLeft()
+                                    && instance.getLive()
+                                    && instance.getLiveForMs() >= lateness.get().toMillis())
+                            .isPresent();
+            if (hadSinceDue.test(pool)) {
+                return false;
+            }
+            Set<String> own = ownPools.ofFileWith(pool);
+            Set<String> all = view.jobPoolsBelow(hosts.member().pool() + "/");
+            boolean isReplaced = Sets.difference(all, own).stream().anyMatch(hadSinceDue)
+                    && all.stream()
+                            .map(view::instancesOf)
+                            .anyMatch(instances -> instances.containsKey(decider)
+                                    && instances.containsKey(hosts.member().instanceId()));
+            if (isReplaced) {
+                skippedFor = fingerprintOf(decider, view);
+            }
+            return isReplaced;
+        }
+    }
+
+    private Optional<String> fingerprintOf(String host, ClusterView view) {
+        return Optional.ofNullable(view.instancesOf(hosts.member().pool()).get(host))
+                .map(instance -> instance.getLabelsMap().get(JobLabels.FILE));
     }
 
     private Optional<KnownPrimary> otherPrimary() {
@@ -163,48 +188,6 @@ final class EditedLines implements RunObjection {
             alerts.accept("The jobs of the other hosts can't be read, so an edited line may run in both versions.");
         }
         return false;
-    }
-
-    private boolean isReplaced(String pool, String decider) {
-        String prefix = hosts.member().pool();
-        long covered = checks.get();
-        try (ClusterView view = cluster.get()) {
-            Optional<String> file = Optional.ofNullable(view.instancesOf(prefix).get(decider))
-                    .map(host -> host.getLabelsMap().get(JobLabels.FILE))
-                    .filter(fingerprint -> !fingerprint.equals(ownFingerprint()));
-            if (file.isEmpty()) {
-                agreedUpTo = covered;
-                return false;
-            }
-            if (isIn(view.instancesOf(pool), decider)) {
-                return false;
-            }
-            boolean isReplaced = hasOtherVersion(view, decider);
-
-            if (isReplaced) {
-                skippedFor = file;
-            }
-            return isReplaced;
-        }
-    }
-
-    /** Whether that host has a job that this one lacks, in a version of the same crontab. */
-    private boolean hasOtherVersion(ClusterView view, String decider) {
-        Set<String> own = ownPools;
-        Set<String> all = view.jobPoolsBelow(hosts.member().pool() + "/");
-        return all.stream()
-                        .filter(other -> !own.contains(other))
-                        .anyMatch(other -> isIn(view.instancesOf(other), decider))
-                && all.stream()
-                        .map(view::instancesOf)
-                        .anyMatch(instances -> instances.containsKey(decider)
-                                && instances.containsKey(hosts.member().instanceId()));
-    }
-
-    private static boolean isIn(Map<String, Instance> instances, String id) {
-        return Optional.ofNullable(instances.get(id))
-                .filter(instance -> !instance.getLeft())
-                .isPresent();
     }
 
     private String ownFingerprint() {

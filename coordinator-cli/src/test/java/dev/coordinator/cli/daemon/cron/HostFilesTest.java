@@ -47,6 +47,8 @@ final class HostFilesTest {
     /** As the check-ins of this host show it. */
     private String fileOfDecider = "theirs";
 
+    private List<String> nextInLine = List.of();
+
     @Test
     void theNewVersionOfALineWaitsForTheDecidingHost() {
         cluster.hasFile("theirs").has("old", "a").hasHad("old", "b").has("new", "b");
@@ -89,45 +91,61 @@ final class HostFilesTest {
         assertThat(skips("backup")).isFalse();
     }
 
+    /** The deciding host stays in the pool of the old line until its last run has ended. */
     @Test
-    void aLineRunsAsSoonAsTheFilesAgree() {
+    void theNewVersionRunsOnlyIfTheDecidingHostHadItWhenItWasDue() {
         cluster.hasFile("mine").has("old", "a").hasHad("old", "b").has("new", "b");
+        seeAgreement(Duration.ZERO);
+        assertThat(skips("new")).as("before that host joins").isTrue();
 
+        cluster.hasSince("new", "a", LATENESS.minusMillis(1));
+        assertThat(skips("new")).isTrue();
+
+        cluster.hasSince("new", "a", LATENESS);
         assertThat(skips("new")).isFalse();
     }
 
     @Test
-    void aLineIsStillSkippedIfTheFilesHaveAgreedOnlyAfterItWasDue() {
-        cluster.hasFile("theirs").has("old", "a").hasHad("old", "b").has("new", "b");
-        assertThat(skips("new")).isTrue();
+    void theOldVersionIsStillSkippedIfThisHostReadsTheEditWhenItIsDue() {
+        cluster.hasFile("mine").hasHad("old", "a").has("old", "b").has("new", "a");
+        edits.setOwnPools(Set.of("cron/old"));
+        edits.setOwnPools(Set.of("cron/new"));
+        seeAgreement(Duration.ZERO);
 
-        cluster.hasFile("mine").hasSince("new", "a", LATENESS.minusMillis(1));
-        assertThat(skips("new")).isTrue();
-
-        cluster.hasSince("new", "a", LATENESS.plusMillis(1));
-        assertThat(skips("new")).isFalse();
+        assertThat(objectsTo("old")).isTrue();
     }
 
-    @ParameterizedTest
-    @CsvSource({"true, 0, true", "false, 0, false", "true, 60, false"})
-    void aFirstRunIsSkippedOnlyIfTheOldLineMayHaveBeenDueToo(
-            boolean isEdit, int secondsSinceAgreement, boolean isSkipped) {
-        cluster.hasFile("theirs").has("same", "a").has("same", "b").has("new", "b");
-        if (isEdit) {
-            cluster.has("old", "a").hasHad("old", "b");
-        }
-        edits.setOwnPools(cluster.poolsOf("b"));
-        time.advance(Duration.ofHours(1));
-        edits.observe();
+    @Test
+    void theOldVersionRunsIfTheDecidingHostGotTheNewOneOnlyAfterItWasDue() {
+        cluster.hasFile("theirs").hasHad("old", "a").has("old", "b").hasSince("new", "a", LATENESS.minusMillis(1));
 
-        fileOfDecider = "mine";
-        time.advance(Duration.ofSeconds(secondsSinceAgreement));
-        cluster.hasFile("mine")
-                .hasSince("new", "a", LATENESS.minusMillis(1))
-                .hasSince("same", "a", LATENESS.minusMillis(1));
+        assertThat(skips("old")).isFalse();
+    }
 
-        assertThat(skips("new")).isEqualTo(isSkipped);
+    @Test
+    void anEditIsNoticedBeforeACheckInShowsIt() {
+        seeAgreement(Duration.ofHours(1));
+        cluster.hasFile("theirs").hasHad("old", "a").has("old", "b").has("new", "a");
+
+        assertThat(skips("old")).isTrue();
+    }
+
+    @Test
+    void aLineRunsAlthoughTheDecidingHostHasJustRestartedWithAnAddedOne() {
+        cluster.hasFile("theirs").has("same", "b");
+        cluster.hasSince("same", "a", Duration.ZERO).hasSince("added", "a", Duration.ZERO);
+
         assertThat(skips("same")).isFalse();
+    }
+
+    @Test
+    void hostsWithTheSameFileReadNothing() {
+        nextInLine = List.of("a");
+        cluster.hasFile("mine").has("same", "a").has("same", "b");
+        seeAgreement(LATENESS);
+
+        assertThat(skips("same")).isFalse();
+        assertThat(cluster.reads).isZero();
     }
 
     @ParameterizedTest
@@ -181,8 +199,19 @@ final class HostFilesTest {
                 .isEmpty();
     }
 
+    private void seeAgreement(Duration length) {
+        fileOfDecider = "mine";
+        edits.observe();
+        time.advance(length);
+        edits.observe();
+    }
+
     private boolean skips(String job) {
         edits.setOwnPools(cluster.poolsOf("b"));
+        return objectsTo(job);
+    }
+
+    private boolean objectsTo(String job) {
         return edits.against(membership(HOST.inPool("cron/" + job)), () -> LATENESS)
                 .join()
                 .isPresent();
@@ -195,7 +224,7 @@ final class HostFilesTest {
             case "member" -> member;
             case "primary" -> primary.get();
             case "status" ->
-                new MemberStatus(MemberRole.STANDBY, "", primary.get(), List.of(), false, Optional.empty());
+                new MemberStatus(MemberRole.STANDBY, "", primary.get(), nextInLine, false, Optional.empty());
             default -> throw new UnsupportedOperationException(method.getName());
         });
     }
@@ -203,6 +232,7 @@ final class HostFilesTest {
     private static final class FakeCluster implements EditedLines.ClusterView {
 
         private final Map<String, Map<String, Instance>> pools = new HashMap<>();
+        private int reads;
 
         FakeCluster hasFile(String fingerprint) {
             return put(
@@ -211,7 +241,7 @@ final class HostFilesTest {
         }
 
         FakeCluster has(String job, String host) {
-            return put("cron/" + job, Instance.newBuilder().setInstanceId(host));
+            return hasSince(job, host, Duration.ofHours(1));
         }
 
         FakeCluster hasSince(String job, String host, Duration time) {
@@ -231,7 +261,7 @@ final class HostFilesTest {
 
         Set<String> poolsOf(String host) {
             return pools.keySet().stream()
-                    .filter(pool -> instancesOf(pool).values().stream()
+                    .filter(pool -> pools.get(pool).values().stream()
                             .anyMatch(instance -> instance.getInstanceId().equals(host) && !instance.getLeft()))
                     .collect(Collectors.toSet());
         }
@@ -250,6 +280,7 @@ final class HostFilesTest {
 
         @Override
         public Map<String, Instance> instancesOf(String pool) {
+            reads++;
             return pools.getOrDefault(pool, Map.of());
         }
 
