@@ -63,7 +63,8 @@ forcedUpgrade: 0
 # Domain of the Kubernetes cluster, for the names in cert-manager's certificate, and in http.hosts.
 clusterDomain: cluster.local
 
-# An upgrade is refused if it would stop a second node. To upgrade anyway, set this to the number in the message.
+# An upgrade is refused if it would stop a second node, or wait for a broken pod. To upgrade anyway, set this to the number
+# in the message.
 upgradeAnyway: 0
 
 # Who may connect to the API, HTTP and DNS ports, as in a NetworkPolicy. Default: all pods of the namespace. Empty: none.

@@ -85,6 +85,13 @@ doesn't read those of values.yaml.
 {{- set (mergeOverwrite $fields (omit $pod "securityContext")) "securityContext" $security | toYaml }}
 {{- end }}
 
+{{- /* Takes a pod, and returns "true" or nothing. */}}
+{{- define "coordinator.isReady" -}}
+{{- range dig "status" "conditions" list . }}
+{{- if and (eq .type "Ready") (eq .status "True") }}true{{ end }}
+{{- end }}
+{{- end }}
+
 {{- /*
 Takes the pods in the order of their numbers, an empty one for each that is missing. Returns the number of a pod that is
 down while one with a higher number is ready. An update begins at the highest number and waits for each pod, so it would
@@ -94,17 +101,30 @@ stop the ready one without a look at this one.
 {{- $down := "" }}
 {{- $overlooked := "" }}
 {{- range $number, $pod := . }}
-{{- $isReady := false }}
-{{- range dig "status" "conditions" list $pod }}
-{{- $isReady = or $isReady (and (eq .type "Ready") (eq .status "True")) }}
-{{- end }}
-{{- if and $isReady (not (dig "metadata" "deletionTimestamp" "" $pod)) }}
+{{- if and (include "coordinator.isReady" $pod) (not (dig "metadata" "deletionTimestamp" "" $pod)) }}
 {{- $overlooked = $down }}
 {{- else }}
 {{- $down = toString $number }}
 {{- end }}
 {{- end }}
 {{- $overlooked }}
+{{- end }}
+
+{{- /*
+Takes the running StatefulSet, its pods and the version of Kubernetes. Returns the name of a pod that is not ready, if an
+update would wait for it instead of replacing it. Kubernetes before 1.37 does that with the feature gate
+MaxUnavailableStatefulSet. Only with that gate does a StatefulSet have maxUnavailable.
+*/}}
+{{- define "coordinator.stuckPod" -}}
+{{- $stuck := "" }}
+{{- if and (dig "spec" "updateStrategy" "rollingUpdate" "maxUnavailable" "" .set) (semverCompare "<1.37.0-0" .version) }}
+{{- range .pods }}
+{{- if and . (not (include "coordinator.isReady" .)) }}
+{{- $stuck = .metadata.name }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- $stuck }}
 {{- end }}
 
 {{- /*

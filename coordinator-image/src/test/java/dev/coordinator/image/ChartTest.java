@@ -422,6 +422,30 @@ final class ChartTest {
         assertThat(new Helm(chart).template().call()).contains("pod: '" + Objects.toString(overlooked, "") + "'");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "v1.35.2-eks-1, true, False, ha-2",
+        "v1.35.2-eks-1, true, True,",
+        "v1.35.4, false, False,",
+        "v1.37.0-gke.1, true, False,"
+    })
+    void upgradeIsRefusedIfKubernetesWouldNotReplaceABrokenPod(
+            String version, boolean hasGate, String ready, String stuck, @TempDir Path chart) throws IOException {
+        Path templates = Files.createDirectories(chart.resolve("templates"));
+        Files.copy(CHART.resolve("Chart.yaml"), chart.resolve("Chart.yaml"));
+        Files.copy(CHART.resolve("templates/_helpers.tpl"), templates.resolve("_helpers.tpl"));
+        Files.writeString(templates.resolve("result.yaml"), "pod: '{{ include \"coordinator.stuckPod\" .Values.of }}'");
+        Files.writeString(chart.resolve("values.yaml"), """
+                of:
+                  version: %s
+                  set: {spec: {updateStrategy: {rollingUpdate: {%s}}}}
+                  pods: [{}, {metadata: {name: ha-2}, status: {conditions: [{type: Ready, status: '%s'}]}}]
+                """.formatted(
+                        version, hasGate ? "maxUnavailable: 1" : "partition: 0", ready));
+
+        assertThat(new Helm(chart).template().call()).contains("pod: '" + Objects.toString(stuck, "") + "'");
+    }
+
     private static PodSpec pod(List<HasMetadata> objects) {
         return first(StatefulSet.class, objects).getSpec().getTemplate().getSpec();
     }
