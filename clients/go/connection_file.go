@@ -18,8 +18,8 @@ import (
 const connectionKey = `(?:endpoints|urls|token|site|node_sites)[ \t]*=`
 
 var (
-	connectionLine    = regexp.MustCompile(`(?m)^[ \t\x{FEFF}]*(\w+)[ \t]*=[ \t]*(\S.*)$`)
-	connectionContent = regexp.MustCompile(`(?m)^[ \t\x{FEFF}]*` + connectionKey + `|-----BEGIN `)
+	connectionLine    = regexp.MustCompile(`(?m)^[ \t]*(\w+)[ \t]*=[ \t]*(\S.*)$`)
+	connectionContent = regexp.MustCompile(`(?m)^[ \t]*` + connectionKey + `|-----BEGIN `)
 	lineComment       = regexp.MustCompile(`\s+#.*`)
 	joinedLine        = regexp.MustCompile(` (` + connectionKey + `|#|-----BEGIN )`)
 	caCertificate     = regexp.MustCompile(`-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]*)-----END CERTIFICATE-----`)
@@ -229,7 +229,7 @@ func readText(path string) (string, error) {
 	return text, err
 }
 
-// restoredLines accepts quotes around everything, Base64, and line ends that are CR, written as \n, or spaces.
+// restoredLines accepts quotes around everything, Base64, byte-order marks, and line ends that are CR, written as \n, or spaces.
 func restoredLines(given string) string {
 	text := unquoted(given)
 	if compact := strings.Join(strings.Fields(text), ""); len(compact) >= 256 {
@@ -237,7 +237,7 @@ func restoredLines(given string) string {
 			text = string(data)
 		}
 	}
-	text = strings.TrimSpace(strings.ReplaceAll(text, "\r", "\n"))
+	text = strings.TrimSpace(strings.NewReplacer("\uFEFF", "", "\r", "\n").Replace(text))
 	if !strings.Contains(text, "\n") {
 		text = strings.NewReplacer(`\r\n`, "\n", `\n`, "\n").Replace(text)
 	}

@@ -34,7 +34,7 @@ func TestContentAsEditorsAndSecretStoresChangeIt(t *testing.T) {
 	for _, text := range []string{
 		whole, strings.ReplaceAll(whole, "\n", "\r"), strings.ReplaceAll(whole, "\n", "\n    "),
 		strings.ReplaceAll(whole, "\n", " "), fmt.Sprintf("%q", whole), strings.Replace(whole, "secret", `"secret"`, 1),
-		base64.StdEncoding.EncodeToString([]byte(whole)),
+		base64.StdEncoding.EncodeToString([]byte(whole)), strings.ReplaceAll(whole, "\n", "\n\uFEFF"),
 	} {
 		for _, given := range []string{text, writeConnectionFile(t, text)} {
 			file, err := readConnectionFile(given)

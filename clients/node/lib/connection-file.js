@@ -4,7 +4,7 @@
 const { fs, path: paths } = require('./builtins.js');
 
 const KEY = '(?:endpoints|urls|token|site|node_sites)[ \\t]*=';
-const CONTENT = new RegExp(`^[ \\t\\uFEFF]*${KEY}|-----BEGIN `, 'm');
+const CONTENT = new RegExp(`^[ \\t]*${KEY}|-----BEGIN `, 'm');
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]*-----END CERTIFICATE-----/g;
 const SECRET = /coord_[\w-]{32,}|eyJ[\w-]{8,}\.[\w-]{8,}\.|PRIVATE KEY-----/;
 
@@ -175,7 +175,7 @@ function decoded(name, bytes) {
 }
 
 /**
- * Accepts quotes around everything, Base64, and line ends that are CR, written as \n, or spaces.
+ * Accepts quotes around everything, Base64, byte-order marks, and line ends that are CR, written as \n, or spaces.
  *
  * @param {string} given
  * @returns {string}
@@ -183,7 +183,7 @@ function decoded(name, bytes) {
 function restored(given) {
   let text = unquoted(given);
   if (/^[A-Za-z0-9+/]{256,}=*$/.test(text.replace(/\s/g, ''))) text = Buffer.from(text, 'base64').toString();
-  text = text.replace(/\r/g, '\n').trim();
+  text = text.replace(/\uFEFF/g, '').replace(/\r/g, '\n').trim();
   if (!text.includes('\n')) text = text.replace(/(\\r)?\\n/g, '\n');
   if (!text.includes('\n')) text = text.replace(new RegExp(` (?=${KEY}|#|-----BEGIN )`, 'g'), '\n');
   return text;
@@ -203,7 +203,7 @@ function unquoted(value) {
  * @returns {string}
  */
 function valueOf(text, key) {
-  return unquoted(new RegExp(`^[ \\t\\uFEFF]*${key}[ \\t]*=(.*)$`, 'm').exec(text)?.[1].replace(/(?<=\S)\s+#.*/, '') ?? '');
+  return unquoted(new RegExp(`^[ \\t]*${key}[ \\t]*=(.*)$`, 'm').exec(text)?.[1].replace(/(?<=\S)\s+#.*/, '') ?? '');
 }
 
 module.exports = { connectionFileOf, refuseSecrets };

@@ -23,7 +23,7 @@ test('content as editors and secret stores change it', async () => {
   const whole = `# ${'comment '.repeat(30)}\n${TEXT}`;
   for (const text of [
     whole, whole.replaceAll('\n', '\r'), whole.replaceAll('\n', '\n    '), whole.replaceAll('\n', ' '), JSON.stringify(whole),
-    whole.replace('secret', '"secret"'), Buffer.from(whole).toString('base64'),
+    whole.replace('secret', '"secret"'), Buffer.from(whole).toString('base64'), whole.replaceAll('\n', '\n\uFEFF'),
   ]) {
     writeFileSync(connectionFile, `\uFEFF${text}`, 'utf16le');
     for (const file of [connectionFileOf(text, false), connectionFileOf(connectionFile, false)]) {

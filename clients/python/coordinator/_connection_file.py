@@ -9,7 +9,7 @@ from typing import Dict, List, Optional, Sequence, Tuple, Union
 VARIABLE = "COORDINATOR_CONNECTION_FILE"
 
 _KEY = r"(?:endpoints|urls|token|site|node_sites)[ \t]*="
-_CONTENT = re.compile(rf"^[ \t\ufeff]*{_KEY}|-----BEGIN ", re.MULTILINE)
+_CONTENT = re.compile(rf"^[ \t]*{_KEY}|-----BEGIN ", re.MULTILINE)
 _OTHER_ENCODINGS = {
     "\0": "binary, UTF-32, or UTF-16 without a byte-order mark",
     "\ufffd": "in an 8-bit encoding such as Windows-1252",
@@ -130,12 +130,12 @@ def _read(path: str) -> str:
 
 
 def _restored(given: str) -> str:
-    """Accepts quotes around everything, Base64, and line ends that are CR, written as \\n, or spaces."""
+    """Accepts quotes around everything, Base64, byte-order marks, and line ends that are CR, written as \\n, or spaces."""
     text = _unquoted(given)
     compact = "".join(text.split()).rstrip("=")
     if re.fullmatch(r"[A-Za-z0-9+/]{256,}", compact) and len(compact) % 4 != 1:
         text = base64.b64decode(compact + "==").decode(errors="replace")
-    text = text.replace("\r", "\n").strip()
+    text = text.replace("\ufeff", "").replace("\r", "\n").strip()
     if "\n" not in text:
         text = re.sub(r"(\\r)?\\n", "\n", text)
     if "\n" not in text:
@@ -149,5 +149,5 @@ def _unquoted(value: str) -> str:
 
 
 def _value(text: str, key: str) -> str:
-    found = re.search(rf"^[ \t\ufeff]*{key}[ \t]*=[ \t]*(\S.*)$", text, re.MULTILINE)
+    found = re.search(rf"^[ \t]*{key}[ \t]*=[ \t]*(\S.*)$", text, re.MULTILINE)
     return _unquoted(re.sub(r"\s+#.*", "", found.group(1))) if found else ""

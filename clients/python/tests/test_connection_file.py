@@ -35,6 +35,7 @@ class ConnectionFileTest(unittest.TestCase):
             '"' + whole.replace("\n", "\\n") + '"',
             whole.replace("secret", '"secret"'),
             whole.replace("7402", "7402  # moved"),
+            whole.replace("\n", "\n\ufeff"),
             base64.encodebytes(whole.encode()).decode(),
         ):
             self.path.write_bytes(text.encode("utf-16"))

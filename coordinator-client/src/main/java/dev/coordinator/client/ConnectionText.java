@@ -12,16 +12,22 @@ import java.util.regex.Pattern;
 final class ConnectionText {
 
     private static final String KEY = "(?:endpoints|urls|token|site|node_sites)[ \\t]*=";
-    private static final Pattern CONTENT = Pattern.compile("(?m)^[\\h\\uFEFF]*" + KEY + "|-----BEGIN ");
+    private static final Pattern CONTENT = Pattern.compile("(?m)^\\h*" + KEY + "|-----BEGIN ");
 
     /** Shorter than any encoded connection file, and longer than a usual path. */
     private static final int MIN_BASE64 = 256;
 
     private final String text;
 
-    /** Accepts quotes around everything, Base64, and line ends that are CR, written as {@code \n}, or spaces. */
+    /**
+     * Accepts quotes around everything, Base64, and line ends that are CR, written as {@code \n}, or spaces. Content from
+     * a variable has passed no decoder, so it may still have byte-order marks.
+     */
     ConnectionText(String given) {
-        String lines = decoded(unquoted(given)).replace('\r', '\n').strip();
+        String lines = decoded(unquoted(given))
+                .replace("\uFEFF", "")
+                .replace('\r', '\n')
+                .strip();
         if (lines.indexOf('\n') < 0) {
             lines = lines.replaceAll("(\\\\r)?\\\\n", "\n");
         }
@@ -57,8 +63,7 @@ final class ConnectionText {
 
     /** Returns the value of the first line with this key, without a comment after it; empty if there is none, or it has no value. */
     Optional<String> value(String key) {
-        Matcher line =
-                Pattern.compile("(?m)^[\\h\\uFEFF]*" + key + "\\h*=(.*)$").matcher(text);
+        Matcher line = Pattern.compile("(?m)^\\h*" + key + "\\h*=(.*)$").matcher(text);
         return line.find()
                 ? Optional.of(unquoted(line.group(1).replaceFirst("(?<=\\S)\\h+#.*", "")))
                         .filter(value -> !value.isEmpty())

@@ -35,6 +35,7 @@ class ConnectionFileTest {
         return Stream.of(
                 TEXT,
                 TEXT.replace('\n', '\r'),
+                TEXT.replace("\n", "\n\uFEFF"),
                 TEXT.replace("\n", "\n    "),
                 TEXT.replace('\n', ' '),
                 '"' + TEXT.replace("\n", "\\n") + '"',

@@ -138,9 +138,6 @@ record Profile(Map<String, OptionValue> optionValues) {
     }
 
     private static boolean isSpace(char character) {
-        return Character.isWhitespace(character)
-                || Character.isSpaceChar(character)
-                || character == '\u200B'
-                || character == '\uFEFF';
+        return Character.isWhitespace(character) || Character.isSpaceChar(character) || character == '\u200B';
     }
 }

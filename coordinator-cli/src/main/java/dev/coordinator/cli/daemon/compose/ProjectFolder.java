@@ -3,9 +3,9 @@ package dev.coordinator.cli.daemon.compose;
 import com.google.common.base.Splitter;
 import dev.coordinator.cli.daemon.service.ContainerMount;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
+import dev.coordinator.client.internal.TextFiles;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,8 +35,8 @@ record ProjectFolder(Path path, Path realPath, List<String> files, Map<String, S
             "docker-compose.override.yml",
             "docker-compose.override.yaml");
 
-    private static final Pattern SETTING = Pattern.compile(
-            "(?m)^\\uFEFF?\\h*(?:export\\h+)?(COMPOSE_\\w+)\\h*[=:]\\h*(['\"]?)(.*?)\\2(?:\\h+#.*)?\\h*$");
+    private static final Pattern SETTING =
+            Pattern.compile("(?m)^\\h*(?:export\\h+)?(COMPOSE_\\w+)\\h*[=:]\\h*(['\"]?)(.*?)\\2(?:\\h+#.*)?\\h*$");
 
     /** @throws UnsafeServiceException if it has no project. Compose would take that of a folder above */
     static ProjectFolder read(Path path) throws IOException {
@@ -46,7 +46,7 @@ record ProjectFolder(Path path, Path realPath, List<String> files, Map<String, S
         Path variables = path.resolve(".env");
         Map<String, String> settings = new HashMap<>();
         if (Files.isRegularFile(variables)) {
-            SETTING.matcher(new String(Files.readAllBytes(variables), StandardCharsets.UTF_8))
+            SETTING.matcher(TextFiles.read(variables))
                     .results()
                     .forEach(line -> settings.put(line.group(1), line.group(3)));
         } else if (files.isEmpty()) {

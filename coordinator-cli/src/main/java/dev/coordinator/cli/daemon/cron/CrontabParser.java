@@ -122,8 +122,7 @@ final class CrontabParser {
         for (String line : text.lines().toList()) {
             parser.number++;
             try {
-                // Joined files have a byte-order mark in their middle.
-                parser.read(line.replaceFirst("^[\\h\\f\\uFEFF]+", ""));
+                parser.read(line.replaceFirst("^[\\h\\f]+", ""));
             } catch (IllegalArgumentException e) {
                 if (rejections.size() < MAX_JOBS) {
                     rejections.add(

@@ -32,6 +32,13 @@ final class CrontabFileTest {
     }
 
     @Test
+    void joinedFilesLoseEachByteOrderMark() throws IOException {
+        Path path = Files.writeString(folder.resolve("crontab"), "\uFEFFfirst\r\n\uFEFFsecond");
+
+        assertThat(new CrontabFile(path, time).read()).isEqualTo("first\r\nsecond");
+    }
+
+    @Test
     void aHalfWrittenFileIsNoChange() throws IOException {
         Path path = Files.writeString(folder.resolve("crontab"), "\uFEFFold");
         CrontabFile file = new CrontabFile(path, time);
