@@ -199,7 +199,19 @@ class SwitchoverTest {
                         .build()));
 
         golden.check(1, cli.run("switchover", "orders", "--to", "app-2"));
-        assertThat(cli.run("switchover", "orders").status()).isZero();
+    }
+
+    /** The request was for the best candidate, and no question has shown one. */
+    @Test
+    void withoutATargetAnotherSuccessorIsNamedAndSucceeds() {
+        watchSends(
+                changed(DRAINING),
+                changed(GRANTED.toBuilder()
+                        .setTo("app-3")
+                        .setText("app-3 is primary, epoch 18, after app-1: switchover")
+                        .build()));
+
+        golden.check(0, cli.run("switchover", "orders"));
     }
 
     @Test
@@ -244,6 +256,19 @@ class SwitchoverTest {
 
     @Test
     void afterMissedChangesTheCurrentStateIsTheResult() {
+        watchResyncsWith("app-2");
+
+        golden.check(0, cli.run("switchover", "orders"));
+    }
+
+    @Test
+    void aNewEpochOfTheSamePrimaryIsNoMove() {
+        watchResyncsWith("app-1");
+
+        assertThat(cli.run("switchover", "orders").status()).isEqualTo(1);
+    }
+
+    private void watchResyncsWith(String primary) {
         node.streams(PoolServiceGrpc.getWatchMethod(), (question, messages) -> {
             if (question.getCursor().isEmpty()) {
                 synced(messages);
@@ -254,13 +279,11 @@ class SwitchoverTest {
                 messages.onNext(WatchResponse.newBuilder()
                         .setPool(Samples.HELD.toBuilder()
                                 .setPrimary(Samples.HELD.getPrimary().toBuilder()
-                                        .setInstanceId("app-2")
+                                        .setInstanceId(primary)
                                         .setEpoch(18)))
                         .build());
             }
         });
-
-        golden.check(0, cli.run("switchover", "orders"));
     }
 
     @Test

@@ -115,7 +115,7 @@ final class PrimaryMove {
         Outlook outlook = request.send(cluster, before);
         warnings(before, workOf(outlook.getSuccessor())).forEach(context::printError);
         if (options.shouldWait()) {
-            return follow(cursor, new MoveProgress(before, outlook.getLogIndex(), options.to()), expected(outlook));
+            return follow(cursor, new MoveProgress(before, outlook, options.to()), expected(outlook));
         }
         context.printNotice("To see the result: coordctl history " + pool);
         return ExitStatus.OK;
@@ -278,6 +278,7 @@ final class PrimaryMove {
 
         private final Pool before;
         private final long fromLogIndex;
+        private final String announced;
         private final String target;
         private Optional<Change> last = Optional.empty();
         private Optional<Pool> heldPool = Optional.empty();
@@ -285,12 +286,13 @@ final class PrimaryMove {
         /**
          * Starts with the state before the move.
          *
-         * @param fromLogIndex the log index of the request
+         * @param outlook the response to the request
          * @param wanted the requested new primary; empty for the best candidate
          */
-        MoveProgress(Pool before, long fromLogIndex, String wanted) {
+        MoveProgress(Pool before, Outlook outlook, String wanted) {
             this.before = before;
-            this.fromLogIndex = fromLogIndex;
+            this.fromLogIndex = outlook.getLogIndex();
+            this.announced = wanted.isEmpty() ? outlook.getSuccessor() : wanted;
             this.target = wanted;
         }
 
@@ -336,13 +338,10 @@ final class PrimaryMove {
         }
 
         private boolean hasMoved() {
-            if (heldPool.isPresent()) {
-                return heldPool.get().getPrimary().getEpoch()
-                        != before.getPrimary().getEpoch();
-            }
-            return last.filter(change -> change.getKind() == ChangeKind.CHANGE_KIND_GRANTED)
-                    .filter(change -> !change.getTo().equals(before.getPrimary().getInstanceId()))
-                    .isPresent();
+            boolean isHeld = heldPool.isPresent()
+                    || last.filter(change -> change.getKind() == ChangeKind.CHANGE_KIND_GRANTED)
+                            .isPresent();
+            return isHeld && !primary().equals(before.getPrimary().getInstanceId());
         }
 
         private static boolean isFinal(Change change) {
@@ -356,8 +355,9 @@ final class PrimaryMove {
         }
 
         String summary(String pool) {
-            boolean isWithAnother = hasMoved() && !hasMovedToTarget();
-            return (isWithAnother ? "Not " + target + " but " : "") + outcome(pool);
+            boolean isWithAnother =
+                    hasMoved() && !announced.isEmpty() && !primary().equals(announced);
+            return (isWithAnother ? "Not " + announced + " but " : "") + outcome(pool);
         }
 
         private String outcome(String pool) {
