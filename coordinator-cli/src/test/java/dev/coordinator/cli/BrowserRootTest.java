@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.NameConstraints;
@@ -48,11 +47,11 @@ class BrowserRootTest {
     void anOlderFolderGetsTheRootForBrowsersAndNothingElseChanges() throws IOException {
         setup("--node n1.example");
         Files.delete(file("pki/browser-ca.pem"));
-        Map<Path, String> before = allFiles();
+        Map<Path, String> before = FolderTexts.of(folder);
 
         assertThat(cli.run("setup", file("").toString()).status()).isZero();
 
-        assertThat(allFiles()).containsAllEntriesOf(before).hasSize(before.size() + 1);
+        assertThat(FolderTexts.of(folder)).containsAllEntriesOf(before).hasSize(before.size() + 1);
         assertThat(permitted(certificate("browser-ca.pem"))).containsExactly("2: n1.example", "7: #00000000ffffffff");
     }
 
@@ -75,15 +74,5 @@ class BrowserRootTest {
 
     private Path file(String name) {
         return folder.resolve("prod").resolve(name);
-    }
-
-    private Map<Path, String> allFiles() throws IOException {
-        Map<Path, String> all = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path each : files.filter(Files::isRegularFile).toList()) {
-                all.put(each, Files.readString(each));
-            }
-        }
-        return all;
     }
 }

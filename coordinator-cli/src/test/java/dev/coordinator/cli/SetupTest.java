@@ -24,7 +24,6 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -61,16 +60,6 @@ class SetupTest {
 
     private String token(String caller) {
         return ConnectionFile.read(file(caller + ".connection")).token().get();
-    }
-
-    private Map<Path, String> allFiles() throws IOException {
-        Map<Path, String> all = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path each : files.filter(Files::isRegularFile).toList()) {
-                all.put(each, Files.readString(each));
-            }
-        }
-        return all;
     }
 
     @Test
@@ -129,13 +118,13 @@ class SetupTest {
     @Test
     void theSameCommandAgainChangesNothing() throws IOException {
         setup(CLUSTER);
-        Map<Path, String> before = allFiles();
+        Map<Path, String> before = FolderTexts.of(folder);
 
         golden.check(0, setup(CLUSTER));
         Files.delete(file("orders.connection"));
         assertThat(setup("").status()).isZero();
 
-        assertThat(allFiles()).isEqualTo(before);
+        assertThat(FolderTexts.of(folder)).isEqualTo(before);
     }
 
     @Test
@@ -205,11 +194,11 @@ class SetupTest {
         setup(CLUSTER + " --alias lb.example");
         String removed = AccessTokens.id(token("orders"));
         setup("--remove orders,n3,lb.example");
-        Map<Path, String> before = allFiles();
+        Map<Path, String> before = FolderTexts.of(folder);
 
         assertThat(setup("--remove orders,n3,lb.example").status()).isZero();
 
-        assertThat(allFiles()).isEqualTo(before);
+        assertThat(FolderTexts.of(folder)).isEqualTo(before);
         assertThat(node("n1").revoked().ids()).containsExactly(removed);
     }
 
@@ -265,17 +254,17 @@ class SetupTest {
                 "--replace-ca prepare",
                 "--replace-ca switch",
                 "--replace-ca finish")) {
-            Map<Path, String> before = allFiles();
+            Map<Path, String> before = FolderTexts.of(folder);
 
             JsonObject expected = report(options + " --dry-run");
 
-            assertThat(allFiles()).isEqualTo(before);
+            assertThat(FolderTexts.of(folder)).isEqualTo(before);
             JsonObject actual = report(options);
             for (String field : List.of("written", "revision", "certificatesExpire", "changed")) {
                 assertThat(expected.get(field)).as("%s of %s", field, options).isEqualTo(actual.get(field));
             }
             assertThat(actual.get("changed").getAsBoolean())
-                    .isEqualTo(!allFiles().equals(before));
+                    .isEqualTo(!FolderTexts.of(folder).equals(before));
         }
         golden.check(0, setup("--app billing --dry-run"));
     }
@@ -283,14 +272,14 @@ class SetupTest {
     @Test
     void aCommandWaitsForAnotherOneInItsFolder() throws IOException {
         setup(CLUSTER);
-        Map<Path, String> before = allFiles();
+        Map<Path, String> before = FolderTexts.of(folder);
 
         try (FileChannel other = FileChannel.open(file("setup.lock"), StandardOpenOption.WRITE)) {
             assertThat(other.lock().isValid()).isTrue();
             golden.check(1, setup("--app billing"));
         }
 
-        assertThat(allFiles()).isEqualTo(before);
+        assertThat(FolderTexts.of(folder)).isEqualTo(before);
     }
 
     @Test
@@ -343,7 +332,8 @@ class SetupTest {
     void aFolderWithoutSitesHasNoKeysForThem() throws IOException {
         setup(CLUSTER);
 
-        assertThat(allFiles().values()).noneMatch(text -> text.matches("(?s).*(site|witness|sites)(\"|:| =).*"));
+        assertThat(FolderTexts.of(folder).values())
+                .noneMatch(text -> text.matches("(?s).*(site|witness|sites)(\"|:| =).*"));
         assertThat(file("setup.json")).content().contains("\"format\": 1");
     }
 
@@ -428,9 +418,9 @@ class SetupTest {
 
         for (String step : List.of("prepare", "switch", "finish")) {
             golden.check(0, setup("--replace-ca " + step));
-            Map<Path, String> before = allFiles();
+            Map<Path, String> before = FolderTexts.of(folder);
             assertThat(setup("--replace-ca " + step).status()).isZero();
-            assertThat(allFiles()).isEqualTo(before);
+            assertThat(FolderTexts.of(folder)).isEqualTo(before);
             assertThat(node("n1").caCertificate().contains(oldCa)).isEqualTo(!step.equals("finish"));
         }
     }
@@ -474,13 +464,13 @@ class SetupTest {
             """)
     void aMistakeIsNamedAndChangesNothing(String options, String message) throws IOException {
         setup(CLUSTER);
-        Map<Path, String> before = allFiles();
+        Map<Path, String> before = FolderTexts.of(folder);
 
         Result result = setup(options);
 
         assertThat(result.status()).isEqualTo(2);
         assertThat(result.err()).contains(message);
-        assertThat(allFiles()).isEqualTo(before);
+        assertThat(FolderTexts.of(folder)).isEqualTo(before);
     }
 
     @Test
@@ -491,11 +481,11 @@ class SetupTest {
         Files.writeString(file("setup.json"), "{\"format\": 1}");
         assertThat(setup(CLUSTER).err()).contains("setup.json lacks a field");
         Files.delete(file("setup.json"));
-        Map<Path, String> before = allFiles();
+        Map<Path, String> before = FolderTexts.of(folder);
 
         assertThat(setup(CLUSTER).err()).contains("setup.json is missing");
 
-        assertThat(allFiles()).isEqualTo(before);
+        assertThat(FolderTexts.of(folder)).isEqualTo(before);
     }
 
     @Test
@@ -542,7 +532,7 @@ class SetupTest {
         setup(CLUSTER);
         setup("--renew --app billing");
 
-        for (Path each : allFiles().keySet()) {
+        for (Path each : FolderTexts.of(folder).keySet()) {
             assertThat(Files.getAttribute(each, "unix:uid"))
                     .as("%s", each)
                     .isEqualTo(each.equals(ofRoot) || each.endsWith("setup.lock") ? 0 : 65534);
