@@ -15,7 +15,7 @@ import java.util.function.Function;
  * <p>A primary works through such a failure, and must keep its traffic. So the node's own state counts until the lease
  * in it could have ended. A node that is cut off therefore names a replaced primary for at most one TTL.
  *
- * @param ageMillis time since the node has applied that state
+ * @param ageMillis see {@link StateReader#ageOfState}
  */
 public record LastKnownState<T>(long logIndex, T result, long ageMillis) {
 
@@ -28,21 +28,16 @@ public record LastKnownState<T>(long logIndex, T result, long ageMillis) {
             PoolName pool,
             Function<LeaseStateMachine, T> query,
             Consumer<Optional<LastKnownState<T>>> callback) {
-        // Before the query, so that the state is at most this old.
-        Optional<Duration> age = reader.ageOfState();
-        if (age.isEmpty()) {
-            callback.accept(Optional.empty());
-            return;
-        }
-        long ageMillis = age.get().toMillis();
         reader.readStale(
-                machine -> machine.view(pool)
-                        .filter(view -> view.primary().isPresent() && view.leaseRemainingMillis() > ageMillis)
-                        .map(view -> query.apply(machine)),
-                new ReadCallback<Optional<T>>() {
+                machine -> reader.ageOfState(machine)
+                        .map(Duration::toMillis)
+                        .filter(ageMillis -> leaseLasts(machine, pool, ageMillis))
+                        .map(ageMillis -> new AgedResult<>(query.apply(machine), ageMillis)),
+                new ReadCallback<Optional<AgedResult<T>>>() {
                     @Override
-                    public void succeeded(long logIndex, Optional<T> found) {
-                        callback.accept(found.map(result -> new LastKnownState<>(logIndex, result, ageMillis)));
+                    public void succeeded(long logIndex, Optional<AgedResult<T>> found) {
+                        callback.accept(
+                                found.map(aged -> new LastKnownState<>(logIndex, aged.result(), aged.ageMillis())));
                     }
 
                     @Override
@@ -51,4 +46,12 @@ public record LastKnownState<T>(long logIndex, T result, long ageMillis) {
                     }
                 });
     }
+
+    private static boolean leaseLasts(LeaseStateMachine machine, PoolName pool, long ageMillis) {
+        return machine.view(pool)
+                .filter(view -> view.primary().isPresent() && view.leaseRemainingMillis() > ageMillis)
+                .isPresent();
+    }
+
+    private record AgedResult<T>(T result, long ageMillis) {}
 }

@@ -1,5 +1,6 @@
 package dev.coordinator.server.replication;
 
+import com.google.common.collect.Comparators;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.lease.LeaseStateMachine;
@@ -59,9 +60,14 @@ public final class ReplicaReader implements StateReader {
         }
     }
 
+    /**
+     * A node that catches up has just applied an entry that may be hours old, and only the wall clocks show that. A wrong
+     * one can't make the state younger than the time since the entry was applied.
+     */
     @Override
-    public Optional<Duration> ageOfState() {
-        return replica.ageOfState();
+    public Optional<Duration> ageOfState(LeaseStateMachine state) {
+        Duration sinceAppended = Duration.ofMillis(time.millis() - state.lastWallMillis());
+        return replica.ageOfState().map(sinceApplied -> Comparators.max(sinceApplied, sinceAppended));
     }
 
     @Override

@@ -20,10 +20,10 @@ public interface StateReader {
     <T> void readStale(Function<LeaseStateMachine, T> query, ReadCallback<T> readCallback);
 
     /**
-     * Time since this node has applied an entry that came from a leader. Empty if it has applied none since startup: its
+     * Age of the state that a query has received. Empty if this node has applied no entry from a leader since startup: its
      * stored state may have any age.
      */
-    Optional<Duration> ageOfState();
+    Optional<Duration> ageOfState(LeaseStateMachine state);
 
     /**
      * Copies the whole state that this node has applied, while the log continues. Blocks until the copy is complete.

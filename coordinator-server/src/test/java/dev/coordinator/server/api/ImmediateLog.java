@@ -173,7 +173,7 @@ public final class ImmediateLog implements CommandSubmitter, StateReader {
     }
 
     @Override
-    public Optional<Duration> ageOfState() {
+    public Optional<Duration> ageOfState(LeaseStateMachine state) {
         return age;
     }
 

@@ -72,7 +72,7 @@ final class PoolState implements StateReader {
     }
 
     @Override
-    public Optional<Duration> ageOfState() {
+    public Optional<Duration> ageOfState(LeaseStateMachine state) {
         return age;
     }
 

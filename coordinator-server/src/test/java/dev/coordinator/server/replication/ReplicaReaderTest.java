@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -219,11 +220,32 @@ final class ReplicaReaderTest {
         restarted.replica.replayEndsAt(1);
 
         restarted.replica.apply(1, leader.log.committed().get(0), Optional.empty());
-        assertThat(reads(restarted).ageOfState()).isEmpty();
+        assertThat(age(restarted)).isEmpty();
 
         restarted.replica.apply(2, leader.log.committed().get(1), Optional.empty());
         restarted.time.advance(Duration.ofSeconds(7));
-        assertThat(reads(restarted).ageOfState()).contains(Duration.ofSeconds(7));
+        assertThat(age(restarted)).contains(Duration.ofSeconds(7));
+    }
+
+    @Test
+    void anOldEntryIsOldOnANodeThatCatchesUpAndNoClockMakesItYounger() {
+        PipelineFixture leader = PipelineFixture.leading();
+        PipelineFixture lagging = new PipelineFixture(PipelineFixture.PLENTY);
+        lagging.time.advance(Duration.ofHours(1));
+
+        lagging.replica.apply(1, leader.log.committed().get(0), Optional.empty());
+        assertThat(age(lagging)).contains(Duration.ofHours(1));
+
+        lagging.time.advance(Duration.ofSeconds(7));
+        lagging.time.setWallClock(Instant.EPOCH);
+        assertThat(age(lagging)).contains(Duration.ofSeconds(7));
+    }
+
+    private Optional<Duration> age(PipelineFixture node) {
+        return node.replica
+                .queryUnlessStalled(reads(node)::ageOfState)
+                .orElseThrow()
+                .result();
     }
 
     @Test

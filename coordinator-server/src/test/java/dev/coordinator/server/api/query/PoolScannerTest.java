@@ -68,7 +68,7 @@ final class PoolScannerTest implements StateReader {
     }
 
     @Override
-    public Optional<Duration> ageOfState() {
+    public Optional<Duration> ageOfState(LeaseStateMachine state) {
         return Optional.empty();
     }
 
