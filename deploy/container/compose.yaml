@@ -54,13 +54,13 @@ services:
 
   instance-a:
     <<: *instance
-    command: [coordctl, join, demo, instance-a]
+    command: [coordctl, join, demo, instance-a, --lease-ttl, 20s]
   instance-b:
     <<: *instance
-    command: [coordctl, join, demo, instance-b]
+    command: [coordctl, join, demo, instance-b, --lease-ttl, 20s]
   instance-c:
     <<: *instance
-    command: [coordctl, join, demo, instance-c]
+    command: [coordctl, join, demo, instance-c, --lease-ttl, 20s]
 
   prometheus:
     image: prom/prometheus:v3.5.0

@@ -212,7 +212,10 @@ for node in n1 n2 n3; do start_node "$node"; done
 for node in n1 n2 n3; do await "$node is ready" is_healthy "$node"; done
 
 await "the lease outlasts this test" inside n1 coordctl pool set demo --lease-ttl 10m
+[[ $(epoch_at n1) == @(0|null) ]] || fail "a cluster that may replace a lost one has granted a lease at once"
+inside n1 coordctl --timeout 2m failover demo --unsafe-now --yes --no-wait
 epoch=$(epoch_at n1)
+((epoch > 10 ** 15)) || fail "epochs don't begin at the clock"
 old=$(answer "there is a leader" leader n1)
 survivors=(n1 n2 n3)
 survivors=("${survivors[@]/$old/}")

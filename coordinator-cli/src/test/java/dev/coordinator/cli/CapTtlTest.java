@@ -57,6 +57,14 @@ class CapTtlTest {
     }
 
     @Test
+    void aQuestionAboutALowerCapRaisesNone() {
+        cli.typingAfter(() -> policy.setMaxLeaseTtlMs(60_000), "cap");
+
+        assertThat(cli.run("cluster", "cap-ttl", "5m").status()).isEqualTo(1);
+        assertThat(node.requests(CapLeaseTtlRequest.class)).isEmpty();
+    }
+
+    @Test
     void leasesFromBeforeTheCapAreMentioned() {
         longestLeaseMillis = 3_600_000;
 

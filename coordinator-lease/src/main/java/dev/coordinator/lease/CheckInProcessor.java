@@ -328,6 +328,7 @@ final class CheckInProcessor {
         boolean hasNewSettings = StatedLeaseRules.adoptStated(context, instance, ttlCap)
                 || StatedLeaseRules.adoptDefault(
                         context, instance, full.isPresent() ? full.get().defaultTtlMillis() : 0, ttlCap);
+        PredecessorRules.outwait(context, pools, instance);
         if (hasNewSettings) {
             new LeaseTransitions(context, pool).revalidate();
         }

@@ -150,7 +150,7 @@ public sealed interface CommandResult {
         UNFIT_TARGET,
         /** No other instance is eligible. */
         NO_SUCCESSOR,
-        /** The cluster was restored recently and does not grant leases yet. */
+        /** A lease of a lost cluster may still be valid, so none is granted yet. */
         POOL_QUIET,
         /** The pool was deleted, and its last lease has not ended yet. */
         POOL_DELETED,

@@ -17,6 +17,7 @@ import java.util.Optional;
  *   <li>Draining → Vacant when the holder has stopped or the lease has expired; → Held when called off;
  *   <li>any → Deleted when the pool is deleted with a valid lease; → Quiet by a recovery; both → Vacant after their
  *   time;
+ *   <li>Vacant, Bootstrapping → Quiet by the {@link PredecessorRules};
  *   <li>Held, Draining, Quiet → Vacant by an unsafe failover.
  * </ul>
  */
@@ -86,8 +87,8 @@ public sealed interface LeaseState {
     }
 
     /**
-     * The cluster was restored or recovered. A lease that is missing in this state may still be valid, so none is
-     * granted.
+     * The cluster was restored or recovered, or may replace a lost one. A lease that is missing in this state may still
+     * be valid, so none is granted.
      *
      * @param until exclusive
      */

@@ -29,10 +29,10 @@ public sealed interface PolicyChange {
     record ConfirmTtlCap(long millis) implements PolicyChange {}
 
     /**
-     * Continues epochs, handles and nonces at the wall clock in microseconds, and so above those of a lost cluster that
-     * nobody has restored. Since version 10 of the rules.
+     * Prepares a new cluster for the case that it replaces one that has lost all its data. Epochs, handles and nonces
+     * continue at the wall clock in microseconds, and the {@link PredecessorRules} apply. Since version 10 of the rules.
      */
-    record CountFromClock() implements PolicyChange {}
+    record AssumePredecessor() implements PolicyChange {}
 
     /** Sets the {@link StateBudget}. The leader derives it from the heaps of the nodes. Since version 6 of the rules. */
     record SetStateBudget(long bytes) implements PolicyChange {}

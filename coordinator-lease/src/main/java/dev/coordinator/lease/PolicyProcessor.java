@@ -41,18 +41,19 @@ final class PolicyProcessor {
         if (change instanceof PolicyChange.SetStateBudget budget) {
             return setStateBudget(budget.bytes());
         }
-        if (change instanceof PolicyChange.CountFromClock) {
-            return countFromClock();
+        if (change instanceof PolicyChange.AssumePredecessor) {
+            return assumePredecessor();
         }
         throw new IllegalStateException("no processor for " + change);
     }
 
     /** A clock that is centuries ahead must not use up the epochs. */
-    private CommandResult countFromClock() {
+    private CommandResult assumePredecessor() {
         if (!context.usesRules(RulesVersion.V10)) {
             return CommandResult.Rejected.needsRules(RulesVersion.V10);
         }
         context.idAllocator().skipTo(1000 * Math.min(context.wallMillis(), LeaseEpoch.LIMIT / 2000));
+        pools.setPolicy(pools.policy().withPredecessorEnd(Optional.of(context.now())));
         return CommandResult.BARRIER_PASSED;
     }
 

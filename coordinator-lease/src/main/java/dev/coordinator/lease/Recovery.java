@@ -101,6 +101,9 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
     private StateSnapshot recovered(StateSnapshot stored, long lastEpoch, long savedWallMillis) {
         ClusterTime quietUntil = stored.time()
                 .plusMillis(unsafeNow ? 0 : stored.policy().ttlCap().restoreWaitMillis(stored.time()));
+        Optional<ClusterTime> predecessorEnd = !unsafeNow && stored.rules().isAtLeast(RulesVersion.V10)
+                ? Optional.of(stored.time())
+                : Optional.empty();
         return new StateSnapshot(
                 stored.time(),
                 wallMillis,
@@ -110,7 +113,7 @@ public record Recovery(long wallMillis, long epochFloor, boolean unsafeNow, Requ
                 skipLost(stored.lastHandle(), savedWallMillis),
                 skipLost(stored.lastNonce(), savedWallMillis),
                 PossiblyGrantedEpochs.with(stored.possiblyGrantedEpochs(), stored.lastEpoch(), lastEpoch),
-                stored.policy(),
+                stored.policy().withPredecessorEnd(predecessorEnd),
                 stored.pools().stream()
                         .filter(Recovery::isRemembered)
                         .map(pool -> recovered(quietUntil, pool))

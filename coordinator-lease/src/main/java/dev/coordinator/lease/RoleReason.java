@@ -28,7 +28,7 @@ public enum RoleReason {
     LEFT,
     /** The pool is paused, and this instance was not the last primary. */
     PAUSED,
-    /** The cluster was restored recently and does not grant leases yet. */
+    /** A lease of a lost cluster may still be valid, so none is granted yet. */
     QUIET,
     /** An operator cordoned it. */
     CORDONED,

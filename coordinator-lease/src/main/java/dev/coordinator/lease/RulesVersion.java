@@ -66,8 +66,8 @@ public enum RulesVersion {
      * ends as planned. An instance that joins while terms fail ranks below those that have failed before, and no failback
      * goes to either. A primary with a part that keeps failing gives way. An operator's command can have a {@link
      * Precondition}. A planned move lets a running job finish, and a cordoned primary is renewed meanwhile. A pool
-     * doesn't forget an installed host. The cap of the TTL can be raised, and a new cluster can count its epochs from the
-     * clock. Not released yet.
+     * doesn't forget an installed host. The cap of the TTL can be raised, a new cluster can count its epochs from the
+     * clock, and a pool outwaits a lease of a lost cluster by its own TTL. Not released yet.
      */
     V10(10);
 

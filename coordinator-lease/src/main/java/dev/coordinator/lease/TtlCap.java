@@ -6,7 +6,7 @@ import dev.coordinator.lease.LeaseStateMachine.ClusterLimits;
  * Upper limit for the TTL of all pools, which shortens the wait after a restore.
  *
  * <p>A restore must outwait every lease that the old cluster granted after the backup. It relies on the cap in the
- * backup, so the operator who raises a cap must replace the earlier backups.
+ * backup. If the cap was raised since, the {@link PredecessorRules} cover the longer leases that instances state.
  *
  * @param millis no pool has a longer TTL
  * @param confirmedMillis a cap that was certainly committed; at least {@code millis}. The log of a survivor may end with

@@ -57,7 +57,7 @@ final class InitialPolicyTest {
     void automaticClusterCountsFromTheClockAndNeverBack() {
         begin(RulesVersion.V10, true);
         wallMillis -= HOUR;
-        change(new PolicyChange.CountFromClock());
+        change(new PolicyChange.AssumePredecessor());
 
         StateSnapshot state = machine.snapshot();
         assertThat(List.of(state.lastEpoch(), state.lastHandle(), state.lastNonce()))
@@ -72,9 +72,9 @@ final class InitialPolicyTest {
         assertThat(machine.snapshot().lastEpoch()).isBetween(1000 * NOW_MILLIS, LeaseEpoch.LIMIT / 2);
     }
 
-    private void begin(RulesVersion rules, boolean countsFromClock) {
+    private void begin(RulesVersion rules, boolean mayHavePredecessor) {
         apply(new Command.RaiseRules(rules));
-        new InitialPolicy(TtlCap.INITIAL_MILLIS, countsFromClock).commands().forEach(this::apply);
+        new InitialPolicy(TtlCap.INITIAL_MILLIS, mayHavePredecessor).commands().forEach(this::apply);
     }
 
     private long restoreWaitMillis() {

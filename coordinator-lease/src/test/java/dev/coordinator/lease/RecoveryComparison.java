@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 public final class RecoveryComparison {
 
     private static final String OWN =
-            "(newestWallMillis|quietUntil|lastEpoch|lastHandle|lastNonce|possiblyGrantedEpochs)(\\..*)?";
+            "(newestWallMillis|quietUntil|policy\\.predecessorEnd|lastEpoch|lastHandle|lastNonce|possiblyGrantedEpochs)(\\..*)?";
     private static final String OF_A_POOL =
             "pools\\.POOL\\.(leaseState.*|primaryLastCheckIn.*|scheduledSwitchover.*|jobState.*|failedTerms.*|history\\.\\d+)";
     private static final String OF_AN_INSTANCE =

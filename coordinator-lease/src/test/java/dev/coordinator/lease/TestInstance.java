@@ -54,6 +54,11 @@ final class TestInstance {
         return this;
     }
 
+    TestInstance stating(long leaseTtlMillis) {
+        instanceAttributes = instanceAttributes.withLeaseTtl(leaseTtlMillis);
+        return this;
+    }
+
     TestInstance failing(WorkFacts.BrokenPart... parts) {
         instanceAttributes =
                 instanceAttributes.withWork(new WorkFacts(OptionalLong.empty(), Optional.empty(), List.of(parts)));

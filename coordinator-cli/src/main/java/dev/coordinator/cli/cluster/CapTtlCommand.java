@@ -1,5 +1,6 @@
 package dev.coordinator.cli.cluster;
 
+import dev.coordinator.cli.command.Confirmation;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Parameters;
             "Cap the lease TTL of all pools, so that a restore waits only that long.",
             "",
             "A restored cluster grants no lease until every lease of the old one has ended. A new cluster has a cap"
-                    + " of 10m. A backup has the cap of its time, so replace your backups after you have raised it. The"
+                    + " of 10m. A backup has the cap of its time, so save a new one after a change. The"
                     + " cluster rejects a cap below the TTL of a pool. Safe to repeat.",
         },
         footer = {
@@ -45,8 +46,7 @@ public final class CapTtlCommand extends ClusterOperation {
         }
         try (ClusterClient cluster = context.clusterClient()) {
             long present = readPolicy(cluster).getMaxLeaseTtlMs();
-            boolean raises = cap.toMillis() > present;
-            if (cap.toMillis() != present && !yes && !context.confirm(List.of(warning(present)), "cap")) {
+            if (cap.toMillis() != present && !yes && !isConfirmed(cluster, present)) {
                 return ExitStatus.FAILED.code();
             }
             cluster.write(
@@ -57,8 +57,7 @@ public final class CapTtlCommand extends ClusterOperation {
                             .setComment(requester.comment())
                             .build());
             GetPolicyResponse policy = readPolicy(cluster);
-            context.printResult(
-                    policy, outcome(policy) + (raises ? " Delete the earlier ones: they wait too briefly." : ""));
+            context.printResult(policy, outcome(policy));
         }
         return ExitStatus.OK.code();
     }
@@ -67,15 +66,22 @@ public final class CapTtlCommand extends ClusterOperation {
         return cluster.read(PolicyServiceGrpc.getGetPolicyMethod(), GetPolicyRequest.getDefaultInstance());
     }
 
+    private boolean isConfirmed(ClusterClient cluster, long present) {
+        return Confirmation.ofUnchanged(
+                context,
+                List.of(warning(present)),
+                "cap",
+                () -> List.of(warning(readPolicy(cluster).getMaxLeaseTtlMs())));
+    }
+
     private String warning(long present) {
         String wanted = DurationText.exact(cap.toMillis());
         return cap.toMillis() < present
                 ? "No pool of this cluster can then have a lease TTL above " + wanted
                         + ". Leave room for the applications that you will add."
-                : "A restore of an existing backup waits only " + DurationText.exact(present)
-                        + ", and so does a recovery"
-                        + " from a node that misses this change. With leases of up to " + wanted
-                        + ", a pool could then have two primaries.";
+                : "A restore of an existing backup waits " + DurationText.exact(present)
+                        + ", or for a longer lease that an application states. It can't know a TTL of up to " + wanted
+                        + " that an operator sets later, so such a pool could have two primaries.";
     }
 
     private static String outcome(GetPolicyResponse policy) {

@@ -2,6 +2,7 @@ package dev.coordinator.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import dev.coordinator.server.node.CommandRun;
 import dev.coordinator.server.node.DevCommand.TemporaryFolder;
 import dev.coordinator.system.harness.ClusterSpec;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class AutomaticBootstrapIT {
 
     @Test
-    void noEpochIsRepeated(@TempDir Path folder) throws Exception {
+    void noEpochIsRepeatedAndNoLeaseIsGrantedAtOnce(@TempDir Path folder) throws Exception {
         try (TestNode node = ClusterSpec.nodes(1).startOne(folder)) {
             assertThat(epoch(node)).as("an operator has created the cluster").isEqualTo(1);
 
@@ -31,13 +32,18 @@ final class AutomaticBootstrapIT {
         CommandRun run = CommandRun.of("bootstrap", "--if-needed", "--wait", "--config=" + node.configuration());
         assertThat(run.status()).as(run.output()).isZero();
         node.start();
+        assertThat(checkIn(node).get("reason").getAsString()).isEqualTo("ROLE_REASON_QUIET");
+        assertThat(node.rest().read("/v1/pools/orders").toString())
+                .contains("because the cluster is new", "coordctl failover orders --unsafe-now");
+        node.rest().send("POST", "/v1/pools/orders:failOver", "{\"unsafeNow\": true}");
         return epoch(node);
     }
 
     private static long epoch(TestNode node) throws Exception {
-        return node.rest()
-                .send("POST", "/v1/pools/orders/instances/a:checkIn", "{}")
-                .get("epoch")
-                .getAsLong();
+        return checkIn(node).get("epoch").getAsLong();
+    }
+
+    private static JsonObject checkIn(TestNode node) throws Exception {
+        return node.rest().send("POST", "/v1/pools/orders/instances/a:checkIn", "{}");
     }
 }

@@ -241,7 +241,8 @@ public final class ApiErrors {
             case NO_PRIMARY -> failedPrecondition("the pool has no primary");
             case UNFIT_TARGET -> failedPrecondition("the target can't become primary");
             case NO_SUCCESSOR -> failedPrecondition("no other instance is live, electable and not cordoned");
-            case POOL_QUIET -> failedPrecondition("the cluster was restored a short while ago and grants nothing yet");
+            case POOL_QUIET ->
+                failedPrecondition("the pool grants nothing yet, because a lease of a lost cluster may still be valid");
             case POOL_DELETED -> failedPrecondition("the pool was deleted, and its last lease has not ended yet");
             case NO_HANDOVER ->
                 failedPrecondition(

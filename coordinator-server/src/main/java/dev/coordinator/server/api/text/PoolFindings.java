@@ -2,6 +2,7 @@ package dev.coordinator.server.api.text;
 
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.job.internal.JobNames;
+import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.DualClaim;
 import dev.coordinator.lease.FailbackWait;
 import dev.coordinator.lease.InstanceId;
@@ -151,6 +152,13 @@ public final class PoolFindings {
                     "no primary yet: " + pool.successors() + " of "
                             + count(pool.settings().minCandidates(), "required candidate") + " present",
                     "start the missing instances, or run: coordctl failover " + name);
+        } else if (state instanceof LeaseState.Quiet quiet && quiet.trigger().cause() == ChangeCause.FIRST) {
+            found.add(
+                    PoolCheck.GRANTS_NOTHING,
+                    severityWithoutPrimary(),
+                    "no lease is granted for another " + DurationText.atMost(pool.grantsNothingForMillis())
+                            + ", because the cluster is new, and a primary of a lost one may still be working",
+                    "wait. If no earlier primary can be running: coordctl failover " + name + " --unsafe-now");
         } else if (pool.grantsNothingForMillis() > 0) {
             boolean isUnwanted = state instanceof LeaseState.Deleted && pool.live() == 0 && !isRequired;
             found.add(

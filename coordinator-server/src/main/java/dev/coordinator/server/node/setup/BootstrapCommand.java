@@ -51,7 +51,8 @@ public final class BootstrapCommand implements Callable<Integer> {
             description = {
                 "For automatic starts: wait until the other nodes confirm that this node has never run.",
                 "Nodes that are stopped can't object, so of 3 nodes both others must respond, of 5 nodes 3.",
-                "The cluster's epochs begin at the clock, so that they don't repeat after the loss of all data."
+                "The cluster may replace one that has lost all data. So its epochs begin at the clock,",
+                "and no pool gets a primary until the cluster is one TTL of that pool old."
             })
     private boolean wait;
 

@@ -107,8 +107,8 @@ public record Restore(LoadedBackup stored, RestoreOptions options, RestoredClust
     }
 
     /**
-     * The cluster whose nodes are told to retire. By default there is one only if the restore is no drill: the backup is
-     * from {@code recover}, or the cluster's own folder has prepared it. The folder of a drill has other tokens.
+     * Id of the cluster whose nodes retire when they reach the restored one. By default, a drill has none. A restore is
+     * no drill if its backup is from {@code recover}, or if the folder has one of the backup's tokens.
      *
      * @param folderRules the access rules of the folder of {@code coordctl setup}, with the hashes of its tokens
      */

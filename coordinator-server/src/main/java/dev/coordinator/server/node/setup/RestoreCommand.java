@@ -141,8 +141,8 @@ public final class RestoreCommand implements Callable<Integer> {
                                 + DurationText.atMost(state.quietUntil().millisSince(state.time()))
                                 + " after the cluster has its first leader.");
         if (!restore.options().unsafeNow() && state.policy().ttlCap().confirmedMillis() < TtlCap.NONE.millis()) {
-            out.println("That wait relies on the backup's cap of the TTL. If a higher cap or none has");
-            out.println("applied since, start the nodes only when all of its leases have ended.");
+            out.println("That wait relies on the backup's cap of the TTL. If a pool has had a longer TTL");
+            out.println("since, start the nodes only when all leases of the old cluster have ended.");
         }
         replaced.ifPresent(old -> out.printf("Nodes of cluster %s that reach this node will retire.%n", old));
         String others = loaded.cluster().nodes().stream()

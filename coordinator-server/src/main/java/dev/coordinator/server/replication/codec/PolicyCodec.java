@@ -11,6 +11,7 @@ import dev.coordinator.lease.PolicyChange;
 import dev.coordinator.lease.SitePreference;
 import dev.coordinator.lease.StateBudget;
 import dev.coordinator.lease.TtlCap;
+import java.util.Optional;
 
 /** The policy of the cluster and its changes ↔ protobuf messages. */
 final class PolicyCodec {
@@ -29,8 +30,8 @@ final class PolicyCodec {
             out.setClearSitePrefix(clear.prefix());
         } else if (change instanceof PolicyChange.CapTtl cap) {
             out.setCapTtlMs(cap.millis());
-        } else if (change instanceof PolicyChange.CountFromClock) {
-            out.setCountFromClock(true);
+        } else if (change instanceof PolicyChange.AssumePredecessor) {
+            out.setAssumePredecessor(true);
         } else if (change instanceof PolicyChange.ConfirmTtlCap confirm) {
             out.setConfirmTtlCapMs(confirm.millis());
         } else if (change instanceof PolicyChange.SetStateBudget budget) {
@@ -50,7 +51,7 @@ final class PolicyCodec {
             case CAP_TTL_MS -> new PolicyChange.CapTtl(in.getCapTtlMs());
             case CONFIRM_TTL_CAP_MS -> new PolicyChange.ConfirmTtlCap(in.getConfirmTtlCapMs());
             case STATE_BUDGET_BYTES -> new PolicyChange.SetStateBudget(in.getStateBudgetBytes());
-            case COUNT_FROM_CLOCK -> new PolicyChange.CountFromClock();
+            case ASSUME_PREDECESSOR -> new PolicyChange.AssumePredecessor();
             case CHANGE_NOT_SET -> throw new DecodingException("a change of policy that this release does not know");
         };
         return new Command.ChangePolicy(change, OperatorActionCodec.decode(in.getActor()));
@@ -69,6 +70,7 @@ final class PolicyCodec {
         header.setStateBudgetBytes(policy.stateBudget().bytes())
                 .setStateExcessBytes(policy.stateBudget().excessBytes());
         header.setOriginWallMs(policy.originWallMillis());
+        policy.predecessorEnd().ifPresent(end -> header.setPredecessorEndMs(end.millis()));
         TtlCap cap = policy.ttlCap();
         if (!cap.equals(TtlCap.NONE)) {
             header.setTtlCap(StoredTtlCap.newBuilder()
@@ -89,7 +91,10 @@ final class PolicyCodec {
                                 in.getSinceWallMs())),
                 header.hasTtlCap() ? ttlCap(header.getTtlCap()) : TtlCap.NONE,
                 new StateBudget(header.getStateBudgetBytes(), header.getStateExcessBytes()),
-                header.getOriginWallMs());
+                header.getOriginWallMs(),
+                header.hasPredecessorEndMs()
+                        ? Optional.of(new ClusterTime(header.getPredecessorEndMs()))
+                        : Optional.empty());
     }
 
     private static TtlCap ttlCap(StoredTtlCap in) {

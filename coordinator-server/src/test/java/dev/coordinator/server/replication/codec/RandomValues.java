@@ -122,7 +122,7 @@ public final class RandomValues {
 
     private PolicyChange policyChange() {
         return switch (random.nextInt(5)) {
-            case 3 -> new PolicyChange.CountFromClock();
+            case 3 -> new PolicyChange.AssumePredecessor();
             case 0 -> new PolicyChange.PreferSite(prefix(), name());
             case 1 -> new PolicyChange.ClearSitePreferences(prefix());
             case 2 -> new PolicyChange.CapTtl(random.nextLong());
@@ -138,7 +138,8 @@ public final class RandomValues {
                 list(3, () -> new SitePreference(prefix(), name(), requester(), random.nextLong())),
                 bool() ? TtlCap.NONE : new TtlCap(positive(), positive(), time()),
                 bool() ? StateBudget.NONE : new StateBudget(positive(), number()),
-                number());
+                number(),
+                maybe(this::time));
     }
 
     private String prefix() {

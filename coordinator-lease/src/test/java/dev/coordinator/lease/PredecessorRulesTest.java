@@ -1,0 +1,143 @@
+package dev.coordinator.lease;
+
+import static dev.coordinator.lease.PoolScenario.OPERATOR;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.lease.Recovery.RecoveryResult.Recovered;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** A pool outwaits the lease that a lost cluster may have granted, and waits no longer than that. */
+final class PredecessorRulesTest {
+
+    private static final long MINUTE = 60_000;
+    private static final long HOUR = 60 * MINUTE;
+    private static final long WALL = 1_800_000_000_000L;
+
+    @Test
+    void standbyThatReachesAnAutomaticClusterFirstWaitsForOneTtl() {
+        PoolScenario pool = newCluster(true);
+
+        pool.b.checksIn().isStandby(RoleReason.QUIET);
+        pool.at(2 * MINUTE - 1).b.checksIn().isStandby(RoleReason.QUIET);
+
+        pool.at(2 * MINUTE).b.checksIn();
+        assertThat(primary(pool)).contains("b");
+    }
+
+    @Test
+    void waitBeginsWithTheClusterAndNotWithThePool() {
+        PoolScenario pool = newCluster(true);
+
+        pool.at(2 * MINUTE).a.checksIn();
+
+        assertThat(primary(pool)).contains("a");
+    }
+
+    @Test
+    void clusterThatAnOperatorHasCreatedGrantsAtOnce() {
+        newCluster(false).a.checksIn().isPrimary(1);
+    }
+
+    @Test
+    void waitIsAsLongAsTheLongestTtlThatThePoolHasHad() {
+        PoolScenario pool = newCluster(true);
+        pool.a.stating(20_000).checksIn();
+        pool.is("QUIET until 20000");
+
+        pool.set(PoolScenario.timing(MINUTE, 5 * MINUTE));
+        pool.a.checksIn();
+        pool.set(PoolScenario.timing(1_000, 4_000));
+        pool.a.checksIn();
+
+        pool.is("QUIET until " + 5 * MINUTE);
+    }
+
+    @Test
+    void newClusterDoesNotWaitForALeaseAboveItsCap() {
+        PoolScenario pool = newCluster(true);
+
+        pool.a.stating(HOUR).checksIn();
+
+        pool.is("QUIET until " + 2 * MINUTE);
+    }
+
+    @Test
+    void enoughCandidatesDoNotEndTheWait() {
+        PoolScenario pool = newCluster(true);
+        pool.set(PoolScenario.bootstrap(2, 0));
+
+        pool.a.checksIn().isStandby(RoleReason.QUIET);
+        pool.b.checksIn().isStandby(RoleReason.QUIET);
+    }
+
+    @Test
+    void waitThatAnOperatorHasSkippedDoesNotReturn() {
+        PoolScenario pool = newCluster(true);
+        pool.a.checksIn();
+
+        pool.operates(new Operation.Failover(Optional.empty(), true));
+        pool.a.checksIn();
+        assertThat(primary(pool)).contains("a");
+        pool.a.leaves();
+        pool.b.checksIn();
+
+        assertThat(primary(pool)).contains("b");
+    }
+
+    @Test
+    void restoreOutwaitsAStatedLeaseAboveTheCapOfItsBackup() {
+        PoolScenario pool = restored(RulesVersion.V10, false);
+
+        pool.at(HOUR + MINUTE).a.stating(HOUR).checksIn();
+
+        pool.is("QUIET until " + 2 * HOUR);
+    }
+
+    @Test
+    void restoreWaitsForTheCapIfNoInstanceStatesMore() {
+        PoolScenario pool = restored(RulesVersion.V10, false);
+
+        pool.at(HOUR + MINUTE).a.stating(MINUTE).checksIn();
+
+        pool.is("QUIET until " + (HOUR + 10 * MINUTE));
+    }
+
+    @Test
+    void unsafeRestoreWaitsForNoStatedLease() {
+        PoolScenario pool = restored(RulesVersion.V10, true);
+
+        pool.at(HOUR + MINUTE).a.stating(3 * HOUR).checksIn();
+
+        assertThat(primary(pool)).contains("a");
+    }
+
+    @Test
+    void releasedRulesWaitOnlyForTheCap() {
+        PoolScenario pool = restored(RulesVersion.V9, false);
+
+        pool.at(HOUR + MINUTE).a.stating(HOUR).checksIn();
+
+        pool.is("QUIET until " + (HOUR + 10 * MINUTE));
+    }
+
+    private static PoolScenario newCluster(boolean isAutomatic) {
+        PoolScenario pool = new PoolScenario();
+        new InitialPolicy(TtlCap.INITIAL_MILLIS, isAutomatic).commands().forEach(pool::does);
+        return pool;
+    }
+
+    /** From a backup of an automatic cluster that was one hour old. */
+    private static PoolScenario restored(RulesVersion rules, boolean unsafeNow) {
+        LeaseStateMachine lost = new LeaseStateMachine(LeaseStateMachine.ClusterLimits.FIXED, rules);
+        PoolScenario before = new PoolScenario(lost);
+        new InitialPolicy(TtlCap.INITIAL_MILLIS, true).commands().forEach(before::does);
+        before.at(HOUR).tick();
+        Recovered recovered = (Recovered) new Recovery(WALL, 0, unsafeNow, OPERATOR).recover(lost.snapshot());
+        return new PoolScenario(LeaseStateMachine.from(recovered.snapshot()));
+    }
+
+    private static Optional<String> primary(PoolScenario pool) {
+        return pool.view().primary().map(primary -> primary.instance().value());
+    }
+}
