@@ -30,6 +30,10 @@ final class DistributionIT {
     /** Link targets that only the source tree contains. */
     private static final Set<String> ONLY_IN_THE_SOURCE = Set.of(
             "CONTRIBUTING.md",
+            "contributing/architecture.md",
+            "contributing/internals.md",
+            "contributing/release.md",
+            "contributing/reliability.md",
             "coordinator-client",
             "coordinator-gateway",
             "coordinator-server",

@@ -47,7 +47,7 @@ final class ManualExamplesIT {
 
     /** Pages whose first example needs a package manager, a container engine, Helm or Maven. These have their own tests. */
     private static final Set<String> TESTED_ELSEWHERE =
-            Set.of("install.md", "containers.md", "kubernetes.md", "reliability.md", "three-machines.md");
+            Set.of("install.md", "containers.md", "kubernetes.md", "three-machines.md");
 
     private static final Pattern ABSOLUTE =
             Pattern.compile("(?<![\\w.:/~-])/(?=opt|usr/local|etc/coordinator|backups)");
@@ -197,7 +197,9 @@ final class ManualExamplesIT {
 
     static List<Example> examples() throws IOException {
         List<Example> examples = new ArrayList<>();
-        for (Path page : pages()) {
+        List<Path> pages = new ArrayList<>(pages());
+        pages.add(DOCS.resolve("reference/http-details.md"));
+        for (Path page : pages) {
             for (MatchResult found :
                     EXAMPLE.matcher(Files.readString(page)).results().toList()) {
                 examples.add(new Example(DOCS.relativize(page).toString(), found.group(1), found.group(2)));

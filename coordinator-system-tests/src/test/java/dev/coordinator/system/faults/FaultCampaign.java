@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The long runs of the profile {@code faults}; {@code docs/reference/fault-runs.md} lists their options. */
+/** The long runs of the profile {@code faults}; {@code contributing/fault-runs.md} lists their options. */
 @Tag("faults")
 final class FaultCampaign {
 

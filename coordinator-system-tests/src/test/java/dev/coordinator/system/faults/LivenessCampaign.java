@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The long run of the liveness mode; {@code docs/reference/fault-runs.md} lists the options.
+ * The long run of the liveness mode; {@code contributing/fault-runs.md} lists the options.
  *
  * <p>The run also plants a bug, a drained node that never stands for election, and must find it.
  */

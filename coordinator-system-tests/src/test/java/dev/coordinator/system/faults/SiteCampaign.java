@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The long run {@code site-layouts}; {@code docs/reference/fault-runs.md} lists the options.
+ * The long run {@code site-layouts}; {@code contributing/fault-runs.md} lists the options.
  *
  * <p>In each layout of {@code SiteLayout}, it reads the verdict for each site, cuts that site off, and observes whether
  * a leader lasts and which pools have a primary. It also runs a drill there and back, and another in which the
