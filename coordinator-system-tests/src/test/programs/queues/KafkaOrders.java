@@ -8,7 +8,6 @@ import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.stereotype.Component;
 import queues.Queues.Orders;
 
-// region kafka
 @Component
 class KafkaOrders implements PrimaryLifecycle {
 
@@ -37,4 +36,3 @@ class KafkaOrders implements PrimaryLifecycle {
         stopped.join(); // until the message in progress is done
     }
 }
-// endregion

@@ -135,7 +135,7 @@ final class SettingsTest {
                 .containsExactlyInAnyOrderElementsOf(
                         properties("coordinator.", CoordinatorProperties.class).toList());
         assertThat(described.values()).allSatisfy(text -> assertThat(text).isNotBlank());
-        String page = Files.readString(Path.of("../docs/guide/spring.md"));
+        String page = Files.readString(Path.of("../docs/reference/spring-details.md"));
         assertThat(described.keySet())
                 .allSatisfy(name -> assertThat(page).contains("`" + name.substring("coordinator.".length())));
     }

@@ -17,10 +17,11 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.springframework.stereotype.Component;
 
-/** The code in docs/guide/spring.md is that of this test, of the example application, and of the programs with a broker. */
+/** The code on the pages for Spring is that of this test, of the example application, and of the programs with a broker. */
 final class SpringGuideTest {
 
-    private static final Path PAGE = Path.of("../docs/guide/spring.md");
+    private static final Path GUIDE = Path.of("../docs/guide/spring.md");
+    private static final Path DETAILS = Path.of("../docs/reference/spring-details.md");
     private static final List<Path> SOURCES = List.of(
             Path.of("src/test/java/dev/coordinator/spring"),
             Path.of("../coordinator-spring-boot-example/src/main/java/dev/coordinator/example"),
@@ -137,7 +138,7 @@ final class SpringGuideTest {
 
     @Test
     void pageShowsTestedCode() throws IOException {
-        Matcher blocks = BLOCK.matcher(Files.readString(PAGE));
+        Matcher blocks = BLOCK.matcher(Files.readString(GUIDE) + Files.readString(DETAILS));
         int count = 0;
         for (; blocks.find(); count++) {
             assertThat(blocks.group(1))
@@ -145,7 +146,7 @@ final class SpringGuideTest {
                     .isNotNull();
             assertThat(blocks.group(3)).isEqualTo(region(blocks.group(1), blocks.group(2)));
         }
-        assertThat(count).isEqualTo(7);
+        assertThat(count).isEqualTo(6);
     }
 
     private static String region(String file, String name) throws IOException {

@@ -19,7 +19,6 @@ final class EntriesClient {
         this.service = service;
     }
 
-    // region put
     /** Safe to repeat, because the entry has an id. After an IOException it may have been written. */
     void put(Epoch epoch, String id, String entry) throws IOException, InterruptedException, FencedException {
         HttpRequest request = HttpRequest.newBuilder(service.resolve("/entries/" + id))
@@ -34,7 +33,6 @@ final class EntriesClient {
             default -> throw new IOException("the service responded with " + response.statusCode());
         }
     }
-    // endregion
 
     private static Epoch highest(HttpResponse<Void> refusal) {
         return new Epoch(refusal.headers().firstValueAsLong("Coordinator-Epoch").orElseThrow());

@@ -30,7 +30,6 @@ final class EpochFile {
         return Long.parseLong(Files.readString(file).strip());
     }
 
-    // region write
     void write(Epoch epoch) throws IOException {
         Path next = folder.resolve("epoch.next");
         try (FileChannel channel = FileChannel.open(next, CREATE, WRITE, TRUNCATE_EXISTING)) {
@@ -45,5 +44,4 @@ final class EpochFile {
             channel.force(true); // also saves the new name
         }
     }
-    // endregion
 }

@@ -28,7 +28,6 @@ final class EpochFilter extends Filter {
         this.highest = file.read();
     }
 
-    // region filter
     @Override
     public void doFilter(HttpExchange exchange, Chain chain) throws IOException {
         Optional<Epoch> epoch = epoch(exchange);
@@ -67,7 +66,6 @@ final class EpochFilter extends Filter {
             requests.writeLock().unlock();
         }
     }
-    // endregion
 
     private boolean isAbove(Epoch epoch) {
         requests.readLock().lock();

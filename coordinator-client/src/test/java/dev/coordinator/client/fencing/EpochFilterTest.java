@@ -215,9 +215,7 @@ final class EpochFilterTest {
         server.setExecutor(threads);
         List<Filter> filters = server.createContext("/entries/", this::write).getFilters();
         filters.add(new Arrivals());
-        // region install
         filters.add(new EpochFilter(new EpochFile(folder)));
-        // endregion
         server.start();
         client = new EntriesClient(http, entry(""));
     }

@@ -18,7 +18,6 @@ final class FencedState {
         this.store = store;
     }
 
-    // region state
     /** Call this first in an epoch: afterwards no earlier epoch can write. Data that was read before may still change. */
     void claim(Epoch epoch) throws IOException, InterruptedException, FencedException {
         turn(epoch, Manifest::key);
@@ -51,7 +50,6 @@ final class FencedState {
         }
         throw new IOException("other writers were first, " + ATTEMPTS + " times");
     }
-    // endregion
 
     String read() throws IOException, InterruptedException {
         return text(manifest(store.get(MANIFEST)));

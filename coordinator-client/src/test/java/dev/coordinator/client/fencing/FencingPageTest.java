@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,12 +31,11 @@ final class FencingPageTest {
     /** {@code -Ddocs=write} updates the pages with the tested code. */
     @ParameterizedTest
     @CsvSource({
-        "coordinator-client, client/fencing, fencing.md",
-        "coordinator-client, client/guide, java.md",
-        "coordinator-test, test/guide, testing.md"
+        "coordinator-client, client/fencing, guide/fencing.md reference/fencing-details.md",
+        "coordinator-client, client/guide, guide/java.md",
+        "coordinator-test, test/guide, guide/testing.md"
     })
-    void pageShowsTheTestedCode(String module, String folder, String name) throws IOException {
-        Path page = MODULE.resolveSibling("docs/guide").resolve(name);
+    void pagesShowTheTestedCode(String module, String folder, String names) throws IOException {
         Map<String, String> regions = new TreeMap<>();
         for (String sources : List.of("src/test/java", "src/test/resources")) {
             Path place = MODULE.resolveSibling(module)
@@ -53,15 +53,20 @@ final class FencingPageTest {
                 }
             }
         }
-        if (name.equals("java.md")) {
+        if (names.equals("guide/java.md")) {
             regions.putAll(DocumentedPage.regions("InvoiceJob.java", Files.readString(QUARKUS_JOB)));
         }
-        if (System.getProperty("docs", "").equals("write")) {
-            Files.writeString(page, DocumentedPage.update(Files.readString(page), regions));
+        StringBuilder text = new StringBuilder();
+        for (String name : Pattern.compile(" ").splitAsStream(names).toList()) {
+            Path page = MODULE.resolveSibling("docs").resolve(name);
+            if (System.getProperty("docs", "").equals("write")) {
+                Files.writeString(page, DocumentedPage.update(Files.readString(page), regions));
+            }
+            text.append(Files.readString(page));
         }
 
-        assertThat(DocumentedPage.of(Files.readString(page)).problems(regions))
-                .as("%s", page)
+        assertThat(DocumentedPage.of(text.toString()).problems(regions))
+                .as("%s", names)
                 .isEmpty();
         assertThat(regions).isNotEmpty();
     }

@@ -19,7 +19,6 @@ final class ObjectStore {
         this.bucket = bucket;
     }
 
-    // region store
     Optional<Stored> get(String key) throws IOException, InterruptedException {
         HttpResponse<String> response = send(at(key).GET());
         return switch (response.statusCode()) {
@@ -50,7 +49,6 @@ final class ObjectStore {
             default -> throw new IOException("the store responded with " + status);
         };
     }
-    // endregion
 
     private HttpRequest.Builder at(String key) {
         return HttpRequest.newBuilder(bucket.resolve(key)).timeout(Duration.ofSeconds(20));
