@@ -14,10 +14,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that the documented access rules are valid, grant what the text says, and equal those of the example. */
+/** Checks that the example of an access file is valid, and grants what the manual says. */
 final class DocumentedAccessRulesTest {
 
     private static final Path DOCUMENTATION = Path.of("..", "docs", "operate", "access.md");
+    private static final Path ERRORS = Path.of("..", "docs", "reference", "api-errors.md");
     private static final Path EXAMPLE = Path.of("..", "deploy", "access.example.yaml");
 
     @TempDir
@@ -29,18 +30,7 @@ final class DocumentedAccessRulesTest {
     @BeforeEach
     void start() throws IOException {
         issuer.writeTo(folder.resolve("platform.jwks"));
-        node = new AccessNode(folder, documented());
-    }
-
-    private static String documented() throws IOException {
-        String text = Files.readString(DOCUMENTATION);
-        int begin = text.indexOf("```yaml\nprincipals:") + "```yaml\n".length();
-        return text.substring(begin, text.indexOf("```", begin));
-    }
-
-    @Test
-    void exampleEqualsTheDocumentation() throws IOException {
-        assertThat(Files.readString(EXAMPLE)).endsWith("\n" + documented());
+        node = new AccessNode(folder, Files.readString(EXAMPLE));
     }
 
     @Test
@@ -81,11 +71,12 @@ final class DocumentedAccessRulesTest {
     @Test
     void documentationHasEveryPermissionAndEveryReason() throws IOException {
         String text = Files.readString(DOCUMENTATION);
+        String errors = Files.readString(ERRORS);
 
         assertThat(Permission.values())
                 .allSatisfy(permission -> assertThat(text).contains("| `" + permission.configName() + "` |"));
         assertThat(AuthenticationFailure.CredentialProblem.values())
-                .allSatisfy(reason -> assertThat(text).contains("| " + reason + " |"));
+                .allSatisfy(reason -> assertThat(errors).contains("| `" + reason + "` |"));
         assertThat(PublicResource.values())
                 .allSatisfy(publicResource -> assertThat(text).contains("`" + publicResource.configName() + "`"));
     }

@@ -29,7 +29,7 @@ final class AuditLogTest {
 
     @Test
     void linesEqualThoseOfTheDocumentation() throws IOException {
-        String documented = Files.readString(Path.of("..", "docs", "operate", "access.md"));
+        String documented = Files.readString(Path.of("..", "docs", "reference", "access-details.md"));
 
         assertThat(documented)
                 .contains("event=operation" + AuditLog.line(operation("maintenance of \"db1\"")))
