@@ -1,5 +1,7 @@
 package dev.coordinator.cli;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -28,7 +30,7 @@ final class CommandReferenceTest {
     private static final int UNBROKEN = 10_000;
 
     /** A row up to this length is quicker to read again than to look up. */
-    private static final int LONGEST_REPEATED_ROW = 70;
+    private static final int LONGEST_REPEATED_ROW = 40;
 
     @Test
     void pageHasEveryCommandAndOption() throws IOException {
@@ -46,12 +48,14 @@ final class CommandReferenceTest {
 
     private static String commands() {
         CommandLine root = new Coordctl(ProcessEnvironment.current()).fullCommandLine();
-        List<String> lines = new ArrayList<>(List.of("", "## Commands", "", "| command | |", "|---|---|"));
-        all(root)
-                .skip(1)
-                .map(CommandLine::getCommandSpec)
-                .forEach(spec -> lines.add("| " + link(spec) + " | "
-                        + cell(List.of(spec.usageMessage().description()[0])) + " |"));
+        List<String> lines = new ArrayList<>(List.of("", "## Commands", "", "| task | commands |", "|---|---|"));
+        for (CommandTopic topic : CommandTopic.values()) {
+            String links = topic.commands().stream()
+                    .flatMap(name -> all(requireNonNull(root.getSubcommands().get(name))))
+                    .map(command -> link(command.getCommandSpec()))
+                    .collect(joining(", "));
+            lines.add("| " + topic.heading() + " | " + links + " |");
+        }
         lines.addAll(List.of("", "## Common options", ""));
         lines.addAll(options(root.getCommandSpec().options()));
         Map<String, String> firstCommands = new HashMap<>();
@@ -98,26 +102,38 @@ final class CommandReferenceTest {
                         .add(option.longestName());
             }
         }
-        describedEarlier.forEach(
-                (link, names) -> rows.add("| `" + String.join("`, `", names) + "` | See " + link + ". |"));
         if (!rows.isEmpty()) {
-            lines.addAll(List.of("", "| argument | |", "|---|---|"));
+            lines.add("");
             lines.addAll(rows);
+        }
+        if (!describedEarlier.isEmpty()) {
+            lines.add("");
+            describedEarlier.forEach(
+                    (link, names) -> lines.add("As in " + link + ": `" + String.join("`, `", names) + "`."));
         }
         footer(spec, lines);
         return lines;
     }
 
     private static List<String> options(List<OptionSpec> options) {
-        List<String> lines = new ArrayList<>(List.of("| option | |", "|---|---|"));
+        List<String> lines = new ArrayList<>();
         options.stream().filter(option -> !option.hidden()).forEach(option -> lines.add(row(names(option), option)));
         return lines;
     }
 
+    /** Names only the required options, because the list below it has all of them. */
     private static String synopsis(CommandLine command) {
-        return new CommandLine.Help(command.getCommandSpec(), CommandLine.Help.defaultColorScheme(Ansi.OFF))
-                .synopsis(0)
-                .replaceAll("\\s+", " ")
+        CommandSpec spec = command.getCommandSpec();
+        if (spec.usageMessage().customSynopsis().length > 0) {
+            return String.join("\n", spec.usageMessage().customSynopsis());
+        }
+        CommandLine.Help help = new CommandLine.Help(spec, CommandLine.Help.defaultColorScheme(Ansi.OFF));
+        String required = spec.options().stream()
+                .filter(OptionSpec::required)
+                .map(option -> " " + option.longestName() + "=" + option.paramLabel())
+                .collect(joining());
+        return help.abbreviatedSynopsis()
+                .replace(" [OPTIONS]", required + " [OPTION]...")
                 .strip();
     }
 
@@ -131,17 +147,14 @@ final class CommandReferenceTest {
         if (argument.completionCandidates() != null) {
             argument.completionCandidates().forEach(candidates::add);
         }
-        String text = cell(List.of(argument.description()))
+        String text = oneLine(List.of(argument.description()))
                 .replace("${DEFAULT-VALUE}", String.valueOf(argument.defaultValueString()))
                 .replace("${COMPLETION-CANDIDATES}", String.join(", ", candidates));
-        return "| " + name.replace("|", "\\|") + " | " + text + " |";
+        return "- " + name + ": " + text;
     }
 
-    private static String cell(List<String> description) {
-        return plain(String.join(" ", description))
-                .replace("\n", " ")
-                .replace("|", "\\|")
-                .strip();
+    private static String oneLine(List<String> description) {
+        return plain(String.join(" ", description)).replace("\n", " ").strip();
     }
 
     /** Without the formats of picocli; angle brackets would be HTML. */
@@ -149,19 +162,28 @@ final class CommandReferenceTest {
         return text.replace("%%", "%").replace("%n", "\n").replace("<", "&lt;");
     }
 
-    /** Indented lines are examples, the others text. */
+    /** Indented lines are examples, the others text. The page shows only the first example. */
     private static void footer(CommandSpec spec, List<String> lines) {
+        lines.add("");
         boolean code = false;
+        boolean isComplete = false;
         for (String line : Stream.of(spec.usageMessage().footer())
                 .flatMap(String::lines)
+                .filter(each -> !each.isBlank() && !each.matches("Examples?:"))
                 .map(each -> each.replace("%%", "%"))
                 .toList()) {
             boolean example = line.startsWith("  ");
             if (example != code) {
-                lines.addAll(example ? List.of("", "```sh") : List.of("```"));
+                lines.add(example ? "```sh" : "```");
                 code = example;
+                isComplete = false;
             }
-            lines.add(example ? line.substring(2) : plain(line));
+            if (!example) {
+                lines.add(plain(line));
+            } else if (!isComplete) {
+                lines.add(line.substring(2));
+                isComplete = !line.endsWith("\\");
+            }
         }
         if (code) {
             lines.add("```");

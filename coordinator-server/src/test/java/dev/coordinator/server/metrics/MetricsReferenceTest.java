@@ -1,5 +1,7 @@
 package dev.coordinator.server.metrics;
 
+import static java.util.stream.Collectors.joining;
+
 import dev.coordinator.server.GeneratedPart;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,14 +23,16 @@ final class MetricsReferenceTest {
 
     @Test
     void pageHasEveryAlert() throws IOException {
-        List<String> lines = new ArrayList<>();
-        for (AlertRulesTest.Rule rule : AlertRulesTest.rules()) {
-            // An alert has one rule for each of its severities.
-            if (!lines.contains("### " + rule.name())) {
-                lines.addAll(List.of("### " + rule.name(), ""));
-            }
-            lines.addAll(List.of(rule.description() + " (`" + rule.severity() + "`)", ""));
+        List<AlertRulesTest.Rule> rules = AlertRulesTest.rules();
+        List<String> lines = new ArrayList<>(List.of("| severity | alerts |", "|---|---|"));
+        for (String severity :
+                rules.stream().map(AlertRulesTest.Rule::severity).distinct().toList()) {
+            String names = rules.stream()
+                    .filter(rule -> rule.severity().equals(severity))
+                    .map(rule -> "`" + rule.name() + "`")
+                    .collect(joining(", "));
+            lines.add("| `%s` | %s |".formatted(severity, names));
         }
-        GeneratedPart.of("metrics.md", "alerts").check(String.join("\n", lines).stripTrailing());
+        GeneratedPart.of("metrics.md", "alerts").check(String.join("\n", lines));
     }
 }
