@@ -165,11 +165,13 @@ public final class UnnamedJobs {
     }
 
     /** Otherwise the runner of each job would write its record again, only to add that. */
-private static JobRecord withZone(JobRecord record, JobDefinition job, Instant now) {
- return record.zone().equals(JobRecord.ZoneMark.NONE) ? ZoneChange.mark(record, job.schedule(), now.getEpochSecond()) : record;
-}
+    private static JobRecord withZone(JobRecord record, JobDefinition job, Instant now) {
+        return record.zone().equals(JobRecord.ZoneMark.NONE)
+                ? ZoneChange.mark(record, job.schedule(), now.getEpochSecond())
+                : record;
+    }
 
-private JobRecord skipUntil(Instant end, JobDefinition job, JobRecord record) {
+    private JobRecord skipUntil(Instant end, JobDefinition job, JobRecord record) {
         if (record.next() > end.getEpochSecond()) {
             return record;
         }
