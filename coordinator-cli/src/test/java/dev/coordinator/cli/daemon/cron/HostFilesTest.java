@@ -261,7 +261,7 @@ final class HostFilesTest {
 
         Set<String> poolsOf(String host) {
             return pools.keySet().stream()
-                    .filter(pool -> pools.get(pool).values().stream()
+                    .filter(pool -> pools.getOrDefault(pool, Map.of()).values().stream()
                             .anyMatch(instance -> instance.getInstanceId().equals(host) && !instance.getLeft()))
                     .collect(Collectors.toSet());
         }
