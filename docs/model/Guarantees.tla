@@ -1,6 +1,6 @@
 ----------------------------- MODULE Guarantees -----------------------------
 (***************************************************************************)
-(* Guarantees of Lease. S2, S3 and S5 are about steps, the others about    *)
+(* Guarantees of Lease. S2, S3, S5 and S6 are about steps, the rest about  *)
 (* states. The witnesses show that the events concerned happen.            *)
 (***************************************************************************)
 EXTENDS Lease
@@ -32,6 +32,11 @@ S5 == [][BlocksGrants(pool) => \/ Stays
                                \/ applied' >= pool.deadline
                                \/ \E m \in net : m.kind = "checkIn" /\ EndsLease(m)]_vars
 
+(* The cluster's part of S6: whatever happens to the leaders, no lease     *)
+(* expires while its holder may still use it. So a renewal that is applied *)
+(* by then finds its lease.                                                *)
+S6 == [][HasLease(pool) /\ applied' >= pool.deadline => ~Holds(pool.holder)]_vars
+
 (* Liveness, as a bound: in a stable phase, a pool that could have a       *)
 (* primary has one within an interval, one more if a process has to prove  *)
 (* that it is alive, and one and a half (rounded up: two) for each dead    *)
@@ -59,7 +64,7 @@ AgeIf(relevant, t) == IF relevant THEN Age(t) ELSE MaxDelay + 1
 Shifted(S) == {[m EXCEPT !.at = Age(@), !.epoch = IF m.kind = "checkIn" THEN Min(Lag(@), 1) ELSE Lag(@)] : m \in S}
 \* The view also drops what can no longer matter, such as a seq when no older message is in transit.
 View ==
-  <<reading - applied, gain, ttl, cap, stable, idle,
+  <<reading - applied, IF stable THEN 0 ELSE waited, gain, ttl, cap, stable, idle,
     [pool EXCEPT !.deadline = IF BlocksGrants(pool) THEN @ - applied ELSE 0,
                  !.epoch = IF HasLease(pool) THEN Lag(@) ELSE 0],
     [i \in Instances |-> [members[i] EXCEPT
@@ -87,6 +92,8 @@ NoHandover == [][~(pool.state = "designated" /\ grant'.epoch > grant.epoch /\ gr
 NoCancelledDrain == [][~(pool.state = "draining" /\ pool'.state = "held" /\ pool'.epoch = pool.epoch)]_vars
 \* A leader change forgets time while the lease is held (4 steps).
 NoForgottenTime == [][~(HasLease(pool) /\ reading' < reading)]_vars
+\* A new leader counts time that its predecessor has not counted, while the lease is held (5 steps).
+NoCountedElection == [][~(HasLease(pool) /\ now' = now /\ reading' > reading)]_vars
 \* A lease expires and another is granted (8 steps).
 NoExpiry == [][~(HasLease(pool) /\ applied' >= pool.deadline /\ grant'.epoch > grant.epoch)]_vars
 \* A check-in comes after a later one (3 steps).

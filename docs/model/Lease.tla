@@ -19,6 +19,10 @@
 \*   NeverShorten: a renewal under a shorter TTL moves the deadline earlier (S5 in 7 steps)
 \*   TimestampAfterReceipt: a check-in gets a timestamp from before its receipt (S1 in 11 steps)
 \*   BaseAndMarkTogether: a new leader counts progress from an older mark (S1 in 9 steps)
+\*   CountFromLastEntry: a new leader counts the time since an older entry, as one would that has missed a
+\*       snapshot or its own last entries (S1 in 10 steps, S6 in 8 steps)
+\*   CountOnce: a new leader adds the time since the last entry to what an earlier leader has counted of it
+\*       (S1 in 10 steps)
 \*   NoCatchUp: cluster time catches up after a stall (S1 in 12 steps)
 \*   UnansweredCounts: a grant is treated as void until its holder checks in again (S5 in 4 steps, S1 in 7
 \*       steps)
@@ -63,6 +67,9 @@
 \*
 \*   - A check-in is timestamped, committed and applied in one step. A late response stands for a slow commit.
 \*     Cluster time that no majority has committed is forgotten, as in the service.
+\*   - The model has no nodes. A new leader counts any part of the time since the last entry: all of it if it
+\*     received that entry at once, less if it lagged or was frozen, and nothing if it has restarted, has loaded
+\*     a snapshot, or runs a release that counts no election.
 \*   - The time that the application needs to stop is part of Slow.
 \*   - Responses that only tell an instance to stop (STANDBY, SUPERSEDED, EPOCH_ENDED) count as lost. An
 \*     instance may stop at any time anyway.
@@ -113,6 +120,7 @@ Largest(S) == CHOOSE x \in S : \A y \in S : y <= x
 VARIABLES
   now,         \* true time, which no process can read
   reading,     \* what the leader's clock shows as cluster time: base + progress since mark
+  waited,      \* what the clock of a node shows as the time since the last entry, up to Ahead
   gain,        \* ticks until the leader's clock may gain again
   applied,     \* cluster time: the latest applied timestamp
   ttl,         \* the setting in force
@@ -127,7 +135,7 @@ VARIABLES
   grant,       \* for the guarantees only: the last grant ever made, and its check-in
   stable,      \* for S7 only: the stable phase: from now on nothing fails
   idle         \* for S7 only: for how long the pool could have had a primary and had none
-clocks == <<now, reading, gain>>
+clocks == <<now, reading, waited, gain>>
 ghosts == <<grant, stable, idle>>
 vars == <<clocks, applied, ttl, cap, epochs, pool, members, procs, net, replacedSeq, upToDate, ghosts>>
 
@@ -146,7 +154,7 @@ Empty == [current |-> None, dead |-> {}, challenged |-> None, seq |-> Never, see
 Process(life) == [life |-> life, epoch |-> 0, until |-> 0, sent |-> Never, ignoreBefore |-> Never, proves |-> FALSE]
 
 Init ==
-  /\ now = 0 /\ reading = 0 /\ gain = 0 /\ applied = 0 /\ epochs = 0 /\ net = {}
+  /\ now = 0 /\ reading = 0 /\ waited = 0 /\ gain = 0 /\ applied = 0 /\ epochs = 0 /\ net = {}
   /\ ttl = Largest(Ttls) /\ cap = Largest(Ttls)
   /\ pool = Vacant
   /\ members = TLCEval([i \in Instances |-> Empty])
@@ -338,7 +346,8 @@ UpToDateAfter(m, pl, granted) ==
 (* the batch was received.                                                 *)
 Timestamp == IF Breaks("NoCatchUp") THEN Min(reading, applied + Ahead) ELSE reading
 Advance(s) == /\ applied' = Max(applied, s)
-              /\ UNCHANGED <<clocks, ttl, procs, stable, idle>>
+              /\ waited' = IF Breaks("CountFromLastEntry") THEN waited ELSE 0
+              /\ UNCHANGED <<now, reading, gain, ttl, procs, stable, idle>>
 
 CheckIn(m) ==
   /\ m.kind = "checkIn"
@@ -413,7 +422,7 @@ Restore ==                                                 \* an empty backup: l
              ELSE [Vacant EXCEPT !.state = "quiet", !.deadline = applied + cap]
   /\ epochs' = IF Breaks("EpochsOutliveRestore") THEN 0 ELSE epochs + 1
   /\ members' = TLCEval([i \in Instances |-> Empty])
-  /\ reading' = applied                                    \* a new cluster, a new leader
+  /\ reading' = applied /\ waited' = 0                     \* a new cluster, a new leader
   /\ ~stable /\ UNCHANGED <<now, gain, applied, ttl, procs, net, ghosts>>
 SetTtl ==
   /\ ttl' \in Ttls \ {ttl}
@@ -441,18 +450,23 @@ Tick ==
   /\ now' = now + 1
   /\ \E ticks \in IF Fast = 1 /\ gain = 0 THEN {1, 2} ELSE {1} :
        /\ reading' = IF Breaks("NoCatchUp") THEN reading + ticks ELSE Min(reading + ticks, applied + Ahead)
+       /\ waited' = IF Has("leader") THEN Min(waited + ticks, Ahead) ELSE 0
        /\ gain' = IF ticks = 2 THEN Largest(Ttls) ELSE Max(gain - 1, 0)
   /\ net' = {m \in net : now' - m.at <= MaxDelay}
   /\ procs' = TLCEval([p \in Processes |-> IF procs[p].until <= now' THEN [procs[p] EXCEPT !.until = 0] ELSE procs[p]])
   /\ idle' = IF stable /\ ~BlocksGrants(pool) /\ Candidate THEN idle + 1 ELSE 0
   /\ UNCHANGED <<applied, ttl, epochs, pool, members, grant, stable>>
 
-(* base and mark are set together: time that was stamped and not applied,  *)
-(* and time without a leader, don't count.                                 *)
+(* A new leader continues from the last entry, and counts the time since   *)
+(* it received that entry. What earlier leaders have counted since then is *)
+(* forgotten, so elections in a row count no time twice.                   *)
 ChangeLeader ==
   /\ Has("leader") /\ ~stable
-  /\ reading' = IF Breaks("BaseAndMarkTogether") THEN applied + Ahead ELSE applied
-  /\ UNCHANGED <<now, gain, applied, ttl, epochs, pool, members, procs, net, ghosts>>
+  /\ \E counted \in 0..waited :
+       reading' = CASE Breaks("BaseAndMarkTogether") -> applied + Ahead
+                    [] Breaks("CountOnce") -> Min(reading + counted, applied + Ahead)
+                    [] OTHER -> applied + counted
+  /\ UNCHANGED <<now, waited, gain, applied, ttl, epochs, pool, members, procs, net, ghosts>>
 
 Stabilize ==
   /\ Has("timely") /\ ~stable /\ stable' = TRUE
