@@ -37,14 +37,16 @@ final class ClusterFaults {
         if (seededRandom.perMille(simulationContext.runPlan().faultsPerMille())) {
             SimulatedNode simulatedNode =
                     seededRandom.percent(50) ? cluster.leader().orElse(anyNode()) : anyNode();
-            switch (seededRandom.below(9)) {
+            switch (seededRandom.below(11)) {
                 case 0, 1 -> crash(simulatedNode);
                 case 2 -> pause(simulatedNode);
                 case 3 -> partition(simulatedNode);
                 case 4 -> slow(simulatedNode);
-                case 5 -> handOver();
+                case 5 -> handOver(anyNode());
                 case 6 -> stallQuorum();
                 case 7 -> setClock(simulatedNode);
+                case 8 -> handOverInARow();
+                case 9 -> handOverAfterSnapshot(anyNode());
                 default -> refuse();
             }
         }
@@ -98,11 +100,32 @@ final class ClusterFaults {
                 .inMillis(seededRandom.between(200, 2_000), () -> cluster.slow(simulatedNode, 0));
     }
 
-    private void handOver() {
-        SimulatedNode simulatedNode = anyNode();
-        if (simulatedNode.isWorking()) {
+    private void handOver(SimulatedNode simulatedNode) {
+        if (!over && simulatedNode.isWorking()) {
             simulatedNode.log().startElection(true);
         }
+    }
+
+    /** Some of the leaders commit an entry, and some are replaced before. */
+    private void handOverInARow() {
+        long millis = 0;
+        for (long left = seededRandom.between(2, 5); left > 0; left--) {
+            millis += seededRandom.between(0, seededRandom.oneOf(2L, 20L, 200L));
+            simulationContext.simulatedTime().inMillis(millis, () -> handOver(anyNode()));
+        }
+    }
+
+    /** The node misses entries, and stands for election as soon as a snapshot has brought them. */
+    private void handOverAfterSnapshot(SimulatedNode simulatedNode) {
+        simulationContext.runNarrative().add(() -> simulatedNode + " is cut off until the leader's next snapshot");
+        cluster.nodes().forEach(other -> cluster.cut(simulatedNode, other, other != simulatedNode));
+        simulationContext.simulatedTime().inMillis(seededRandom.between(200, 2_500), () -> {
+            cluster.leader().ifPresent(SimulatedNode::takeSnapshot);
+            cluster.nodes().forEach(other -> cluster.cut(simulatedNode, other, false));
+            if (simulatedNode.isUp()) {
+                simulatedNode.log().afterSnapshot(() -> handOver(simulatedNode));
+            }
+        });
     }
 
     /** Delays all links at once, for longer than a timestamp may be ahead. */

@@ -8,6 +8,11 @@ enum CoverageItem {
     RESPONSES("responses received"),
 
     ELECTIONS("leaders elected"),
+    ELECTIONS_IN_A_ROW("of those, with no entry since the previous election"),
+    ELECTIONS_AFTER_A_START("of those, with no entry received since their start"),
+    ELECTIONS_AFTER_A_SNAPSHOT("of those, with no entry received since a snapshot"),
+    ELECTIONS_AFTER_A_PAUSE("of those, with no entry received since a suspension"),
+    ELECTIONS_OF_EARLIER_RELEASES("of those, with a release that counts no election"),
     ENTRIES_LOST("entries appended and never committed"),
     OUTCOMES_UNKNOWN("commands whose outcome stayed unknown"),
     NODE_CRASHES("nodes crashed"),

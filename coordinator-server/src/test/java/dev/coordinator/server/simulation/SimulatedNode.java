@@ -175,6 +175,7 @@ final class SimulatedNode {
     /** Suspends the node. Everything that was due runs afterwards. */
     void pause(long nanos, boolean clockStops) {
         pausedUntilNanos = simulationContext.now() + nanos;
+        running.ifPresent(parts -> parts.log().paused());
         if (clockStops) {
             clock.stop();
             simulationContext.simulatedTime().in(nanos, clock::resume);
@@ -236,6 +237,13 @@ final class SimulatedNode {
             if (snapshotIsDue) {
                 disk.keep(index, snapshot);
             }
+        }
+    }
+
+    /** Takes a snapshot before it is due. */
+    void takeSnapshot() {
+        if (log().applied() > disk.snapshotIndex()) {
+            disk.keep(log().applied(), snapshot());
         }
     }
 

@@ -7,8 +7,10 @@ import dev.coordinator.server.replication.ReplicatedLog.Proposal;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
 import dev.coordinator.server.replication.ReplicatedStateMachine;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -40,6 +42,14 @@ final class SimulatedRaft implements ReplicatedLog {
     private long applied;
     private long lastContactNanos;
 
+    /** Release 1.6.0 doesn't tell its state machine that entries have arrived. */
+    private final boolean isEarlierRelease;
+
+    /** What has happened to this node since it last received entries. */
+    private final Set<CoverageItem> sinceEntries = EnumSet.of(CoverageItem.ELECTIONS_AFTER_A_START);
+
+    private Runnable afterSnapshot = () -> {};
+
     SimulatedRaft(
             SimulationContext simulationContext,
             Cluster cluster,
@@ -59,6 +69,16 @@ final class SimulatedRaft implements ReplicatedLog {
                 * SimulatedTime.MILLI
                 / 100;
         this.lastContactNanos = simulationContext.now();
+        this.isEarlierRelease = simulatedNode.random().percent(20);
+    }
+
+    void paused() {
+        sinceEntries.add(CoverageItem.ELECTIONS_AFTER_A_PAUSE);
+    }
+
+    /** Runs the action once, when this node has installed the next snapshot of a leader. */
+    void afterSnapshot(Runnable action) {
+        afterSnapshot = action;
     }
 
     boolean isLeader() {
@@ -157,10 +177,22 @@ final class SimulatedRaft implements ReplicatedLog {
             notifiedCommit[other.number()] = 0;
             sent[other.number()] = disk.last();
         }
-        simulationContext.coverageReport().count(CoverageItem.ELECTIONS);
+        countElection();
         simulationContext.runNarrative().add(() -> simulatedNode + " is elected in term " + disk.term());
         add(new byte[0]);
         replicate();
+    }
+
+    private void countElection() {
+        CoverageReport coverage = simulationContext.coverageReport();
+        coverage.count(CoverageItem.ELECTIONS);
+        sinceEntries.forEach(coverage::count);
+        if (disk.last() > 0 && disk.at(disk.last()).isNoOp()) {
+            coverage.count(CoverageItem.ELECTIONS_IN_A_ROW);
+        }
+        if (isEarlierRelease) {
+            coverage.count(CoverageItem.ELECTIONS_OF_EARLIER_RELEASES);
+        }
     }
 
     private void becomeFollower(long term, Optional<SimulatedNode> newLeader) {
@@ -220,6 +252,12 @@ final class SimulatedRaft implements ReplicatedLog {
             long committed) {}
 
     private void receive(Append message) {
+        if (message.entries.stream().anyMatch(entry -> !entry.isNoOp())) {
+            sinceEntries.clear();
+            if (!isEarlierRelease) {
+                consumer.entriesArrived();
+            }
+        }
         if (message.term < disk.term()) {
             long newer = disk.term();
             cluster.deliver(
@@ -328,7 +366,10 @@ final class SimulatedRaft implements ReplicatedLog {
                 .runNarrative()
                 .add(() -> simulatedNode + " takes a snapshot at entry " + index + " from " + from);
         simulatedNode.install(index, snapshot);
+        sinceEntries.add(CoverageItem.ELECTIONS_AFTER_A_SNAPSHOT);
         cluster.deliver(simulatedNode, from, () -> from.log().onMatch(simulatedNode, term, index));
+        simulatedNode.soon(afterSnapshot);
+        afterSnapshot = () -> {};
     }
 
     void installed(long index) {
