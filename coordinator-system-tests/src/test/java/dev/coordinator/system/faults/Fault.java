@@ -90,6 +90,12 @@ enum Fault {
 
     /** Node by node, with the release of {@code -Dupgrade.from}. */
     ROLLING_DOWNGRADE(Kind.ON_REQUEST, 15, Procedures::rollBack),
+    /** Only the leader restarts with this release, so that the releases are mixed. */
+    UPGRADE_LEADER(Kind.ON_REQUEST, 5, Procedures::upgradeLeader),
+    /** Each node in turn leads, is frozen until another one leads, and takes the leadership back. */
+    ELECTIONS_IN_A_ROW(Kind.ON_REQUEST, 20, NodeFaults::electInARow),
+    /** A follower is dead for the time of the step. It gets the leadership as soon as it runs again. */
+    RESTARTED_NODE_LEADS(Kind.ON_REQUEST, 10, NodeFaults::electRestartedNode),
     FINALIZE_UPGRADE(Kind.ON_REQUEST, 1, Procedures::finalizeUpgrade),
     /** Moves the leadership to each node, and notes the response times at all of them. */
     LEADER_AT_EACH_NODE(Kind.ON_REQUEST, 30, Procedures::leadFromEachNode),

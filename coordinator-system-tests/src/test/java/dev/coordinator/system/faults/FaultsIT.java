@@ -38,6 +38,23 @@ final class FaultsIT {
             """);
     }
 
+    /** A lease of the probes expires every second, so each election has one that must not end early. */
+    @Test
+    @Tag("mixed-releases")
+    void noLeaseEndsEarlyThroughElectionsOfBothReleases() throws Exception {
+        InstalledTools.require(
+                System.getProperty("upgrade.from") != null, "an earlier release (-Dupgrade.from, .ci/build-release)");
+
+        passes("elections", """
+            seed=1 nodes=3 UPGRADE
+            UPGRADE_LEADER:0
+            CLOCK_DRIFT+ELECTIONS_IN_A_ROW:0
+            ROLLING_RESTART:0
+            CLOCK_DRIFT+ELECTIONS_IN_A_ROW:0
+            RESTARTED_NODE_LEADS:8
+            """);
+    }
+
     /** A short form of the long runs {@code upgrade} and {@code agent-tour}, so that these can't break unnoticed. */
     @Test
     @Tag("mixed-releases")

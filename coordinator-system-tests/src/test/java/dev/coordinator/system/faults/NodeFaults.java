@@ -114,15 +114,43 @@ final class NodeFaults {
             long killed = System.nanoTime();
             Threads.awaiting("a leader on slow disks")
                     .atMost(SLOW_ELECTION_BOUND)
-                    .until(() -> survivors.stream()
-                            .flatMap(node -> stage.nodes.status(node).stream())
-                            .anyMatch(status -> status.getRole() == NodeRole.NODE_ROLE_LEADER));
+                    .until(() -> hasLeader(stage, survivors));
             stage.note("a leader on slow disks after %d ms".formatted((System.nanoTime() - killed) / 1_000_000));
             Threads.waitFor("a sync that is held up", () -> disks.stream().anyMatch(disk -> disk.calls() > 0));
         } finally {
             disks.forEach(ThreadHolder::close);
         }
         return Fault.NOTHING;
+    }
+
+    static AutoCloseable electInARow(Stage stage) throws Exception {
+        stage.impair(stage.all);
+        for (int node : stage.all) {
+            stage.operate("cluster", "transfer-leader", "--to", "n" + node);
+            AutoCloseable frozen = freeze(stage.nodes.process(node).handle());
+            try {
+                Threads.waitFor("a successor of n" + node, () -> hasLeader(stage, stage.others(List.of(node))));
+            } finally {
+                frozen.close();
+            }
+            stage.operate("cluster", "transfer-leader", "--to", "n" + node);
+        }
+        return Fault.NOTHING;
+    }
+
+    static AutoCloseable electRestartedNode(Stage stage) throws InterruptedException {
+        int victim = stage.leaderFirst().get(1);
+        kill(stage, List.of(victim));
+        return () -> {
+            stage.nodes.startAgain(victim);
+            stage.operate("cluster", "transfer-leader", "--to", "n" + victim);
+        };
+    }
+
+    private static boolean hasLeader(Stage stage, List<Integer> nodes) {
+        return nodes.stream()
+                .flatMap(node -> stage.nodes.status(node).stream())
+                .anyMatch(status -> status.getRole() == NodeRole.NODE_ROLE_LEADER);
     }
 
     /** Of all nodes, because only the leader logs grants. They must continue to serve. */

@@ -89,15 +89,19 @@ final class Procedures {
     }
 
     static AutoCloseable roll(Stage stage) throws InterruptedException {
-        return roll(stage, stage.testedRelease);
+        return roll(stage, stage.leaderFirst(), stage.testedRelease);
+    }
+
+    static AutoCloseable upgradeLeader(Stage stage) throws InterruptedException {
+        return roll(stage, List.of(stage.leader()), stage.testedRelease);
     }
 
     static AutoCloseable rollBack(Stage stage) throws InterruptedException {
-        return roll(stage, Stage.earlierRelease());
+        return roll(stage, stage.leaderFirst(), Stage.earlierRelease());
     }
 
-    private static AutoCloseable roll(Stage stage, Path release) throws InterruptedException {
-        for (int node : stage.leaderFirst()) {
+    private static AutoCloseable roll(Stage stage, List<Integer> order, Path release) throws InterruptedException {
+        for (int node : order) {
             String libraries = librariesOf(stage, node);
             stage.impair(List.of(node));
             assertThat(stage.nodes.process(node).stop())
