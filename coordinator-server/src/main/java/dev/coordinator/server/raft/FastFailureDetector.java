@@ -1,6 +1,7 @@
 package dev.coordinator.server.raft;
 
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.google.common.collect.Comparators;
 import dev.coordinator.server.link.ElectionTimeout;
 import dev.coordinator.time.Time;
 import java.time.Duration;
@@ -88,10 +89,10 @@ final class FastFailureDetector {
             return;
         }
         shortened = true;
-        Duration timeout = electionTimeout.current().dividedBy(TIMEOUT_DIVISOR);
+        Duration timeout = electionTimeout.forLinks().dividedBy(TIMEOUT_DIVISOR);
         leaderTimeouts.set(timeout.multipliedBy(1 + survivorsBefore(lostLeader)), timeout);
         LOG.info("event=leader-connection-closed leader={}", lostLeader.getEndpoint());
-        var unused = time.schedule(electionTimeout.current(), () -> executor.execute(this::restoreTimeouts));
+        var unused = time.schedule(electionTimeout.forLinks(), () -> executor.execute(this::restoreTimeouts));
     }
 
     /** Called when the election timeout has changed. */
@@ -102,7 +103,8 @@ final class FastFailureDetector {
     /** Over slow links a follower checks as often as on one network, so it needs little more than one timeout. */
     private synchronized void setUsualTimeouts() {
         if (!shortened) {
-            leaderTimeouts.set(electionTimeout.base(), electionTimeout.current());
+            Duration timeout = electionTimeout.current();
+            leaderTimeouts.set(Comparators.min(electionTimeout.base(), timeout), timeout);
         }
     }
 

@@ -59,9 +59,9 @@ final class SlowVotes implements PeerClient.Interceptor {
         settledAtNanos = time.nanoTime();
     }
 
-    /** How much longer a candidacy lasts over slow links. After a transfer, the former leader's vote may be needed. */
-    Duration extension() {
-        return timeouts.extension();
+    /** How long a candidacy lasts. After a transfer, the former leader's vote may be needed, also over a slow link. */
+    Duration candidacyTime() {
+        return timeouts.current();
     }
 
     /** Whether a node that is known to run has yet to respond to this node's latest candidacy. */

@@ -8,7 +8,7 @@ import java.lang.reflect.Field;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Timer that ends a candidacy as JRaft's own does, but not while {@link SlowVotes} awaits a vote, and later over slow links. JRaft has no option
+ * Timer that ends a candidacy as JRaft's own does, but not while {@link SlowVotes} awaits a vote, and after the node's current election timeout. JRaft has no option
  * for the duration of a candidacy, so this replaces a private field.
  */
 final class VoteTimer extends RepeatedTimer {
@@ -48,8 +48,7 @@ final class VoteTimer extends RepeatedTimer {
 
     @Override
     protected int adjustTimeout(int timeoutMillis) {
-        return timeoutMillis
-                + Math.toIntExact(votes.extension().toMillis())
+        return Math.toIntExact(votes.candidacyTime().toMillis())
                 + ThreadLocalRandom.current().nextInt(node.getRaftOptions().getMaxElectionDelayMs());
     }
 

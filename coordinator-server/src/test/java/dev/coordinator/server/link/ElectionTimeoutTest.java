@@ -28,6 +28,41 @@ class ElectionTimeoutTest {
     }
 
     @Test
+    void isHalvedWhileThereAreShortLeases() {
+        assertThat(timeout.followLeases(true)).isTrue();
+        assertThat(timeout.followLeases(true)).isFalse();
+        assertThat(timeout.current()).hasMillis(300);
+        assertThat(timeout.base()).hasMillis(600);
+        assertThat(timeout.extension()).isZero();
+
+        assertThat(timeout.followLeases(false)).isTrue();
+        assertThat(timeout.current()).hasMillis(600);
+        assertThat(timeout.ofNearNodes()).hasMillis(600);
+    }
+
+    @Test
+    void slowLinkComesBeforeShortLeases() {
+        timeout.followLeases(true);
+
+        timeout.follow(ofMillis(80));
+        assertThat(timeout.current()).hasMillis(1_500);
+        assertThat(timeout.ofNearNodes()).hasMillis(300);
+
+        timeout.follow(ofMillis(1));
+        assertThat(timeout.current()).hasMillis(300);
+    }
+
+    @Test
+    void shortLeasesChangeOnlyTheHeartbeatsOfAFixedTimeout() {
+        ElectionTimeout fixed = ElectionTimeout.fixed(ofMillis(2_000));
+
+        fixed.followLeases(true);
+
+        assertThat(fixed.current()).hasMillis(2_000);
+        assertThat(fixed.ofNearNodes()).hasMillis(300);
+    }
+
+    @Test
     void jitterChangesNothing() {
         assertThat(timeout.follow(ofMillis(41))).isTrue();
 

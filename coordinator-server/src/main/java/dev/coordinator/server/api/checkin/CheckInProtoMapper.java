@@ -9,6 +9,7 @@ import dev.coordinator.lease.LeaseEpoch;
 import dev.coordinator.server.api.jobstatus.JobMessages;
 import dev.coordinator.server.api.message.EnumProtoMapper;
 import dev.coordinator.server.api.message.PoolProtoMapper;
+import dev.coordinator.server.replication.ShortLeases;
 import dev.coordinator.server.replication.Urgency;
 import dev.coordinator.v1.CheckInResponse;
 import dev.coordinator.v1.CheckpointWriteResult;
@@ -43,7 +44,7 @@ public final class CheckInProtoMapper {
             long holdingEpoch,
             CommandResult.CheckInResult checkedIn,
             FencingTokenIssuer.IssuedToken token) {
-        long nextMillis = checkInJitter.delayMillis(checkedIn.next());
+        long nextMillis = checkInJitter.delayMillis(ShortLeases.nextCheckIn(checkedIn));
         CheckInResponse.Builder message = CheckInResponse.newBuilder()
                 .setRole(EnumProtoMapper.role(checkedIn.role()))
                 .setReason(EnumProtoMapper.reason(checkedIn.reason()))

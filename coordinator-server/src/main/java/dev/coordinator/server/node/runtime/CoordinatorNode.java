@@ -42,6 +42,7 @@ import dev.coordinator.server.replication.FailStop;
 import dev.coordinator.server.replication.Replica;
 import dev.coordinator.server.replication.ReplicaReader;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
+import dev.coordinator.server.replication.ShortLeases;
 import dev.coordinator.server.replication.Ticker;
 import dev.coordinator.server.revision.RevisionExchange;
 import dev.coordinator.server.revision.RevisionInstaller;
@@ -158,7 +159,8 @@ public final class CoordinatorNode implements AutoCloseable {
             ChangeLogger changes = new ChangeLogger(changePublisher, threads.logWriter());
             Outbox outbox = new Outbox(time);
             PublicKeyHolder keys = new PublicKeyHolder();
-            Replica replica = new Replica(commandPipeline, changes, ticker, rosterHolder, outbox, keys);
+            ShortLeases shortLeases = new ShortLeases(changes, time);
+            Replica replica = new Replica(commandPipeline, shortLeases, ticker, rosterHolder, outbox, keys);
             Webhooks webhooks = WebhookFactory.open(
                     configuration, outbox, commandPipeline, metricsRegistry.webhooks(), threads, time);
             StartupChecks.requireFreeAddresses(configuration);
@@ -292,6 +294,7 @@ public final class CoordinatorNode implements AutoCloseable {
                                 reads::tick,
                                 webhooks::tick,
                                 peerStatusTracker::tick,
+                                () -> log.followLeases(shortLeases.areInUse()),
                                 new PreferredSiteReader(reads, peerStatusTracker, leaderPlacement)::tick,
                                 () -> {
                                     commandPipeline.followLinks(log.slowestRoundTrip());
