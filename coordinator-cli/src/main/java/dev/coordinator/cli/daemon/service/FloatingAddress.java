@@ -30,7 +30,7 @@ public final class FloatingAddress implements GroupMember {
     public static final String SCRIPT = "floating-ip";
 
     /** With a shorter lease, no lifetime in whole seconds lasts from one renewal to the next. */
-    public static final Duration MIN_TTL = Duration.ofSeconds(5);
+    public static final Duration MIN_TTL = Duration.ofSeconds(3);
 
     static final String UNIT_PREFIX = "coordinator-ip-";
 

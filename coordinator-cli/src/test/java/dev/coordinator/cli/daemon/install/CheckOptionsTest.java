@@ -28,7 +28,7 @@ final class CheckOptionsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    --floating-ip 192.0.2.10/24 --lease-ttl 3s | at least 5s, not 3s
+                    --floating-ip 192.0.2.10/24 --lease-ttl 2s | at least 3s, not 2s
                     --floating-ip 192.0.2.255/24               | one host of a network
                     --unit web --lease-ttl 10                  | --lease-ttl
                     --unit web --schedule @daily               | are for a program
