@@ -129,7 +129,7 @@
     <long.skip>true</long.skip>
     <!-- Without a phase, other builds don't report "Tests are skipped". -->
     <long.phase>none</long.phase>
-    <long.names>applications|benchmarks|console|crash|election|faults|figures|footprint|full-cluster|fuzz|grant|hostile|jobs|leader-loss|liveness|membership|model|mutants|peers|revocation|scale|screenshots|site|site-layouts|soak|storm|upgrade</long.names>
+    <long.names>applications|benchmarks|console|crash|election|faults|figures|footprint|full-cluster|fuzz|grant|hostile|jobs|leader-loss|liveness|membership|model|mutants|peers|revocation|scale|screenshots|short-lease|site|site-layouts|soak|storm|upgrade</long.names>
     <long.applications>${test.jit}</long.applications>
     <long.benchmarks>-XX:+UseParallelGC</long.benchmarks>
     <long.console>${test.jit}</long.console>
@@ -152,6 +152,7 @@
     <long.revocation>-XX:+UseParallelGC</long.revocation>
     <long.scale>-XX:TieredStopAtLevel=1 -Xmx2g</long.scale>
     <long.screenshots>${test.jit}</long.screenshots>
+    <long.short-lease>${test.jit}</long.short-lease>
     <long.site>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</long.site>
     <long.site-layouts>${test.jit}</long.site-layouts>
     <long.soak>-XX:+UseParallelGC</long.soak>
