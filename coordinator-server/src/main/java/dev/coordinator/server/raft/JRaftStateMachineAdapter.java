@@ -96,6 +96,11 @@ final class JRaftStateMachineAdapter extends StateMachineAdapter {
         stateMachine.replayEndsAt(index);
     }
 
+    /** See {@link ReplicatedStateMachine#entriesArrived}. */
+    void entriesArrived() {
+        stateMachine.entriesArrived();
+    }
+
     /** Called when the leader replaces the entries after this one. */
     void logTruncated(long lastIndexKept) {
         replayEndsAt(Math.min(replayEnd, lastIndexKept));

@@ -571,6 +571,7 @@ public final class RaftNode implements ReplicatedLog, LinkOwner {
                 executors.requests(),
                 failureDetector::connectionClosed,
                 currentLeader::recordContact,
+                stateMachine::entriesArrived,
                 workarounds);
         peers.registerOn(server, reachability::recordRequest);
         directory

@@ -1,5 +1,6 @@
 package dev.coordinator.server.raft;
 
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
@@ -33,14 +34,16 @@ final class RaftRpcHandlers {
     /**
      * @param onConnectionClosed receives the id of the node whose connection for entries was closed
      * @param onRequest runs for each request of a leader, heartbeats included
+     * @param onEntries runs for each request with entries for the state machine, before JRaft receives it
      */
     static void register(
             RpcServer server,
             Executor executor,
             Consumer<String> onConnectionClosed,
             Runnable onRequest,
+            Runnable onEntries,
             JRaftWorkarounds workarounds) {
-        AppendEntriesProcessor appends = new AppendEntriesProcessor(onConnectionClosed, onRequest);
+        AppendEntriesProcessor appends = new AppendEntriesProcessor(onConnectionClosed, onRequest, onEntries);
         server.registerConnectionClosedEventListener(appends);
         server.registerProcessor(appends);
         server.registerProcessor(new RequestVoteRequestProcessor(executor) {
@@ -82,21 +85,27 @@ final class RaftRpcHandlers {
 
         private final Consumer<String> onConnectionClosed;
         private final Runnable onRequest;
+        private final Runnable onEntries;
 
         /**
          * @param onConnectionClosed receives the id of the node whose connection was closed, on the event loop
          * @param onRequest runs for each request, on the event loop
+         * @param onEntries the same for each request with entries for the state machine
          */
-        AppendEntriesProcessor(Consumer<String> onConnectionClosed, Runnable onRequest) {
+        AppendEntriesProcessor(Consumer<String> onConnectionClosed, Runnable onRequest, Runnable onEntries) {
             super(null, AppendEntriesResponse.getDefaultInstance());
             this.onConnectionClosed = onConnectionClosed;
             this.onRequest = onRequest;
+            this.onEntries = onEntries;
         }
 
         @Override
         public @Nullable Message processRequest0(
                 RaftServerService node, AppendEntriesRequest request, RpcRequestClosure done) {
             onRequest.run();
+            if (request.getEntriesList().stream().anyMatch(entry -> entry.getType() == EntryType.ENTRY_TYPE_DATA)) {
+                onEntries.run();
+            }
             done.getRpcCtx().getConnection().setAttributeIfAbsent(SENDER, request.getServerId());
             return node.handleAppendEntriesRequest(request, done);
         }

@@ -527,8 +527,14 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
         }
     }
 
+    /** See {@link ReplicatedStateMachine#entriesArrived}. Doesn't wait for the lock. */
+    void entriesArrived() {
+        clock.entriesArrived();
+    }
+
     @Override
     public void stateReplaced(long index, ClusterTime time) {
+        clock.stateReplaced();
         synchronized (lock) {
             lastAppliedTime = time;
         }

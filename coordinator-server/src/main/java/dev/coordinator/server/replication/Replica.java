@@ -125,6 +125,11 @@ public final class Replica implements ReplicatedStateMachine {
     }
 
     @Override
+    public void entriesArrived() {
+        commandPipeline.entriesArrived();
+    }
+
+    @Override
     public void leadershipGained(Term term) {
         Leadership leadership = query(
                         state -> new Leadership(term, state.time(), state.nextDue(), state.initialCommand()))

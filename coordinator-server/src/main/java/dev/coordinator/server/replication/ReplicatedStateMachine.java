@@ -26,7 +26,7 @@ public interface ReplicatedStateMachine {
      * A leader has sent entries to this node. Called on any thread, before they enter the log, and also if the log then
      * rejects them.
      */
-    default void entriesArrived() {}
+    void entriesArrived();
 
     /** This node became the leader in {@code term}. Every entry of earlier terms has been applied. */
     void leadershipGained(Term term);

@@ -24,11 +24,17 @@ final class RecordingStateMachine implements ReplicatedStateMachine {
     private final List<String> events = new ArrayList<>();
     private final AtomicInteger requestedEntries = new AtomicInteger();
     private final AtomicInteger damagedSnapshots = new AtomicInteger();
+    private final AtomicInteger arrivals = new AtomicInteger();
     private volatile boolean verifies = true;
     private volatile CompletableFuture<Boolean> mayApply = CompletableFuture.completedFuture(true);
     private volatile Duration delay = Duration.ZERO;
     private long lastIndex;
     private Optional<Term> leading = Optional.empty();
+
+    @Override
+    public void entriesArrived() {
+        arrivals.incrementAndGet();
+    }
 
     @Override
     public synchronized void leadershipGained(Term term) {
@@ -92,6 +98,10 @@ final class RecordingStateMachine implements ReplicatedStateMachine {
     @Override
     public void requestEntry() {
         requestedEntries.incrementAndGet();
+    }
+
+    int arrivals() {
+        return arrivals.get();
     }
 
     int damagedSnapshots() {

@@ -44,6 +44,42 @@ final class LeaderClockTest {
     }
 
     @Test
+    void newLeaderCountsFromTheArrivalOfTheLastEntry() {
+        clock.entriesArrived();
+        time.advance(Duration.ofMillis(400));
+        clock.entriesArrived();
+        time.advance(Duration.ofMillis(900));
+
+        clock.start(new ClusterTime(50_000));
+
+        assertThat(read(50_000)).isEqualTo(50_900);
+    }
+
+    @Test
+    void longElectionCountsAsTwoSeconds() {
+        clock.entriesArrived();
+        time.advance(Duration.ofHours(1));
+        clock.start(new ClusterTime(50_000));
+
+        assertThat(read(50_000)).isEqualTo(52_000);
+        time.advance(Duration.ofMillis(10));
+        assertThat(read(52_000)).isEqualTo(52_010);
+    }
+
+    /** As after a transfer that has timed out. */
+    @Test
+    void nodeThatLeadsAgainCountsNoTimeTwice() {
+        clock.entriesArrived();
+        time.advance(Duration.ofMillis(900));
+        clock.start(new ClusterTime(0));
+        long own = read(0);
+
+        clock.start(new ClusterTime(own));
+
+        assertThat(read(own)).isEqualTo(900);
+    }
+
+    @Test
     void fractionsOfAMillisecondDoNotCount() {
         clock.start(new ClusterTime(0));
         time.advance(Duration.ofNanos(1_999_999));
@@ -90,7 +126,7 @@ final class LeaderClockTest {
         assertThat(wrapping.nextTimestamp(new ClusterTime(0)).time().millis()).isEqualTo(1_500);
     }
 
-    /** Random advances, stalls, applies and leaderships; every stamp is compared with all earlier ones. */
+    /** Random advances, stalls, applies, entries of other leaders and leaderships; every stamp is compared with all earlier ones. */
     @Test
     void clusterTimeNeverRunsFasterThanTheMonotonicClockOverAnyInterval() {
         for (long seed = 0; seed < SearchDepth.times(300); seed++) {
@@ -127,10 +163,11 @@ final class LeaderClockTest {
             for (int step = 0; step < 500; step++) {
                 time.advance(Duration.ofNanos(
                         random.nextInt(10) == 0 ? random.nextLong(20_000_000_000L) : random.nextLong(3_000_000)));
-                switch (random.nextInt(8)) {
+                switch (random.nextInt(9)) {
+                    case 8 -> follow();
                     case 0 -> lead();
                     case 1, 2, 3 -> apply();
-                    default -> stamp();
+                    default -> stamp(clock);
                 }
             }
         }
@@ -148,15 +185,41 @@ final class LeaderClockTest {
             clock.start(new ClusterTime(applied));
         }
 
+        /** Another leader with the same clock appends entries. They arrive later, or in a snapshot. Then this one leads. */
+        private void follow() {
+            while (!inFlight.isEmpty()) {
+                apply();
+            }
+            for (int left = 1 + random.nextInt(3); left > 0; left--) {
+                LeaderClock other = new LeaderClock(time);
+                other.start(new ClusterTime(applied));
+                pause();
+                stamp(other);
+                pause();
+                if (random.nextBoolean()) {
+                    clock.entriesArrived();
+                } else {
+                    clock.stateReplaced();
+                }
+                apply();
+            }
+            pause();
+            lead();
+        }
+
+        private void pause() {
+            time.advance(Duration.ofNanos(random.nextLong(3_000_000_000L)));
+        }
+
         private void apply() {
             if (!inFlight.isEmpty()) {
                 applied = Math.max(applied, inFlight.remove());
             }
         }
 
-        private void stamp() {
+        private void stamp(LeaderClock leader) {
             long now = time.nanoTime();
-            long stamp = clock.nextTimestamp(new ClusterTime(applied)).time().millis();
+            long stamp = leader.nextTimestamp(new ClusterTime(applied)).time().millis();
             assertThat(stamp).as("seed %d", seed).isBetween(last, applied + LeaderClock.MAX_AHEAD_MILLIS);
             reached = Math.max(reached, stamp);
             // Equivalent: since every earlier stamp, cluster time advanced by no more than the elapsed time. Rounding

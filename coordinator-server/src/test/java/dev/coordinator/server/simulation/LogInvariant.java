@@ -29,7 +29,7 @@ interface LogInvariant extends Rule {
     /** Invariants that hold within one cluster, new for a cluster that starts with that state. */
     static List<LogInvariant> ofOneCluster(StateSnapshot begins, CoverageReport coverageReport) {
         return List.of(
-                new TimestampsFollowTheClock(),
+                new TimestampsFollowTheClock(coverageReport),
                 new OneLeaseAtATime(),
                 new ForeignEpochsAreNotAdopted(),
                 new NoLeaseEndsEarly(),

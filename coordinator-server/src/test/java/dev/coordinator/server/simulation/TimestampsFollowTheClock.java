@@ -12,13 +12,19 @@ import java.util.Deque;
 final class TimestampsFollowTheClock implements LogInvariant {
 
     private static final long MAX_AHEAD_MILLIS = 2_000;
+    private static final long MIN_ELECTION_MILLIS = 150;
     private static final int MAX_IN_FLIGHT = 16;
 
     private final Deque<Long> appliedMillis = new ArrayDeque<>();
+    private final CoverageReport coverageReport;
     private long term;
     private long markMillis;
     private long markNanos;
     private boolean forgot;
+
+    TimestampsFollowTheClock(CoverageReport coverageReport) {
+        this.coverageReport = coverageReport;
+    }
 
     @Override
     public void check(AppliedCommand appliedCommand) {
@@ -30,6 +36,9 @@ final class TimestampsFollowTheClock implements LogInvariant {
         if (entry.term() != term) {
             mark(entry, timestamp);
             term = entry.term();
+            if (timestamp - appliedCommand.before().time().millis() >= MIN_ELECTION_MILLIS) {
+                coverageReport.count(CoverageItem.ELECTIONS_COUNTED);
+            }
         }
         long reading = markMillis + (entry.clockNanos() - markNanos) / 1_000_000;
         boolean forgets = appliedMillis.contains(timestamp - MAX_AHEAD_MILLIS);
