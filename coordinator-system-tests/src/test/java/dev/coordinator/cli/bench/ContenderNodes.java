@@ -11,15 +11,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
 
 /**
  * Three running nodes of a {@link Contender}, with default settings and mutual TLS.
  *
+ * @param goAddresses at which the product's Go client reaches them
  * @param tls files of their clients
  * @param leader finds the number of the node that leads
  */
 record ContenderNodes(
-        List<ProcessHandle> processes, List<String> addresses, ClientTls tls, IntSupplier leader, Runnable stop)
+        List<ProcessHandle> processes,
+        List<String> addresses,
+        List<String> goAddresses,
+        ClientTls tls,
+        IntSupplier leader,
+        Runnable stop)
         implements AutoCloseable {
 
     static final int COUNT = 3;
@@ -27,7 +34,12 @@ record ContenderNodes(
     static ContenderNodes ofCoordinator(Path release, Path folder) throws IOException, InterruptedException {
         NodeCluster nodes = ComparedClusters.startOwn(release, folder);
         return new ContenderNodes(
-                nodes.processes(), List.of(nodes.endpoints()), nodes.tls(), nodes::awaitLeader, nodes::stop);
+                nodes.processes(),
+                List.of(nodes.endpoints()),
+                IntStream.range(0, COUNT).mapToObj(nodes::http).toList(),
+                nodes.tls(),
+                nodes::awaitLeader,
+                nodes::stop);
     }
 
     static ContenderNodes ofEtcd(Map<String, String> environment, Path parent) throws IOException {
@@ -39,6 +51,7 @@ record ContenderNodes(
         EtcdNodes nodes = new EtcdNodes(folder, Optional.of(tls), environment);
         return new ContenderNodes(
                 nodes.processes(),
+                nodes.addresses(),
                 nodes.addresses(),
                 tls,
                 () -> nodes.addresses().indexOf(nodes.leader()),

@@ -15,6 +15,7 @@ final class EtcdElectionClient implements ElectionClient {
 
     private static final long TTL_SECONDS = 120;
 
+    private final long startNanos = System.nanoTime();
     private final ManagedChannel channel;
     private final String election;
     private final int candidates;
@@ -47,6 +48,11 @@ final class EtcdElectionClient implements ElectionClient {
     }
 
     @Override
+    public long startNanos() {
+        return startNanos;
+    }
+
+    @Override
     public CompletableFuture<Long> elected() {
         return elected;
     }
@@ -58,7 +64,8 @@ final class EtcdElectionClient implements ElectionClient {
     }
 
     @Override
-    public void close() {
+    public long shutDown() {
+        long begin = System.nanoTime();
         try {
             if (campaign.isDone()) {
                 byte[] unused = ask(ComparisonProtocol.resign(), ComparisonProtocol.resign(campaign.join()));
@@ -66,6 +73,7 @@ final class EtcdElectionClient implements ElectionClient {
         } finally {
             channel.shutdownNow();
         }
+        return begin;
     }
 
     private byte[] ask(MethodDescriptor<byte[], byte[]> method, byte[] request) {

@@ -12,6 +12,8 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ import java.util.stream.IntStream;
 final class EtcdNodes implements AutoCloseable {
 
     private static final int COUNT = 3;
+    private static final String HTTP_PORT_OPTION = "--listen-client-http-urls";
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final MethodDescriptor<byte[], byte[]> STATUS =
             ComparisonProtocol.method(MethodType.UNARY, "etcdserverpb.Maintenance/Status");
@@ -80,10 +83,27 @@ final class EtcdNodes implements AutoCloseable {
         return (tls.isPresent() ? "https" : "http") + "://127.0.0.1:" + port;
     }
 
-    /** With a port of its own for HTTP, etcd serves gRPC directly, which costs less. */
+    /** Returns the first line of {@code etcd --version}. */
+    static String version() {
+        return outputOf("--version").lines().findFirst().orElseThrow();
+    }
+
+    private static String outputOf(String option) {
+        try {
+            Process process =
+                    new ProcessBuilder("etcd", option).redirectErrorStream(true).start();
+            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /** With a port of its own for HTTP, etcd serves gRPC directly, which costs less. Debian 12 has a version without it. */
     private List<String> tlsOptions(ClientTls files) {
-        List<String> options =
-                new ArrayList<>(List.of("--log-level=warn", "--listen-client-http-urls=" + url(FreePorts.draw())));
+        List<String> options = new ArrayList<>(List.of("--log-level=warn"));
+        if (outputOf("--help").contains(HTTP_PORT_OPTION)) {
+            options.add(HTTP_PORT_OPTION + "=" + url(FreePorts.draw()));
+        }
         for (String prefix : List.of("--", "--peer-")) {
             options.add(prefix + "cert-file=" + files.own().orElseThrow().certificate());
             options.add(prefix + "key-file=" + files.own().orElseThrow().key());

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 /** Instance with the Java client. */
 final class OwnElectionClient implements ElectionClient {
 
+    private final long startNanos = System.nanoTime();
     private final CompletableFuture<Long> elected = new CompletableFuture<>();
     private final Coordinator coordinator;
     private final Membership membership;
@@ -31,6 +32,11 @@ final class OwnElectionClient implements ElectionClient {
     }
 
     @Override
+    public long startNanos() {
+        return startNanos;
+    }
+
+    @Override
     public CompletableFuture<Long> elected() {
         return elected;
     }
@@ -41,7 +47,9 @@ final class OwnElectionClient implements ElectionClient {
     }
 
     @Override
-    public void close() {
+    public long shutDown() {
+        long begin = System.nanoTime();
         coordinator.close();
+        return begin;
     }
 }
