@@ -1,10 +1,14 @@
 package dev.coordinator.lease;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Change of a pool. Kept in the pool's history and sent to all watches.
@@ -141,6 +145,23 @@ public record Change(
             case VACATED -> cause() == ChangeCause.UNSAFE_NOW;
             default -> false;
         };
+    }
+
+    /** Returns the changes of one log entry, without the designations that a grant in that entry has settled. */
+    public static List<Change> withoutSettledDesignations(List<Change> ofEntry) {
+        Set<PoolName> grantedLater = new HashSet<>();
+        List<Change> open = new ArrayList<>(ofEntry.size());
+        for (int i = ofEntry.size() - 1; i >= 0; i--) {
+            Change change = ofEntry.get(i);
+            if (change.kind == ChangeKind.GRANTED) {
+                grantedLater.add(change.pool);
+            }
+            if (change.kind != ChangeKind.DESIGNATED || !grantedLater.contains(change.pool)) {
+                open.add(change);
+            }
+        }
+        Collections.reverse(open);
+        return open;
     }
 
     /** Kind of a change. The order is part of the log format: append only. */

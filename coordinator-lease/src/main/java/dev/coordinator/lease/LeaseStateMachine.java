@@ -283,6 +283,15 @@ public final class LeaseStateMachine {
                 .map(pool -> new FailoverForecast(pool, time, lastWallMillis, idAllocator.rules()).explain());
     }
 
+    /**
+     * Forecasts the handovers that commands would cause. Valid until the state changes.
+     *
+     * @param appliedBy latest time at which the commands would be applied
+     */
+    public HandoverForecast forecastHandovers(ClusterTime appliedBy) {
+        return new HandoverForecast(pools, idAllocator, appliedBy);
+    }
+
     /** Dry run of a change of settings: returns the rejection or the resulting settings, and changes nothing. */
     public CommandResult previewSettings(PoolName name, SettingsOverrides change) {
         return SettingsProcessor.preview(pools, name, change);

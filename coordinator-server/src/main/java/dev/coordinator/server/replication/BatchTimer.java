@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Timer that ends the wait of queued commands, see {@link Urgency}. It runs only while commands wait.
+ * Timer that ends the wait of commands for their batch, see {@link Urgency}. It runs only while commands wait.
  *
  * <p>The leader commits at multiples of the period on the wall clock, and followers forward shortly before. So the
  * commands of all nodes share one commit. If the clocks of the nodes differ, there are more commits, but no command
@@ -38,7 +38,12 @@ final class BatchTimer {
     /** Makes the timer fire at the end of the current period, unless it fires earlier. */
     void fireWithin(Duration period, boolean isLeader) {
         long clockMillis = time.millis() + (isLeader ? 0 : FORWARD_AHEAD_MILLIS);
-        long delayMillis = period.toMillis() - Math.floorMod(clockMillis, period.toMillis());
+        fireAfter(Duration.ofMillis(period.toMillis() - Math.floorMod(clockMillis, period.toMillis())));
+    }
+
+    /** Makes the timer fire after a delay, rounded up to milliseconds, unless it fires earlier. */
+    void fireAfter(Duration delay) {
+        long delayMillis = delay.plusMillis(1).minusNanos(1).toMillis();
         long wantedNanos = time.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMillis);
         // The wall clock is read in whole milliseconds, so two readings of the same end may differ by one.
         if (scheduled != null && dueNanos - wantedNanos <= TimeUnit.MILLISECONDS.toNanos(1)) {

@@ -8,9 +8,10 @@ import java.util.List;
 public interface ChangeListener {
 
     /**
-     * The leader has applied changes that this node has yet to apply. Called on any thread, possibly never, possibly
-     * after this node has applied them. Use it only to notify the affected instances early; everything else waits for
-     * {@link #applied}.
+     * The leader has applied changes that this node has yet to apply, or it {@linkplain HeldHandovers expects}
+     * designations after the entry {@code logIndex}, which may never happen. Called on any thread, possibly never,
+     * possibly after this node has applied them. Use it only to notify the affected instances early; everything else
+     * waits for {@link #applied}.
      */
     void announced(long logIndex, List<Change> changes);
 

@@ -12,7 +12,9 @@ import dev.coordinator.server.replication.CommandQueue.PendingCommand;
 import dev.coordinator.server.replication.CommandSubmitter.CommandCallback;
 import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
+import dev.coordinator.server.replication.HeldHandovers.ArrangedBatch;
 import dev.coordinator.server.replication.InFlightBatch.SystemUpdates;
+import dev.coordinator.server.replication.Replica.QueryResult;
 import dev.coordinator.server.replication.ReplicatedLog.AppendFailure;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.codec.LogEntryCodec;
@@ -25,6 +27,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -40,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * timestamps a batch when it closes it, after it has received all of its commands, and appends batches in the order of
  * their timestamps. A forwarded batch whose outcome is unknown is never sent again.
  *
- * <p>Senders share the queue and each batch, see {@link CommandQueue}, so that a flood from one sender delays no other.
+ * <p>Senders share the queue and each batch, see {@link CommandQueue}, so that a flood from one sender delays no other. A
+ * command that ends a lease waits for the check-in of the successor, see {@link HeldHandovers}.
  *
  * <p>Safe for use by any thread. Callbacks are never called under the lock.
  */
@@ -71,9 +75,13 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
     /** Time in which a node that has transferred its leadership still responds to the batches it had received. */
     static final Duration HANDOVER_TIMEOUT = Duration.ofMillis(500);
 
+    /** No handover is held back this close to a deadline of its lease: the longest wait, and as long for the batch before it. */
+    private static final Duration HANDOVER_DEADLINE_MARGIN = HeldHandovers.LONGEST_WAIT.multipliedBy(2);
+
     private final Object lock = new Object();
     private final CommandQueue commandQueue;
     private final BatchTimer batchTimer;
+    private final HeldHandovers heldHandovers;
     private final RecentlyChangedPools recentlyChanged;
     private final LeaderClock clock;
     private final Executor callbackExecutor;
@@ -97,6 +105,8 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
     private LeaderRoute leaderRoute = LeaderRoute.UNKNOWN;
     private @Nullable ReplicatedLog log;
     private @Nullable PeerTransport peerTransport;
+    private @Nullable ChangeListener changeListener;
+    private @Nullable Replica replica;
 
     /**
      * Creates a pipeline that knows no leader until {@link #connect} is called.
@@ -115,6 +125,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
             Time time) {
         this.commandQueue = new CommandQueue(admissionPolicy);
         this.batchTimer = new BatchTimer(timer, this::sendWaitingCommands, time);
+        this.heldHandovers = new HeldHandovers(timer, this::sendDueHandovers, time);
         this.recentlyChanged = new RecentlyChangedPools(time);
         this.clock = new LeaderClock(time);
         this.callbackExecutor = callbackExecutor;
@@ -130,6 +141,13 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
         }
     }
 
+    /** Sets the state by which handovers are forecast. */
+    void readStateFrom(Replica newReplica) {
+        synchronized (lock) {
+            replica = newReplica;
+        }
+    }
+
     /**
      * Connects the pipeline to the log and to the other nodes. Called once.
      *
@@ -139,6 +157,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
         synchronized (lock) {
             log = newLog;
             peerTransport = newPeerTransport;
+            changeListener = listener;
             if (leaderRoute instanceof LeaderRoute.Local local) {
                 appendNextBatch(local);
             }
@@ -157,7 +176,9 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
         synchronized (lock) {
             admitted = commandQueue.hasRoomFor(pendingCommand);
             if (admitted) {
-                enqueue(pendingCommand, isRoutineUnsuitable(urgency) ? Urgency.SOON : urgency);
+                enqueue(
+                        pendingCommand,
+                        isRoutineUnsuitable(urgency) ? new Urgency(Urgency.SOON.period(), urgency.pool()) : urgency);
                 dispatch();
             }
         }
@@ -275,11 +296,32 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
         }
     }
 
+    private void sendDueHandovers() {
+        synchronized (lock) {
+            heldHandovers.restartTimer();
+            dispatch();
+        }
+    }
+
+    /**
+     * The leader has announced changes. If it expects a designation, it holds a command back, and with it the response to
+     * a batch. That batch must not block the next one, which may have the check-in of the successor.
+     */
+    void announced(List<Change> changes) {
+        synchronized (lock) {
+            poolsChanged(changes);
+            if (changes.stream().anyMatch(change -> change.kind() == Change.ChangeKind.DESIGNATED)) {
+                forwardedBatches.keySet().forEach(ForwardedBatch::stopBlocking);
+                dispatch();
+            }
+        }
+    }
+
     /**
      * Ends the wait of routine renewals of the pools that have changed. An instance learns from its response that it is
      * asked to stop, or that it is the successor.
      */
-    void poolsChanged(List<Change> changes) {
+    private void poolsChanged(List<Change> changes) {
         if (changes.isEmpty()) {
             return;
         }
@@ -303,7 +345,8 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
         List<PendingCommand> queued;
         List<InFlightBatch> appended;
         synchronized (lock) {
-            queued = commandQueue.takeAll();
+            queued = heldHandovers.takeAll();
+            queued.addAll(commandQueue.takeAll());
             commandQueue.release(queued);
             appended = leaderRoute instanceof LeaderRoute.Local local
                     ? local.inFlightBatches().all()
@@ -313,9 +356,10 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
         appended.forEach(batch -> batch.failed(CommandFailure.OUTCOME_UNKNOWN));
     }
 
-    /** Sets the round trip of this node's slowest link, by which more batches may be in flight. */
+    /** Sets the round trip of this node's slowest link, by which more batches may be in flight, and handovers wait longer. */
     public void followLinks(Duration roundTrip) {
         window = roundTrip.compareTo(SLOW_LINK) < 0 ? MAX_IN_FLIGHT_BATCHES : MAX_IN_FLIGHT_OVER_SLOW_LINKS;
+        heldHandovers.followLinks(roundTrip);
     }
 
     boolean isStalled() {
@@ -363,6 +407,10 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
     public void leadershipLost() {
         synchronized (lock) {
             leaderRoute = LeaderRoute.UNKNOWN;
+            List<PendingCommand> held = heldHandovers.takeAll();
+            if (!held.isEmpty()) {
+                callbackExecutor.execute(() -> failNoLeader(held));
+            }
             dispatch();
         }
     }
@@ -459,8 +507,9 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
     private void applied(AppliedEntry entry, InFlightBatch batch) {
         List<Change> changes = entry.changes();
         metrics.batchApplied(time.nanoTime() - batch.committedNanos(), changes);
-        List<Change> urgent =
-                changes.stream().filter(Change::needsImmediateCheckIn).toList();
+        List<Change> urgent = Change.withoutSettledDesignations(changes).stream()
+                .filter(Change::needsImmediateCheckIn)
+                .toList();
         boolean announced = !urgent.isEmpty() && urgent.size() <= MAX_ANNOUNCED;
         // An announcement ends the long poll of a successor. Any other ends when its node has applied the change.
         boolean followersNeedEntry = announced
@@ -576,8 +625,13 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
             updateRoute();
         }
         if (leaderRoute instanceof LeaderRoute.Local local) {
-            while (log != null && commandQueue.isReady() && local.routeState().hasFewerThan(window)) {
-                appendNextBatch(local);
+            while (log != null
+                    && (commandQueue.isReady() || heldHandovers.hasDue())
+                    && local.routeState().hasFewerThan(window)) {
+                List<PendingCommand> commands = takeBatchForLog();
+                if (!commands.isEmpty()) {
+                    appendBatch(local, commands, SystemUpdates.NONE);
+                }
             }
         } else if (leaderRoute instanceof LeaderRoute.Remote remote) {
             while (commandQueue.isReady() && remote.routeState().hasFewerThan(window)) {
@@ -613,7 +667,35 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
     }
 
     private void appendNextBatch(LeaderRoute.Local local, SystemUpdates systemUpdates) {
-        List<PendingCommand> commands = commandQueue.takeBatch();
+        appendBatch(local, takeBatchForLog(), systemUpdates);
+    }
+
+    /** Returns the commands of the next entry; none if all are held back for their successors. Under the lock. */
+    private List<PendingCommand> takeBatchForLog() {
+        List<PendingCommand> batch = commandQueue.takeBatch();
+        ClusterTime appliedBy = clock.estimatedTime().plusMillis(HANDOVER_DEADLINE_MARGIN.toMillis());
+        Optional<QueryResult<ArrangedBatch>> arranged = replica == null
+                ? Optional.empty()
+                : replica.queryIfUnused(state -> heldHandovers.arrange(batch, state.forecastHandovers(appliedBy)));
+        if (arranged.isEmpty()) {
+            return heldHandovers.releaseAllBefore(batch).commands();
+        }
+        List<Change> expected = arranged.get().result().expected();
+        if (!expected.isEmpty()) {
+            callSuccessors(arranged.get().logIndex(), expected);
+        }
+        return arranged.get().result().commands();
+    }
+
+    /** A successor may be connected to any node. Under the lock. */
+    private void callSuccessors(long appliedIndex, List<Change> expected) {
+        connectedPeers().broadcast(PeerMessageCodec.encode(new PeerMessage.Announcement(appliedIndex, expected)));
+        recentlyChanged.add(expected);
+        ChangeListener listener = Objects.requireNonNull(changeListener);
+        callbackExecutor.execute(() -> listener.announced(appliedIndex, expected));
+    }
+
+    private void appendBatch(LeaderRoute.Local local, List<PendingCommand> commands, SystemUpdates systemUpdates) {
         long now = time.nanoTime();
         metrics.batchClosed(commands.size(), commands.isEmpty() ? 0 : now - queuedSinceNanos);
         queuedSinceNanos = now;
@@ -691,7 +773,7 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
             boolean isOpen = forwardedBatches.remove(batch) != null;
             if (isOpen) {
                 commandQueue.release(batch.commands());
-                batch.route().routeState().batchEnded(batch.urgent());
+                batch.route().routeState().batchEnded(batch.blocks());
 
                 dispatch();
             }

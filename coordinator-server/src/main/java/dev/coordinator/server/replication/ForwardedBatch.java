@@ -20,22 +20,25 @@ final class ForwardedBatch implements PeerTransport.PeerCallback {
     private final CommandPipeline owner;
     private final LeaderRoute.Remote route;
     private final List<PendingCommand> batch;
-    private final boolean urgent;
     private final Executor callbackExecutor;
+
+    /** Guarded by the owner's lock. */
+    private boolean blocks;
 
     /** Used only by the callback executor, which runs its tasks in order. */
     private int completedCount;
 
+    /** @param blocks whether the next batch has to wait for this one */
     ForwardedBatch(
             CommandPipeline owner,
             LeaderRoute.Remote route,
             List<PendingCommand> batch,
-            boolean urgent,
+            boolean blocks,
             Executor callbackExecutor) {
         this.owner = owner;
         this.route = route;
         this.batch = batch;
-        this.urgent = urgent;
+        this.blocks = blocks;
         this.callbackExecutor = callbackExecutor;
     }
 
@@ -51,8 +54,16 @@ final class ForwardedBatch implements PeerTransport.PeerCallback {
         return batch;
     }
 
-    boolean urgent() {
-        return urgent;
+    boolean blocks() {
+        return blocks;
+    }
+
+    /** Lets the next batch pass this one. Under the owner's lock. */
+    void stopBlocking() {
+        if (blocks) {
+            blocks = false;
+            route.routeState().batchStoppedBlocking();
+        }
     }
 
     @Override

@@ -66,7 +66,11 @@ sealed interface LeaderRoute {
             return commitNotifyPending;
         }
 
-        /** @param blocks same value as when it was sent */
+        void batchStoppedBlocking() {
+            blockingBatches--;
+        }
+
+        /** @param blocks whether other batches still had to wait for this one */
         void batchEnded(boolean blocks) {
             batches--;
             blockingBatches -= blocks ? 1 : 0;

@@ -73,7 +73,7 @@ final class PeerMessageHandler {
         } else if (message instanceof PeerMessage.Fetch fetch) {
             sendNextPart(fetch, response);
         } else if (message instanceof PeerMessage.Announcement announcement) {
-            commandPipeline.poolsChanged(announcement.changes());
+            commandPipeline.announced(announcement.changes());
             listener.announced(announcement.logIndex(), announcement.changes());
             response.send(EMPTY_RESPONSE);
         } else if (message instanceof PeerMessage.ProposeKey proposeKey) {

@@ -94,6 +94,7 @@ public final class Replica implements ReplicatedStateMachine {
         this.rosterHolder = rosterHolder;
         this.outbox = outbox;
         this.keys = keys;
+        commandPipeline.readStateFrom(this);
         // What follows from an entry, in this order:
         this.listeners = List.of(
                 // The leader appends the next batch before anything else, and announces urgent changes to the
@@ -267,6 +268,18 @@ public final class Replica implements ReplicatedStateMachine {
         stateLock.lock();
         try {
             return new QueryResult<>(appliedIndex.index(), query.apply(machine));
+        } finally {
+            stateLock.unlock();
+        }
+    }
+
+    /** Like {@link #query}; empty if the state is in use. Never waits, so the caller may hold any lock. */
+    <T> Optional<QueryResult<T>> queryIfUnused(Function<LeaseStateMachine, T> query) {
+        if (!stateLock.tryLock()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(query(query));
         } finally {
             stateLock.unlock();
         }

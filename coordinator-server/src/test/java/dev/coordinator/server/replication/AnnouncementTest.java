@@ -144,6 +144,9 @@ final class AnnouncementTest {
         for (int pool = 0; pool < pools; pool++) {
             release(pool);
         }
+        for (int i = 0; i < HeldHandovers.MAX_EXAMINED_COMMANDS; i++) { // So that no handover is held back.
+            leader.submit(PipelineFixture.renewal(ReportedEpoch.UNSPECIFIED));
+        }
         int before = leader.log.committed().size();
 
         leader.log.commitAll(leader.replica);
@@ -180,8 +183,11 @@ final class AnnouncementTest {
         leader.peers.broadcasts.clear();
     }
 
+    /** Its successor doesn't respond to the first call. */
     private void release(int pool) {
         leader.submit(new Command.Leave(pool(pool), new InstanceId("a"), new IncarnationId(1), 2));
+        leader.pass((int) HeldHandovers.RESPONSE_TIME.toMillis());
+        leader.peers.broadcasts.clear();
     }
 
     private static Command run(int pool, String instance) {

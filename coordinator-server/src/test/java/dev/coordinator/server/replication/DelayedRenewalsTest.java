@@ -15,7 +15,6 @@ import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.codec.LogEntryCodec;
 import dev.coordinator.server.replication.codec.PeerMessage;
 import dev.coordinator.server.replication.codec.PeerMessageCodec;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -36,7 +35,7 @@ final class DelayedRenewalsTest {
         List<RecordingCommandCallback> callbacks = List.of(submitDelayed(leader), submitDelayed(leader));
         assertThat(leader.log.waiting()).isZero();
 
-        pass(leader, 100);
+        leader.pass(100);
 
         assertThat(commands()).containsExactly(2);
         leader.log.commitAll(leader.replica);
@@ -62,7 +61,7 @@ final class DelayedRenewalsTest {
         RecordingCommandCallback callback = submitDelayed(follower);
         assertThat(callback.calls).isEmpty();
 
-        pass(follower, 100);
+        follower.pass(100);
         follower.callbackExecutor.drain();
 
         assertThat(callback.calls).containsExactly(CommandFailure.NO_LEADER);
@@ -73,12 +72,12 @@ final class DelayedRenewalsTest {
         follower.log.follows("a", 1);
         submitDelayed(follower);
         assertThat(follower.peers.sent).isEmpty();
-        pass(follower, 100);
+        follower.pass(100);
         byte[] unhurried = follower.peers.sent.getLast().request;
 
         leader.peers.ask(unhurried);
         assertThat(leader.log.waiting()).isZero();
-        pass(leader, 100);
+        leader.pass(100);
 
         assertThat(commands()).containsExactly(1);
     }
@@ -87,7 +86,7 @@ final class DelayedRenewalsTest {
     void urgentCommandDoesNotWaitForForwardedDelayedOnes() {
         follower.log.follows("a", 1);
         submitDelayed(follower);
-        pass(follower, 100);
+        follower.pass(100);
 
         follower.submit(RENEWAL);
 
@@ -111,7 +110,7 @@ final class DelayedRenewalsTest {
         assertThat(leader.timer.pending()).isZero();
 
         submit(leader, ROUTINE);
-        pass(leader, 500);
+        leader.pass(500);
 
         assertThat(leader.timer.pending()).isZero();
     }
@@ -157,7 +156,7 @@ final class DelayedRenewalsTest {
         submit(leader, ROUTINE);
         submitDelayed(leader);
 
-        pass(leader, 100);
+        leader.pass(100);
 
         assertThat(commands()).containsExactly(2);
     }
@@ -169,13 +168,16 @@ final class DelayedRenewalsTest {
             leader.submit(PipelineFixture.checkIn(pool, "b"));
             leader.log.commitAll(leader.replica);
         }
-        pass(leader, 4_000);
+        leader.pass(4_000);
         leader.submit(new Command.Leave(new PoolName("other"), new InstanceId("a"), IncarnationId.BARE, 0));
+        leader.pass((int) HeldHandovers.RESPONSE_TIME.toMillis());
         submit(leader, ROUTINE);
         leader.log.commit(leader.replica);
         assertThat(commands()).isEmpty();
 
         leader.submit(new Command.Leave(new PoolName("orders"), new InstanceId("a"), IncarnationId.BARE, 0));
+        leader.log.commitAll(leader.replica); // It takes the first renewal along.
+        leader.pass((int) HeldHandovers.RESPONSE_TIME.toMillis());
         submit(leader, ROUTINE);
         leader.log.commit(leader.replica);
 
@@ -199,15 +201,15 @@ final class DelayedRenewalsTest {
     void noRenewalIsRoutineJustAfterAChangeOfItsPool() {
         follower.log.follows("a", 1);
         follower.peers.ask(announcementFor("orders"));
-        pass(follower, 2_000);
+        follower.pass(2_000);
 
         submit(follower, ROUTINE);
-        pass(follower, 100);
+        follower.pass(100);
         assertThat(follower.peers.sent).hasSize(1);
 
-        pass(follower, 1_900);
+        follower.pass(1_900);
         submit(follower, ROUTINE);
-        pass(follower, 100);
+        follower.pass(100);
         assertThat(follower.peers.sent).hasSize(1);
     }
 
@@ -215,7 +217,7 @@ final class DelayedRenewalsTest {
     void withoutALeaderARoutineRenewalFailsAsSoonAsAnyOther() {
         RecordingCommandCallback callback = submit(follower, ROUTINE);
 
-        pass(follower, 100);
+        follower.pass(100);
         follower.callbackExecutor.drain();
 
         assertThat(callback.calls).containsExactly(CommandFailure.NO_LEADER);
@@ -235,17 +237,10 @@ final class DelayedRenewalsTest {
         return PeerMessageCodec.encode(new PeerMessage.Announcement(9, List.of(designation)));
     }
 
-    private static void pass(PipelineFixture node, int millis) {
-        for (int i = 0; i < millis; i++) {
-            node.time.advance(Duration.ofMillis(1));
-            node.timer.step();
-        }
-    }
-
     /** Lets one millisecond pass. Forwarded batches arrive at once, and entries are committed at once. */
     private void passOnBoth() {
-        pass(leader, 1);
-        pass(follower, 1);
+        leader.pass(1);
+        follower.pass(1);
         follower.peers.sent.forEach(forwarded -> leader.peers.ask(forwarded.request));
         follower.peers.sent.clear();
         leader.log.commitAll(leader.replica);

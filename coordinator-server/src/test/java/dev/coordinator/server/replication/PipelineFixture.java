@@ -104,6 +104,14 @@ final class PipelineFixture implements ChangeListener {
         return callbacks;
     }
 
+    /** Lets time pass, and runs the timers that are due. */
+    void pass(int millis) {
+        for (int i = 0; i < millis; i++) {
+            time.advance(Duration.ofMillis(1));
+            timer.step();
+        }
+    }
+
     /** Next time at which something changes without a command. */
     Optional<ClusterTime> due() {
         return replica.query(LeaseStateMachine::nextDue).result();

@@ -27,9 +27,13 @@ final class BrokenInstancesTest {
                 .mapToObj(seed -> BrokenInstancesRun.run(seed, NEWEST))
                 .toList();
 
-        assertThat(results)
-                .as("runs that reach the bound")
-                .anyMatch(result -> result.mostFailures() > result.brokenInstances());
+        // Few runs reach it, and which ones depends on the timing of every message.
+        Stream<BrokenInstancesRun.Result> further = LongStream.rangeClosed(SEEDS + 1, SEEDS + MAX_SEEDS_TO_STARVE)
+                .mapToObj(seed -> BrokenInstancesRun.run(seed, NEWEST));
+        assertThat(Stream.concat(results.stream(), further)
+                        .anyMatch(result -> result.mostFailures() > result.brokenInstances()))
+                .as("a run reaches the bound")
+                .isTrue();
         assertThat(results).as("runs with repeated failbacks").anyMatch(result -> result.failbacks() > 1);
         assertThat(results)
                 .as("runs with new ids, in which a healthy instance has failed once")

@@ -19,11 +19,19 @@ final class ChangesAreTheSameEverywhere implements ChangeListener {
         this.simulatedNode = simulatedNode;
     }
 
-    /** Called by the leader, which has applied the entry; so the reference log has it. */
+    /** The leader has applied the entry, so the reference log has it, unless it only expects the changes. */
     @Override
     public void announced(long logIndex, List<Change> changes) {
-        simulationContext.referenceLog().checkAnnounced(simulatedNode.toString(), logIndex, changes);
+        if (!changes.stream().allMatch(ChangesAreTheSameEverywhere::isExpected)) {
+            simulationContext.referenceLog().checkAnnounced(simulatedNode.toString(), logIndex, changes);
+        }
         cluster.publish(new AppliedChanges(simulatedNode, changes));
+    }
+
+    /** A designation that has happened has a ranking. */
+    private static boolean isExpected(Change change) {
+        return change.kind() == Change.ChangeKind.DESIGNATED
+                && change.rankedCandidates().isEmpty();
     }
 
     @Override

@@ -133,7 +133,7 @@ final class SimulatedInstances {
         if (!sendsNudges) {
             return;
         }
-        for (Change change : appliedChanges.changes()) {
+        for (Change change : Change.withoutSettledDesignations(appliedChanges.changes())) {
             nudgeTarget(change)
                     .ifPresent(id -> alive().filter(simulatedClient -> simulatedClient.node()
                                     == appliedChanges.by().number())

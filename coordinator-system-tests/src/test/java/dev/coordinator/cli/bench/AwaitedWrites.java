@@ -41,7 +41,7 @@ final class AwaitedWrites implements AutoCloseable {
     private final List<Session> sessions = new ArrayList<>();
     private final List<ManagedChannel> etcd = new ArrayList<>();
 
-    /** @param handovers from the leave of the primary until the successor has its grant: two commits */
+    /** @param handovers from the leave of the primary until the successor has its grant */
     record Latencies(
             LatencyRecorder grants, LatencyRecorder checkpointWrites, LatencyRecorder handovers, LatencyRecorder puts) {
 

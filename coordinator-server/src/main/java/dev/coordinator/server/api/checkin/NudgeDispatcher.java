@@ -45,7 +45,7 @@ public final class NudgeDispatcher {
      * the change.
      */
     public void publish(long logIndex, List<Change> changes) {
-        for (Change change : changes) {
+        for (Change change : Change.withoutSettledDesignations(changes)) {
             switch (change.kind()) {
                 case DESIGNATED -> nudge(logIndex, change, change.to(), NudgeReason.NUDGE_REASON_DESIGNATED);
                 case DRAINING -> nudge(logIndex, change, change.from(), NudgeReason.NUDGE_REASON_STEP_DOWN);

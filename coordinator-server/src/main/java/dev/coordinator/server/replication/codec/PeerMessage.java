@@ -33,8 +33,8 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * Changes that the leader has just applied at {@code logIndex}, before the other nodes apply them. Without a
-     * response.
+     * Changes that the leader has just applied at {@code logIndex}, before the other nodes apply them, or designations
+     * that it expects after that entry. Without a response.
      */
     record Announcement(long logIndex, List<Change> changes) implements PeerMessage {}
 
