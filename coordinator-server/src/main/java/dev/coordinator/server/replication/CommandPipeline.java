@@ -278,7 +278,9 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
                 || recentlyChanged.contains(urgency.pool().get());
     }
 
-    private void enqueue(PendingCommand pendingCommand, Urgency urgency) {
+    /** A successor that is designated between two long polls doesn't know that, and offers to wait. */
+    private void enqueue(PendingCommand pendingCommand, Urgency offered) {
+        Urgency urgency = offered.isNow() || recentlyChanged.awaits(pendingCommand.command()) ? Urgency.NOW : offered;
         if (commandQueue.isEmpty()) {
             queuedSinceNanos = time.nanoTime();
         }
@@ -310,16 +312,20 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
     void announced(List<Change> changes) {
         synchronized (lock) {
             poolsChanged(changes);
-            if (changes.stream().anyMatch(change -> change.kind() == Change.ChangeKind.DESIGNATED)) {
+            if (hasDesignation(changes)) {
                 forwardedBatches.keySet().forEach(ForwardedBatch::stopBlocking);
                 dispatch();
             }
         }
     }
 
+    private static boolean hasDesignation(List<Change> changes) {
+        return changes.stream().anyMatch(change -> change.kind() == Change.ChangeKind.DESIGNATED);
+    }
+
     /**
-     * Ends the wait of routine renewals of the pools that have changed. An instance learns from its response that it is
-     * asked to stop, or that it is the successor.
+     * Ends the wait of routine renewals of the pools that have changed, and of any check-in of a successor. An instance
+     * learns from its response that it is asked to stop, or that it is the successor.
      */
     private void poolsChanged(List<Change> changes) {
         if (changes.isEmpty()) {
@@ -327,7 +333,8 @@ public final class CommandPipeline implements CommandSubmitter, ReplicaListener 
         }
         synchronized (lock) {
             recentlyChanged.add(changes);
-            if (commandQueue.markUrgentIfChanged(changes)) {
+            if (commandQueue.markUrgentIfChanged(changes)
+                    || (hasDesignation(changes) && commandQueue.markUrgentIfAny(recentlyChanged::awaits))) {
                 dispatch();
             }
         }

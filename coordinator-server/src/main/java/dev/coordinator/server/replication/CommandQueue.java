@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -143,6 +144,16 @@ final class CommandQueue {
                 && changes.stream().anyMatch(change -> poolsOfRoutineRenewals.contains(change.pool()));
         hasUrgent |= isConcerned;
         return isConcerned;
+    }
+
+    /** Marks the queue as urgent if it has such a command. Returns whether that has ended its wait. */
+    boolean markUrgentIfAny(Predicate<Command> isAwaited) {
+        boolean endsWait = !hasUrgent
+                && turns.stream()
+                        .flatMap(sender -> sender.queue.stream())
+                        .anyMatch(pending -> isAwaited.test(pending.command()));
+        hasUrgent |= endsWait;
+        return endsWait;
     }
 
     /** Marks everything in the queue as having waited long enough. */

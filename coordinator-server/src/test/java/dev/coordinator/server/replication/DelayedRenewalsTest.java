@@ -214,6 +214,57 @@ final class DelayedRenewalsTest {
     }
 
     @Test
+    void successorThatIsDesignatedBetweenTwoLongPollsDoesNotWait() {
+        follower.log.follows("a", 1);
+        follower.peers.ask(announcementFor("orders"));
+        follower.pass(1_000);
+
+        submitLongPoll(follower, "c");
+        assertThat(follower.peers.sent).isEmpty();
+        submitLongPoll(follower, "b");
+
+        assertThat(follower.peers.sent).hasSize(1);
+    }
+
+    @Test
+    void designationEndsTheWaitOfTheSuccessorsCheckInOnly() {
+        follower.log.follows("a", 1);
+        submitLongPoll(follower, "c");
+        follower.peers.ask(announcementFor("orders"));
+        assertThat(follower.peers.sent).isEmpty();
+
+        PipelineFixture other = PipelineFixture.following();
+        other.log.follows("a", 1);
+        submitLongPoll(other, "b");
+        other.peers.ask(announcementFor("orders"));
+
+        assertThat(other.peers.sent).hasSize(1);
+    }
+
+    @Test
+    void longPollOfASuccessorEndsTheWaitOfAHandoverAndWaitsAgainAfterTheGrant() {
+        leader.submit(PipelineFixture.checkIn("orders", "a"));
+        leader.submit(PipelineFixture.checkIn("orders", "b"));
+        leader.log.commitAll(leader.replica);
+        leader.submit(new Command.Leave(new PoolName("orders"), new InstanceId("a"), IncarnationId.BARE, 0));
+
+        submitLongPoll(leader, "b");
+        assertThat(commands()).containsExactly(2);
+        leader.log.commitAll(leader.replica);
+        submitLongPoll(leader, "b");
+
+        assertThat(commands()).isEmpty();
+    }
+
+    private static void submitLongPoll(PipelineFixture node, String instance) {
+        node.commandPipeline.submit(
+                new QuotaKey("a caller"),
+                PipelineFixture.checkIn("orders", instance),
+                Urgency.SOON,
+                new RecordingCommandCallback());
+    }
+
+    @Test
     void withoutALeaderARoutineRenewalFailsAsSoonAsAnyOther() {
         RecordingCommandCallback callback = submit(follower, ROUTINE);
 
