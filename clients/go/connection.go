@@ -17,6 +17,7 @@ type connection struct {
 	node, credentials string // the content of the files for TLS
 	used              time.Time
 	http              *http.Transport
+	recallWait        time.Duration // by the time that it needed to open
 
 	open   context.Context
 	cancel context.CancelFunc

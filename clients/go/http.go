@@ -46,18 +46,27 @@ var newTransport = func(m Member) transport { return &httpTransport{member: m} }
 type httpTransport struct {
 	member Member
 
-	mutex  sync.Mutex // a request that was cancelled may still be ending when the next one begins
+	turn sync.Mutex // a request that was cancelled may still be ending when the next one begins
+
+	mutex  sync.Mutex
 	idle   *connection
 	closed bool
 }
 
 // send reads the files of credentials each time, so they can be replaced at any time.
 func (t *httpTransport) send(ctx context.Context, r *request) (result outcome) {
+	caller := ctx
+	if r.wait > 0 {
+		ctx = context.Background() // a long poll is recalled first
+	}
 	ctx, cancel := context.WithTimeout(ctx, r.timeout)
 	defer cancel()
-	var reused atomic.Bool
-	trace := &httptrace.ClientTrace{GotConn: func(info httptrace.GotConnInfo) { reused.Store(info.Reused) }}
-	call, err := t.member.post(httptrace.WithClientTrace(ctx, trace), r)
+	t.turn.Lock()
+	defer t.turn.Unlock()
+	if err := caller.Err(); err != nil {
+		return outcome{err: err}
+	}
+	call, err := t.member.post(ctx, r)
 	if err != nil {
 		return outcome{err: err}
 	}
@@ -65,7 +74,22 @@ func (t *httpTransport) send(ctx context.Context, r *request) (result outcome) {
 	if err != nil {
 		return outcome{err: err}
 	}
-	response, err := link.http.RoundTrip(call)
+	var reused atomic.Bool
+	var poll recall
+	began := time.Now()
+	trace := &httptrace.ClientTrace{
+		GotConn: func(info httptrace.GotConnInfo) {
+			if reused.Store(info.Reused); !info.Reused {
+				link.recallWait = shorter(maxRecallWait, longer(minRecallWait, time.Since(began)))
+			}
+			poll.socket, poll.wait = info.Conn, link.recallWait
+		},
+		WroteRequest: func(httptrace.WroteRequestInfo) { poll.sent() },
+	}
+	if r.wait > 0 {
+		go poll.watch(caller, ctx, cancel)
+	}
+	response, err := link.http.RoundTrip(call.WithContext(httptrace.WithClientTrace(ctx, trace)))
 	if err == nil {
 		result.status, result.retryAfter = response.StatusCode, response.Header.Get("Retry-After")
 		result.body, err = io.ReadAll(io.LimitReader(response.Body, maxResponse))
@@ -79,7 +103,7 @@ func (t *httpTransport) send(ctx context.Context, r *request) (result outcome) {
 	case err != nil:
 		err = withSocketHint(r.node, explainWithheld(err, t.member.Certificate))
 	}
-	if err != nil || result.status == 401 { // the certificate of this connection may have expired
+	if !poll.end(response) || err != nil || result.status == 401 { // the certificate of this connection may have expired
 		link.close()
 	} else {
 		t.keep(link)

@@ -10,12 +10,15 @@ const { ConnectionClosedError } = require('./state-machine.js');
 const MAX_RESPONSE = 1 << 20;
 const MAX_TOKEN = 8192;
 const MAX_IDLE = 60_000; // ms; a node closes a connection after 75 s, and a firewall may forget it
+const RECALL_TEXT = '\r\n\r\n\r\n'; // for a node, the start of another request, which ends the wait of a long poll
+const MIN_RECALL_WAIT = 5, MAX_RECALL_WAIT = 100; // ms
 // OpenSSL's note "trusted for servers", in DER
 const TRUSTED = Buffer.from('300c300a06082b06010505070301', 'hex');
 
 /** Connection that is kept between requests, while the node and the files of TLS stay the same. */
 class Connection {
   used = new WeakSet(); // sockets that have served a request
+  recallWait = MIN_RECALL_WAIT; // by the time that the socket needed to open
   #agent; #identity; #since;
 
   agent(url, [ca, cert, key]) {
@@ -63,9 +66,10 @@ async function send(request, files, signal, connection = new Connection()) {
   const local = isSocket(request.node) ? { socketPath: socketPath(request.node) } : null;
   const url = new URL((local ? 'http://localhost' : request.node) + request.path);
   return new Promise((resolve, reject) => {
-    let responds = false;
+    let responds = false, isRecalled = false;
+    const began = performance.now(), hangUp = new AbortController();
     const call = (url.protocol === 'https:' ? https : http).request(
-      url, { ...local, method: 'POST', headers, agent: connection.agent(url, [ca, cert, key]), signal },
+      url, { ...local, method: 'POST', headers, agent: connection.agent(url, [ca, cert, key]), signal: hangUp.signal },
       (response) => {
         const { socket, statusCode } = response;
         let text = '';
@@ -79,12 +83,30 @@ async function send(request, files, signal, connection = new Connection()) {
           // Some proxies close an idle connection with 408. After 401, its certificate may have expired.
           if (statusCode === 408 && connection.used.has(socket)) reject(new ConnectionClosedError());
           if (statusCode === 408 || statusCode === 401) connection.close();
+          // After a recall, only a node is known to accept the empty lines.
+          if (isRecalled && response.headers['long-poll'] !== 'recalled') connection.close();
+          signal?.removeEventListener('abort', interrupt);
           connection.used.add(socket);
           resolve([statusCode, response.headers['retry-after'] ?? '', text]);
         });
         response.on('error', reject);
       },
     );
+    // A node ends a recalled long poll, so that the next request needs no new connection. A proxy or an older node
+    // doesn't, so this waits about as long as a new connection would need. A request that has timed out isn't recalled.
+    const interrupt = () => {
+      isRecalled = request.wait > 0 && signal.reason?.name === 'AbortError' && call.writableFinished && !responds;
+      if (!isRecalled) return hangUp.abort(signal.reason);
+      call.socket.write(RECALL_TEXT);
+      const timer = setTimeout(() => hangUp.abort(signal.reason), connection.recallWait);
+      return call.once('close', () => clearTimeout(timer));
+    };
+    if (signal?.aborted) interrupt();
+    else signal?.addEventListener('abort', interrupt);
+    call.once('finish', () => {
+      const opening = Math.min(MAX_RECALL_WAIT, Math.max(MIN_RECALL_WAIT, performance.now() - began));
+      if (!call.reusedSocket) connection.recallWait = opening;
+    });
     call.on('error', (error) => {
       const closed = !responds && connection.used.has(call.socket) && ['ECONNRESET', 'EPIPE'].includes(error.code);
       if (error.code === 'HPE_INVALID_CONSTANT') reject(new Error(notHttp(request.node)));

@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { copyFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import http from 'node:http';
 import https from 'node:https';
+import net from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
@@ -65,6 +66,38 @@ test('the connection is kept until the other side closes it', async (t) => {
   await assert.rejects(post('http://127.0.0.1', {}, '/close'), { code: 'ECONNRESET' }); // a new connection has failed
   assert.notEqual(await post('http://127.0.0.1'), first);
 });
+
+for (const [peer, afterRecall, recallWait, expected] of /** @type {[string, string, number, string][]} */ ([
+  ['a node', 'Long-Poll: recalled', 60_000, '1'],
+  ['a proxy whose response comes by chance', 'Via: proxy', 60_000, '2'],
+  ['an older node', '', 5, '2'],
+])) {
+  test(`a leave after a long poll has connection ${expected} to ${peer}`, async (t) => {
+    let connections = 0;
+    const poll = new AbortController(), connection = new Connection();
+    const server = net.createServer((socket) => {
+      const number = ++connections;
+      const respond = (headers = '') => socket.write(`HTTP/1.1 200 OK\r\n${headers}Content-Length: 1\r\n\r\n${number}`);
+      socket.on('error', () => {}).on('data', (data) => {
+        if (String(data).startsWith('POST /poll')) setImmediate(() => poll.abort());
+        else if (String(data).startsWith('POST')) respond();
+        else if (afterRecall) respond(`${afterRecall}\r\n`);
+      });
+    }).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    t.after(() => {
+      connection.close();
+      server.close();
+    });
+    const node = `http://127.0.0.1:${/** @type {net.AddressInfo} */ (server.address()).port}`;
+    await send({ node, path: '/', body: {} }, {}, undefined, connection);
+    connection.recallWait = recallWait;
+
+    await send({ node, path: '/poll', body: {}, wait: 60_000 }, {}, poll.signal, connection).catch(() => {});
+
+    assert.equal((await send({ node, path: '/', body: {} }, {}, undefined, connection))[2], expected);
+  });
+}
 
 test('a changed authority applies to the next request', openssl, async (t) => {
   const { path, tls } = certify(t), post = await serve(t, tls), ca = path('ca.crt');

@@ -13,6 +13,7 @@ from urllib.parse import urlsplit
 from ._certificate import load_chain, withheld
 from ._connection_file import ConnectionFile
 from ._endpoints import is_socket, not_http, socket_path
+from ._recall import Recall
 from ._state_machine import ConnectionClosed, Request
 
 MAX_CONNECT = 3.0  # seconds; can't be interrupted
@@ -49,6 +50,8 @@ class Transport:
         self._lock = threading.RLock()  # a signal handler may interrupt a call by another one
         self._request: Optional[Request] = None  # None: interrupted
         self._socket: Optional[socket.socket] = None
+        self._recall: Optional[Recall] = None  # of a long poll that is under way
+        self._opening = 0.0  # seconds that the connection needed to open
 
     def prepare(self, request: Request) -> None:
         with self._lock:
@@ -58,7 +61,9 @@ class Transport:
         """Ends the request that is under way."""
         with self._lock:
             self._request = None
-            if self._socket:
+            if self._recall:
+                self._recall.request()
+            elif self._socket:
                 try:
                     # The method of a TLS socket would end the encryption first, while another thread may be sending.
                     socket.socket.shutdown(self._socket, socket.SHUT_RDWR)
@@ -83,13 +88,17 @@ class Transport:
         if request.node != self._node or time.monotonic() - self._used > MAX_IDLE:
             self.close()
         kept, response, keep = self._connection, None, False
+        began, recall, is_recalled = time.monotonic(), None, False
         connection = self._connection = kept or self._connect(request)
+        if not kept:
+            self._opening = time.monotonic() - began
         try:
             with self._lock:
                 if self._request is not request:
                     raise OSError("interrupted")
                 self._socket = connection.sock
-            connection.response_class = functools.partial(_Response, ends, self._tick)  # type: ignore
+                recall = self._recall = Recall(connection.sock, self._opening) if request.wait > 0 else None
+            connection.response_class = functools.partial(_Response, ends, self._tick, recall)  # type: ignore
             connection.sock.settimeout(max(0.05, ends - time.monotonic()))
             path = ("" if is_socket(request.node) else urlsplit(request.node).path) + request.path
             connection.request("POST", path, json.dumps(request.body).encode(), headers)
@@ -99,6 +108,7 @@ class Transport:
                 raise ConnectionClosed("408")
             # After 401, the certificate of this connection may have expired.
             keep = response.isclosed() and not response.will_close and response.status != 401
+            is_recalled = response.headers.get("Long-Poll") == "recalled"  # only a node is known to accept the empty lines
             return response.status, response.headers.get("Retry-After", ""), text
         except (ConnectionError, ssl.SSLEOFError, ssl.SSLZeroReturnError) as failed:
             if kept and response is None:
@@ -112,8 +122,10 @@ class Transport:
             raise OSError(not_http(request.node)) from failed
         finally:
             with self._lock:
-                self._socket = None
-                keep = keep and self._request is request
+                self._socket = self._recall = None
+                keep = keep and (self._request is request or is_recalled)
+            if recall:
+                recall.close()
             if response:
                 response.close()
             self._node, self._used = request.node, time.monotonic()
@@ -180,14 +192,16 @@ def read_token(path: str) -> str:
 class _Response(http.client.HTTPResponse):
     """Response with a deadline for all of it. That of a socket begins again with each part that arrives."""
 
-    def __init__(self, ends: float, tick: Callable[[], None], sock: socket.socket, *args: Any, **options: Any):
+    def __init__(
+        self, ends: float, tick: Callable[[], None], recall: Optional[Recall], sock: socket.socket, *args: Any, **options: Any
+    ):
         super().__init__(sock, *args, **options)
-        self.fp = io.BufferedReader(_Reader(ends, tick, sock, self.fp.detach()))
+        self.fp = io.BufferedReader(_Reader(ends, tick, recall, sock, self.fp.detach()))
 
 
 class _Reader(io.RawIOBase):
-    def __init__(self, ends: float, tick: Callable[[], None], sock: socket.socket, source: io.RawIOBase):
-        self._ends, self._tick, self._socket = ends, tick, sock
+    def __init__(self, ends: float, tick: Callable[[], None], recall: Optional[Recall], sock: socket.socket, source: io.RawIOBase):
+        self._ends, self._tick, self._recall, self._socket = ends, tick, recall, sock
         self._source = source  # keeps the socket open
 
     def readable(self) -> bool:
@@ -198,6 +212,12 @@ class _Reader(io.RawIOBase):
             left = self._ends - time.monotonic()
             if left <= 0:
                 raise TimeoutError("no response in time")
+            if self._recall:
+                received = self._recall.receive(buffer, min(left, TICK))
+                if received is not None:
+                    return received
+                self._tick()
+                continue
             self._socket.settimeout(min(left, TICK))
             try:
                 return self._socket.recv_into(buffer)

@@ -6,12 +6,14 @@ import subprocess
 import tempfile
 import threading
 import unittest
+from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any, List, Optional
 from unittest import mock
 
 from coordinator._http import Transport
+from coordinator._recall import RECALL_TEXT
 from coordinator._state_machine import ConnectionClosed, Request
 
 
@@ -19,11 +21,19 @@ class Handler(BaseHTTPRequestHandler):
     """Responds with the port of the client, and then closes the connection if the path says so."""
 
     protocol_version = "HTTP/1.1"
+    polled = threading.Event()
 
     def do_POST(self) -> None:
         self.rfile.read(int(self.headers["Content-Length"]))
         text = b"%d" % self.client_address[1]
-        self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(text), text))
+        header = b""
+        if self.path.startswith("/poll"):  # the path has the header for the response to a recall; without one there is none
+            self.polled.set()
+            header = self.path[len("/poll/"):].replace("=", ": ").encode()
+            self.rfile.read(len(RECALL_TEXT) if header else -1)
+            header += b"\r\n"
+        if header != b"\r\n":
+            self.wfile.write(b"HTTP/1.1 200 OK\r\n%sContent-Length: %d\r\n\r\n%s" % (header, len(text), text))
         self.close_connection = self.path == "/close"
 
     def log_message(self, *_: Any) -> None:
@@ -39,6 +49,28 @@ class ConnectionTest(unittest.TestCase):
         with self.assertRaises(ConnectionClosed):
             self.send(transport, url)
         self.assertNotEqual(self.send(transport, url), first)
+
+    def test_leave_after_a_long_poll_keeps_the_connection_only_to_a_node(self) -> None:
+        url = f"https://127.0.0.1:{self.serve(self.certify())}"
+        for header, wait, is_kept in (("Long-Poll=recalled", 60, True), ("Via=proxy", 60, False), ("", 0.005, False)):
+            with self.subTest(header), mock.patch.multiple("coordinator._recall", MIN_WAIT=wait, MAX_WAIT=wait):
+                transport = self.transport(ca=self.folder / "root.crt")
+                first = self.send(transport, url)
+
+                self.interrupt_a_long_poll(transport, Request(url, "/poll/" + header, {}, 0, timeout=3600, wait=3600))
+
+                self.assertEqual(self.send(transport, url) == first, is_kept)
+
+    def interrupt_a_long_poll(self, transport: Transport, poll: Request) -> None:
+        def interrupt() -> None:
+            Handler.polled.wait(60)
+            transport.interrupt()
+
+        Handler.polled.clear()
+        transport.prepare(poll)
+        threading.Thread(target=interrupt, daemon=True).start()
+        with suppress(OSError):
+            transport.send(poll)
 
     def test_changed_authority_applies_to_the_next_request(self) -> None:
         url = f"https://127.0.0.1:{self.serve(self.certify())}"

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handler of check-ins, with optional long polling: the response is sent when the role of the instance or the primary
- * of the pool changes, when the requested time is over, or when the next check-in is due.
+ * of the pool changes, when the requested time is over, or when the next check-in is due. A client that has more to
+ * say <em>recalls</em> its long poll by the start of another request, and so keeps its connection.
  *
  * <p>The check-in itself is applied at once. Only its response waits, at this node alone, so a change of the leader
  * doesn't matter.
@@ -45,6 +46,9 @@ final class CheckInHandler implements Route.Handler {
 
     /** A delay this long, which varies by a tenth, shows a check-in interval of 15 s or more. */
     private static final long ROUTINE_DELAY_MILLIS = 16_500;
+
+    /** Tells the client that its recall has reached a node, and not only a proxy. */
+    private static final Map<String, String> RECALLED = Map.of("Long-Poll", "recalled");
 
     @SuppressWarnings("unchecked")
     private static final MethodDescriptor<Message, Message> GET_POOL =
@@ -151,6 +155,15 @@ final class CheckInHandler implements Route.Handler {
                     httpExchange.loop().schedule(() -> waitEnded(response, millis), leftMillis, TimeUnit.MILLISECONDS));
             longPoll.wakeOnChangeFrom(
                     response.getLogIndex(), () -> httpExchange.runInEventLoop(() -> poolChanged(response)));
+            httpExchange.whenNextRequestWaits(() -> recalled(response));
+        }
+
+        private void recalled(CheckInResponse response) {
+            if (!isFinished) {
+                long waitedMillis = httpExchange.age().toMillis();
+                finish(json(LongPollResponse.afterTimeout(response, waitedMillis))
+                        .with(RECALLED));
+            }
         }
 
         private void waitEnded(CheckInResponse response, long waitedMillis) {

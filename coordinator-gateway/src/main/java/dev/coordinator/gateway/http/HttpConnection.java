@@ -135,6 +135,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event == PausableRequestDecoder.NEXT_REQUEST_WAITS && current != null) {
+            current.nextRequestWaits();
+            return;
+        }
         if (decoder.isPaused()) {
             // The next request has time until this one is answered.
             return;

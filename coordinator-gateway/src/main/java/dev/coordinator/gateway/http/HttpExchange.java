@@ -28,6 +28,8 @@ final class HttpExchange {
     private final long receivedNanos;
     private final Optional<PollingInstance> previousQuietPoll;
     private Runnable onDisconnect = () -> {};
+    private Runnable onNextRequest = () -> {};
+    private boolean hasNextRequest;
     private UnaryOperator<GatewayResponse> transformation = UnaryOperator.identity();
     private boolean answered;
 
@@ -84,6 +86,20 @@ final class HttpExchange {
      */
     void onDisconnect(Runnable task) {
         onDisconnect = task;
+    }
+
+    /** Runs a task when another request waits behind this one: at once if it does. Called in the event loop of the connection. */
+    void whenNextRequestWaits(Runnable task) {
+        onNextRequest = task;
+        if (hasNextRequest) {
+            task.run();
+        }
+    }
+
+    /** A part of the next request has arrived. */
+    void nextRequestWaits() {
+        hasNextRequest = true;
+        onNextRequest.run();
     }
 
     /** Omits the body of the response, and adds headers. Call it before the response is sent. */

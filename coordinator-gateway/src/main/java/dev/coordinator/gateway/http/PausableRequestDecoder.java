@@ -13,9 +13,11 @@ import java.util.List;
  * turn. Waiting requests stay bytes, because decoded they would need a hundred times the memory.
  *
  * <p>The connection is read during a pause, which detects a client that disconnects. Reading stops when a part of the
- * next request arrives.
+ * next request arrives, which is reported by the user event {@link #NEXT_REQUEST_WAITS}.
  */
 class PausableRequestDecoder extends HttpRequestDecoder {
+
+    static final Object NEXT_REQUEST_WAITS = new Object();
 
     /** Some clients send empty lines after a body. More than two count as the start of a request. */
     private static final int MAX_EMPTY_LINE_BYTES = 4;
@@ -92,6 +94,7 @@ class PausableRequestDecoder extends HttpRequestDecoder {
             ctx.channel().config().setAutoRead(false);
             if (memory.tryReserve(actualReadableBytes() - reservedBytes)) {
                 reservedBytes = actualReadableBytes();
+                ctx.fireUserEventTriggered(NEXT_REQUEST_WAITS);
             } else {
                 onOverMemory.run();
                 ChannelFuture unused = ctx.close();

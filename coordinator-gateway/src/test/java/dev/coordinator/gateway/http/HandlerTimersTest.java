@@ -35,6 +35,11 @@ final class HandlerTimersTest {
 
     private static final Duration MILLISECOND = Duration.ofMillis(1);
 
+    private static final CheckInResponse STANDBY = CheckInResponse.newBuilder()
+            .setRole(Role.ROLE_STANDBY)
+            .setNextCheckInMs(30_000)
+            .build();
+
     private final ManualTime time = new ManualTime();
     private final EmbeddedChannel connection = new EmbeddedChannel();
     private final LongPolls longPolls = new LongPolls();
@@ -104,6 +109,36 @@ final class HandlerTimersTest {
     }
 
     @Test
+    void recallEndsALongPollAndItsConnectionServesTheNextRequest() {
+        send("POST /v1/pools/orders/instances/b:checkIn?wait=60s");
+        calls.respond(STANDBY);
+        write("\r\n\r\n");
+        assertThat(receivedAfter(Duration.ofSeconds(1)))
+                .as("after the empty lines of a careless client")
+                .isEmpty();
+
+        write("\r\n");
+        assertThat(receivedAfter(Duration.ZERO)).contains("Long-Poll: recalled", "\"nextCheckInMs\":\"29000\"");
+        assertThat(longPolls.count()).isZero();
+
+        send("POST /v1/pools/orders/instances/b:checkIn?wait=1s");
+        calls.respond(STANDBY);
+        assertThat(receivedAfter(Duration.ofMillis(999))).isEmpty();
+        assertThat(receivedAfter(MILLISECOND)).startsWith("HTTP/1.1 200").doesNotContain("Long-Poll");
+    }
+
+    @Test
+    void recalledLongPollStillWaitsForTheResultOfItsCheckIn() {
+        send("POST /v1/pools/orders/instances/b:checkIn?wait=60s");
+        write("\r\n\r\n\r\n");
+        assertThat(receivedAfter(Duration.ZERO)).isEmpty();
+
+        calls.respond(STANDBY);
+
+        assertThat(receivedAfter(Duration.ZERO)).contains("Long-Poll: recalled", "ROLE_STANDBY");
+    }
+
+    @Test
     void silentWatchBeginsAfterHalfASecondAndIsKeptAlive() {
         send("GET /v1/pools:watch");
 
@@ -113,8 +148,11 @@ final class HandlerTimersTest {
     }
 
     private void send(String methodAndTarget) {
-        connection.writeInbound(Unpooled.copiedBuffer(
-                methodAndTarget + " HTTP/1.1\r\nHost: localhost\r\n\r\n", StandardCharsets.US_ASCII));
+        write(methodAndTarget + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
+    }
+
+    private void write(String text) {
+        connection.writeInbound(Unpooled.copiedBuffer(text, StandardCharsets.US_ASCII));
     }
 
     private String receivedAfter(Duration duration) {
