@@ -7,15 +7,19 @@ import dev.coordinator.v1.LeaseServiceGrpc;
 import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -29,10 +33,19 @@ final class TransportCheck {
 
     private static final int TIMEOUT_SECONDS = 10;
 
+    /** Combinations of classes of endpoints and credentials that have passed. The class path doesn't change. */
+    private static final Set<Set<Class<?>>> PASSED = ConcurrentHashMap.newKeySet();
+
     private TransportCheck() {}
 
     /** @throws IllegalStateException if the libraries don't work together */
     static void require(List<Endpoint> endpoints, ChannelCredentials credentials) {
+        Set<Class<?>> kinds = new HashSet<>();
+        kinds.add(credentials.getClass());
+        endpoints.forEach(endpoint -> kinds.add(endpoint.getClass()));
+        if (PASSED.contains(kinds)) {
+            return;
+        }
         try {
             // One of each kind, because TCP and Unix domain sockets use different classes. Neither connects yet.
             for (Class<? extends Endpoint> kind : List.of(TcpEndpoint.class, UnixEndpoint.class)) {
@@ -48,6 +61,9 @@ final class TransportCheck {
                 throw unusable(failed);
             }
             // The call always fails. Another problem, such as a lack of file descriptors, may pass.
+            if (failed instanceof StatusRuntimeException) {
+                PASSED.add(kinds);
+            }
         }
     }
 
