@@ -25,7 +25,7 @@ final class ClassArchiveIT {
     private static final String OWN_CLASS_IS_SHARED = "dev.coordinator.cli.Coordctl source: shared objects file";
 
     /** A line about a class of the training programs, which no release contains. */
-    private static final String TRAINING_CLASS = ".*/(CliCdsWarmup|ServerCdsWarmup|WarmupCall|WarmupCertificates)\\b.*";
+    private static final String TRAINING_CLASS = ".*/(CliCdsWarmup|ServerCdsWarmup|Warmup[A-Z][a-z]+)\\b.*";
 
     @TempDir
     private Path scratch;

@@ -1,5 +1,6 @@
 package dev.coordinator.server.node;
 
+import dev.coordinator.server.api.checkin.HandoverRehearsal;
 import dev.coordinator.server.node.command.ServerExitStatus;
 import dev.coordinator.time.Time;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs a cluster of three nodes in one process until each has responded, so that {@code -XX:DumpLoadedClassList} lists
+ * Runs a cluster of three nodes in one process until each has responded and leases have moved, so that {@code -XX:DumpLoadedClassList} lists
  * the classes that a node needs. {@code ClassArchiveIT} keeps that list in {@code classes.txt}, from which a class
  * archive is written.
  */
@@ -80,6 +81,12 @@ final class ServerCdsWarmup {
                 }
                 TIME.sleep(RETRY_DELAY);
             }
+        }
+        var unused = HandoverRehearsal.run();
+        // At least one of these is a follower.
+        for (int node = SECURED_NODE + 1; node < NODES; node++) {
+            WarmupHandovers.inSession(HOST, api.get(node));
+            WarmupHandovers.byLongPolls(HOST, http.get(node));
         }
         System.exit(ServerExitStatus.OK);
     }

@@ -3,6 +3,7 @@ package dev.coordinator.server.node.runtime;
 import dev.coordinator.common.launch.MissingClassArchive;
 import dev.coordinator.common.launch.Preloader;
 import dev.coordinator.server.api.call.DefaultLease;
+import dev.coordinator.server.api.checkin.HandoverRehearsal;
 import dev.coordinator.server.cluster.HostPort;
 import dev.coordinator.server.config.NodeConfiguration;
 import dev.coordinator.server.config.NodeConfiguration.UnixSocket;
@@ -94,8 +95,10 @@ public final class NodeRunner {
                 ServerVersion.current());
         LogQueue.STANDARD_OUTPUT.flush(LAST_LINES);
         started.run();
-        // Java's authorities for webhooks and issuers, and its native library for the metrics.
-        Preloader.start(time, List.of(SSLContext::getDefault, ManagementFactory::getOperatingSystemMXBean));
+        // Java's authorities for webhooks and issuers, its native library for the metrics, and the code of a handover.
+        Preloader.start(
+                time,
+                List.of(SSLContext::getDefault, ManagementFactory::getOperatingSystemMXBean, HandoverRehearsal::run));
         MissingClassArchive.writeAfter(
                 ARCHIVE_DELAY, "COORDINATOR_ARCHIVE", "dev/coordinator/server/node/classes.txt", time);
         stopped.await();
