@@ -23,7 +23,7 @@ public interface ChangeListener {
 
     /**
      * Results of all commands of an entry, in order, on every node alike, whether or not a caller waits for them on
-     * this node. Called after {@link #applied}, on the apply thread. Only for comparing nodes.
+     * this node. Called after {@link #applied}, on the apply thread.
      */
     default void commandsCompleted(long logIndex, List<CommandResult> commandResults) {}
 

@@ -1,6 +1,7 @@
 package dev.coordinator.server.simulation;
 
 import dev.coordinator.lease.Change;
+import dev.coordinator.lease.Change.ChangeKind;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.server.replication.ChangeListener;
 import java.util.List;
@@ -19,24 +20,26 @@ final class ChangesAreTheSameEverywhere implements ChangeListener {
         this.simulatedNode = simulatedNode;
     }
 
-    /** The leader has applied the entry, so the reference log has it, unless it only expects the changes. */
+    /** The leader has applied the entry, so the reference log has it. A designation that it only expects has no ranking. */
     @Override
     public void announced(long logIndex, List<Change> changes) {
-        if (!changes.stream().allMatch(ChangesAreTheSameEverywhere::isExpected)) {
+        if (changes.stream()
+                .allMatch(change -> change.kind() == ChangeKind.DESIGNATED
+                        && change.rankedCandidates().isEmpty())) {
+            simulationContext.coverageReport().count(CoverageItem.SUCCESSORS_CALLED, changes.size());
+        } else {
             simulationContext.referenceLog().checkAnnounced(simulatedNode.toString(), logIndex, changes);
         }
         cluster.publish(new AppliedChanges(simulatedNode, changes));
     }
 
-    /** A designation that has happened has a ranking. */
-    private static boolean isExpected(Change change) {
-        return change.kind() == Change.ChangeKind.DESIGNATED
-                && change.rankedCandidates().isEmpty();
-    }
-
     @Override
     public void applied(long logIndex, List<Change> made) {
         changes = made;
+        if (simulatedNode.considersItselfLeader()) {
+            int settled = made.size() - Change.withoutSettledDesignations(made).size();
+            simulationContext.coverageReport().count(CoverageItem.HANDOVERS_IN_ONE_ENTRY, settled);
+        }
         cluster.publish(new AppliedChanges(simulatedNode, made));
     }
 

@@ -72,6 +72,8 @@ enum CoverageItem {
     FAILOVERS("forced failovers"),
     UNSAFE_MOVES("unsafe moves"),
     HANDOVERS("handovers completed"),
+    SUCCESSORS_CALLED("expected successors that a node has learned of while the leader held a handover back"),
+    HANDOVERS_IN_ONE_ENTRY("designations that the same entry has settled by a grant"),
     HANDOVERS_TIMED_OUT("handovers cancelled by the drain timeout"),
     SITE_CHOICES("grants in which the preferred site decided"),
     PAUSES("pauses"),
