@@ -1,6 +1,7 @@
 package dev.coordinator.server.link;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -54,7 +55,7 @@ class ElectionTimeoutTest {
 
     @Test
     void shortLeasesChangeOnlyTheHeartbeatsOfAFixedTimeout() {
-        ElectionTimeout fixed = ElectionTimeout.fixed(ofMillis(2_000));
+        ElectionTimeout fixed = ElectionTimeout.fixed(ofSeconds(2));
 
         fixed.followLeases(true);
 
