@@ -16,7 +16,7 @@ class Recall:
     thread that reads uses the connection, because TLS allows no second one.
     """
 
-    def __init__(self, sock: socket.socket, opening: float):
+    def __init__(self, sock: socket.socket, opening: float) -> None:
         self._socket, self._wait = sock, min(MAX_WAIT, max(MIN_WAIT, opening))
         self._gives_up = math.inf
         self._waker, self._woken = socket.socketpair()
