@@ -31,6 +31,7 @@ final class DistributionIT {
     private static final Set<String> ONLY_IN_THE_SOURCE = Set.of(
             "CONTRIBUTING.md",
             "contributing/architecture.md",
+            "contributing/fault-runs.md",
             "contributing/internals.md",
             "contributing/release.md",
             "contributing/reliability.md",
