@@ -12,6 +12,7 @@ import dev.coordinator.client.internal.FailureText;
 import dev.coordinator.client.internal.JobCalls;
 import dev.coordinator.client.internal.JobCalls.JobCall;
 import dev.coordinator.client.internal.LeaseTerms;
+import dev.coordinator.client.internal.MembershipChanges;
 import dev.coordinator.client.internal.NamedWork;
 import dev.coordinator.client.internal.SimulatedClient.MaybeSimulated;
 import dev.coordinator.client.internal.WorkReporter;
@@ -58,6 +59,7 @@ final class DefaultMembership
                 ElectionVeto.VetoProvider,
                 WorkReporter.ReporterProvider,
                 LeaseTerms.TermsProvider,
+                MembershipChanges,
                 MaybeSimulated {
 
     /** Timers stop while the machine is suspended and the lease doesn't, so a holder reads the clock often. */
@@ -93,7 +95,7 @@ final class DefaultMembership
     private final Executor callbacks;
     private final Executor ownThreads;
     private final Set<PendingWrite> pendingWrites = ConcurrentHashMap.newKeySet();
-    private final List<PrimaryChangeNotifier> changeNotifiers = new CopyOnWriteArrayList<>();
+    private final List<ChangeNotifier<?>> changeNotifiers = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> termination = new CompletableFuture<>();
     private final RoleWait roleWait;
     private final JobGate jobGate;
@@ -441,9 +443,23 @@ final class DefaultMembership
 
     @Override
     public Registration onPrimaryChange(Consumer<Optional<KnownPrimary>> listener) {
-        PrimaryChangeNotifier notifier = new PrimaryChangeNotifier(listener, callbacks);
+        return onChange(seen -> seen.status().primary(), listener);
+    }
+
+    @Override
+    public Registration onNews(Runnable listener) {
+        return onChange(MembershipSnapshot::news, news -> listener.run());
+    }
+
+    @Override
+    public Registration onAnyChange(Runnable listener) {
+        return onChange(MembershipSnapshot::newsAndLease, news -> listener.run());
+    }
+
+    private <T> Registration onChange(Function<MembershipSnapshot, T> part, Consumer<T> listener) {
+        ChangeNotifier<T> notifier = new ChangeNotifier<>(part, listener, callbacks);
         changeNotifiers.add(notifier);
-        eventLoop.execute(() -> notifier.update(primary()));
+        eventLoop.execute(() -> notifier.update(snapshot));
         return () -> changeNotifiers.remove(notifier);
     }
 
@@ -836,8 +852,7 @@ final class DefaultMembership
                 roleWait.end();
             }
             jobCalls.interruptUnlessIn(heldEpoch());
-            changeNotifiers.forEach(
-                    notifier -> notifier.update(snapshot.status().primary()));
+            notifyOfChanges();
             effects.forEach(this::perform);
             if (!rested) {
                 stateMachine
@@ -876,6 +891,13 @@ final class DefaultMembership
         jobCalls.interruptUnlessIn(Optional.empty());
         stateMachine.abandon(StandbyReason.CLIENT_FAILED).forEach(this::perform);
         snapshot = stateMachine.snapshot();
+        notifyOfChanges();
+    }
+
+    private void notifyOfChanges() {
+        for (ChangeNotifier<?> notifier : changeNotifiers) {
+            notifier.update(snapshot);
+        }
     }
 
     /** Notifies the application before it writes to the log, which may be slow. */

@@ -3,6 +3,7 @@ package dev.coordinator.client;
 import dev.coordinator.client.LeaseClock.LeaseTime;
 import dev.coordinator.client.internal.LeaseTerms;
 import dev.coordinator.v1.CheckInResponse;
+import java.util.List;
 import java.util.Optional;
 
 /** Snapshot of a membership that any thread may read. Always replaced as a whole. */
@@ -23,6 +24,16 @@ record MembershipSnapshot(
             EpochCheckpoints.NONE,
             Optional.empty(),
             LeaseTerms.UNKNOWN);
+
+    /** The parts that a renewal doesn't change. They are only for a comparison. */
+    List<Object> news() {
+        return List.of(status, registered, held.map(LocalLease.HeldLease::epoch), checkpoints);
+    }
+
+    /** The same with those that it does change. */
+    List<Object> newsAndLease() {
+        return List.of(status, registered, held, checkpoints, terms, signedToken);
+    }
 
     /** Returns the lease if it has not ended at this time. */
     Optional<LocalLease.HeldLease> heldAt(LeaseTime now) {

@@ -31,6 +31,7 @@ final class AddressHolderIT {
                 "ip link add eth0 up type veth peer name switch; ip link set switch up; ip address add 192.0.2.2/24 dev eth0");
         host.run("ln -s '%s'/guard-$(uname -m)/primary-guard '%s'"
                 .formatted(Path.of("../coordinator-cli/target").toRealPath(), folder));
+        Files.createDirectory(folder.resolve("renewals"));
         String dispatch = "case ${1:-} in\n";
         String standIns = "systemd-notify() { :; }\nip() { echo >>calls; command ip \"$@\"; }\n";
         String script = Files.readString(Path.of("../deploy/network/floating-ip"));
@@ -82,7 +83,7 @@ final class AddressHolderIT {
     }
 
     private void setLeaseEnd(int seconds) throws Exception {
-        host.run("cd '%s'; echo $(($(cut -d. -f1 /proc/uptime) + %d))00 >next; mv next lease-end"
+        host.run("cd '%s/renewals'; echo $(($(cut -d. -f1 /proc/uptime) + %d))00 >next; mv next lease-end"
                 .formatted(folder, seconds));
     }
 }

@@ -65,7 +65,7 @@ final class AddressPlacementIT {
         String dispatch = "case ${1:-} in\n";
         assertThat(script).containsOnlyOnce(dispatch);
         Files.writeString(folder.resolve("floating-ip"), script.replace(dispatch, STAND_INS + dispatch));
-        Files.writeString(folder.resolve("lease-end"), "100000\n");
+        Files.writeString(Files.createDirectory(folder.resolve("renewals")).resolve("lease-end"), "100000\n");
         Path guard = Files.writeString(folder.resolve("primary-guard"), "#!/bin/sh\necho \"$@\"\n");
         assertThat(guard.toFile().setExecutable(true)).isTrue();
     }

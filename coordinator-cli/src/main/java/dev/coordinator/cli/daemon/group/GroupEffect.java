@@ -7,8 +7,8 @@ import java.util.Optional;
 /** Action that the {@link GroupStateMachine} requests. The first six have results, which go back to it as events. */
 sealed interface GroupEffect {
 
-    /** Checks whether the group could start. */
-    record InspectGroup() implements GroupEffect {}
+    /** Checks whether the group could start. A routine check needs no command if nothing has changed since the last one. */
+    record InspectGroup(boolean isRoutine) implements GroupEffect {}
 
     /** Inspects the group again, as the first command of a start. */
     record PrepareStart() implements GroupEffect {}

@@ -12,7 +12,19 @@ interface GroupHost {
     /** It is no command, and never hangs. */
     GroupFacts facts(PoolFacts pool, Instant wallClock);
 
-    Optional<StartObstacle> inspect();
+    /**
+     * Begins to watch what the facts and the request for an inspection depend on, apart from the pool and the health check. It never
+     * hangs.
+     *
+     * @param onChange runs after the next change, and may run without one. It is the same in each call
+     * @return false if a change may go unreported
+     */
+    default boolean watch(Runnable onChange) {
+        return false;
+    }
+
+    /** @param isRoutine whether the last one has passed, and its result may be used again if nothing has changed */
+    Optional<StartObstacle> inspect(boolean isRoutine);
 
     /** Whether {@code install} has asked for an inspection since the last call. It never hangs. */
     default boolean takeInspectionRequest() {

@@ -32,12 +32,14 @@ import dev.coordinator.cli.daemon.guard.GuardedService;
 import dev.coordinator.cli.daemon.guard.SupervisedWork;
 import dev.coordinator.cli.daemon.liveness.HangDetector;
 import dev.coordinator.cli.daemon.liveness.HealthChecker;
+import dev.coordinator.cli.daemon.notify.UnitNotifier;
 import dev.coordinator.cli.daemon.service.ManagedService;
 import dev.coordinator.cli.daemon.startcheck.StartReadiness;
 import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
+import dev.coordinator.client.internal.MembershipChanges;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -55,7 +57,8 @@ import java.util.function.Consumer;
 
 /**
  * Loop that runs the {@link GroupStateMachine}. Each command has a thread beside the loop, because it may hang. Nothing blocks
- * under the monitor of this object, so the supervisor may call it at any time.
+ * under the monitor of this object, so the supervisor may call it at any time. While the machine rests, the loop waits for events of
+ * the kernel and of the membership.
  *
  * <p>An exception in one of its threads must end coordctl. Otherwise the lease would be renewed for a group that nothing watches.
  */
@@ -74,6 +77,7 @@ public final class GroupRunner implements SupervisedWork {
     private final GroupStateMachine machine;
     private final GroupChecks checks;
     private final Consumer<String> alerts;
+    private final Runnable onLook;
     private final Time time;
     private final long startNanos;
 
@@ -88,6 +92,7 @@ public final class GroupRunner implements SupervisedWork {
     private Optional<GroupMembership> joined = Optional.empty();
     private Optional<GuardedStart> current = Optional.empty();
     private Duration reportedAt = Duration.ZERO;
+    private Duration changedAt = INTERVAL.negated();
 
     /** @param endsWithStop the commands of the start, and the liveness check */
     private record GuardedStart(Epoch epoch, Consumer<String> onFailure, List<Registration> endsWithStop) {}
@@ -95,17 +100,24 @@ public final class GroupRunner implements SupervisedWork {
     /** The checks of a group. The preference is a health check whose failure only prefers another host. */
     public record GroupChecks(Optional<HealthChecker> preference, HangDetector liveness, StartReadiness readiness) {}
 
-    /** The callback {@code onCrash} must end coordctl. Its guard and the backstop then stop the group. */
+    /**
+     * The callback {@code onCrash} must end coordctl. Its guard and the backstop then stop the group.
+     *
+     * @param unit shows whether the gate is forced open. Without it, the loop never rests
+     */
     public static GroupRunner of(
             GuardedService guarded,
             GroupChecks checks,
             List<Risk> risksOfOptions,
+            Optional<UnitNotifier> unit,
             Consumer<String> reporter,
             Consumer<String> alerts,
             Consumer<Throwable> onCrash,
             Time time) {
-        GroupHost host = new SystemdGroupHost(guarded, checks.preference(), risksOfOptions, reporter);
-        return new GroupRunner(guarded.service(), host, checks, alerts, onCrash, time);
+        GroupHost host = new SystemdGroupHost(
+                guarded, checks.preference(), risksOfOptions, unit.map(UnitNotifier::libc), reporter);
+        Runnable onLook = () -> unit.ifPresent(UnitNotifier::refresh);
+        return new GroupRunner(guarded.service(), host, checks, alerts, onLook, onCrash, time);
     }
 
     GroupRunner(
@@ -113,8 +125,10 @@ public final class GroupRunner implements SupervisedWork {
             GroupHost host,
             GroupChecks checks,
             Consumer<String> alerts,
+            Runnable onLook,
             Consumer<Throwable> onCrash,
             Time time) {
+        this.onLook = onLook;
         this.group = group;
         this.host = host;
         this.machine = new GroupStateMachine(new GroupOutline(
@@ -144,7 +158,7 @@ public final class GroupRunner implements SupervisedWork {
         joined.get().describe(group);
         checks.preference().ifPresent(check -> check.start(this::wake));
         checks.liveness().onDefect(defect -> post(new GroupEvent.LivenessProbed(defect)));
-        Registration changes = membership.onPrimaryChange(primary -> wake());
+        Registration changes = MembershipChanges.of(membership).onNews(this::wake);
         threads.execute(this::loop);
         return () -> {
             changes.close();
@@ -160,12 +174,32 @@ public final class GroupRunner implements SupervisedWork {
     private synchronized void loop() {
         try {
             while (joined.isPresent()) {
+                // Before the look, so that no change is missed. What keeps changing costs one look in each interval.
+                boolean isWatched = machine.restsUntil().isPresent()
+                        && Elapsed.atLeast(INTERVAL, changedAt, now())
+                        && host.watch(this::noteChange);
                 step(host.takeInspectionRequest() ? new InspectionRequested() : new LookDue());
-                time.waitOn(this, Elapsed.atLeast(INTERVAL, reportedAt, now()) ? INTERVAL : REPORT_INTERVAL);
+                onLook.run();
+                time.waitOn(this, pause(isWatched));
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private Duration pause(boolean isWatched) {
+        if (!Elapsed.atLeast(INTERVAL, reportedAt, now())) {
+            return REPORT_INTERVAL;
+        }
+        return machine.restsUntil()
+                .filter(end -> isWatched)
+                .map(end -> end.minus(now()))
+                .orElse(INTERVAL);
+    }
+
+    private synchronized void noteChange() {
+        changedAt = now();
+        wake();
     }
 
     /** Gives the machine the results that wait, and then this event. */
@@ -175,6 +209,7 @@ public final class GroupRunner implements SupervisedWork {
             GroupEvent next = results.remove();
             joined.ifPresent(membership -> step(next, membership));
         }
+        wake(); // The step of another thread may have ended the rest.
     }
 
     private void step(GroupEvent event, GroupMembership membership) {
@@ -197,8 +232,8 @@ public final class GroupRunner implements SupervisedWork {
     }
 
     private void perform(GroupEffect effect, GroupMembership membership) {
-        if (effect instanceof InspectGroup) {
-            threads.execute(() -> post(new Inspected(host.inspect())));
+        if (effect instanceof InspectGroup inspection) {
+            threads.execute(() -> post(new Inspected(host.inspect(inspection.isRoutine()))));
         } else if (effect instanceof PrepareStart) {
             runUntilStop(host::prepareStart);
         } else if (effect instanceof StartMember start) {

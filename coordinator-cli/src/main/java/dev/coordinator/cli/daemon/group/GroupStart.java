@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -135,6 +136,17 @@ final class GroupStart {
     /** Whether each member was seen running, and the liveness check has passed, if there is one. */
     boolean isComplete() {
         return hasPassedCheck && !members.isEmpty() && members.stream().allMatch(WatchedMember::hasStarted);
+    }
+
+    /** Returns when the next question is due, if all members are idle. Call it only when the start is complete. */
+    Optional<Duration> restsUntil(Duration now, GroupFacts facts) {
+        boolean isIdle = openQuestions.isEmpty()
+                && IntStream.range(0, members.size())
+                        .allMatch(
+                                i -> members.get(i).isIdle(now, facts.members().get(i)));
+        return isIdle
+                ? members.stream().map(WatchedMember::nextIdleQuestion).min(Duration::compareTo)
+                : Optional.empty();
     }
 
     /** Whether it has lasted longer than usual, and no part has failed. */

@@ -1,5 +1,6 @@
 package dev.coordinator.cli.daemon.group;
 
+import com.google.common.collect.Comparators;
 import dev.coordinator.cli.daemon.group.GroupEffect.FailTerm;
 import dev.coordinator.cli.daemon.group.GroupEffect.InspectGroup;
 import dev.coordinator.cli.daemon.group.GroupEffect.LogAlert;
@@ -29,16 +30,19 @@ import java.util.OptionalLong;
 /**
  * State machine of one group on one host, without clock, threads or commands. Used by one thread at a time.
  *
- * <p>{@link #step} is its only input; call it at least once a second. Only the methods {@code become…} change the phase. No
- * decision waits for the result of a command that another one has requested.
+ * <p>{@link #step} is its only input; call it once a second, unless it {@linkplain #restsUntil rests}. Only the methods
+ * {@code become…} change the phase. No decision waits for the result of a command that another one has requested.
  */
 final class GroupStateMachine {
 
     /** While an obstacle stands, and for containers: only an inspection finds one that runs outside its gate. */
     private static final Duration INSPECTION_INTERVAL = Duration.ofSeconds(20);
 
-    /** Inspections are most of what an idle host does. Each start has its own. */
+    /** Each start has its own inspection. */
     private static final Duration IDLE_INSPECTION_INTERVAL = Duration.ofMinutes(1);
+
+    /** After this time, an inspection runs its commands even if nothing seems to have changed. */
+    private static final Duration LONGEST_ROUTINE = Duration.ofMinutes(15);
 
     /** An inspection runs several commands for each member. On a busy host, a project alone takes seconds. */
     private static final Duration LONGEST_INSPECTION = Duration.ofSeconds(30);
@@ -85,10 +89,12 @@ final class GroupStateMachine {
 
     private Optional<Duration> inspectingSince = Optional.empty();
     private Duration nextInspection = Duration.ZERO;
+    private Duration routineEnd = Duration.ZERO;
     private boolean isInspectionRequested;
     private Optional<StartObstacle> obstacle = Optional.empty();
 
     private Optional<PublishReport> published = Optional.empty();
+    private Optional<Duration> restsUntil = Optional.empty();
 
     GroupStateMachine(GroupOutline group) {
         this.group = group;
@@ -115,11 +121,10 @@ final class GroupStateMachine {
                     .ifPresent(this::alert);
         }
         if (inspectingSince.isEmpty() && (isInspectionRequested || now.compareTo(nextInspection) >= 0)) {
-            isInspectionRequested = false;
-            inspectingSince = Optional.of(now);
-            effects.add(new InspectGroup());
+            beginInspection(now);
         }
         publish(report(now, facts));
+        restsUntil = endOfRest(now, facts);
         List<GroupEffect> taken = List.copyOf(effects);
         effects.clear();
         return taken;
@@ -127,6 +132,24 @@ final class GroupStateMachine {
 
     GroupPhase phase() {
         return phase;
+    }
+
+    /** Returns when it needs its next step, if only an event or a change of the facts can require an earlier one. */
+    Optional<Duration> restsUntil() {
+        return restsUntil;
+    }
+
+    private Optional<Duration> endOfRest(Duration now, GroupFacts facts) {
+        if (inspectingSince.isPresent()
+                || !facts.handicaps().isEmpty()
+                || givingWay.veto().isPresent()) {
+            return Optional.empty();
+        }
+        return switch (phase) {
+            case STANDBY -> Optional.of(nextInspection).filter(any -> populatedSince.isEmpty());
+            case RUNNING -> start.restsUntil(now, facts).map(question -> Comparators.min(question, nextInspection));
+            case FORCED, CLEARING, PREPARING, STARTING, STOPPING -> Optional.empty();
+        };
     }
 
     private void receive(Duration now, GroupEvent event) {
@@ -207,6 +230,20 @@ final class GroupStateMachine {
         becomeStandby();
     }
 
+    private void beginInspection(Duration now) {
+        boolean isRoutine = !isInspectionRequested && !needsCloseInspection() && now.compareTo(routineEnd) < 0;
+        if (!isRoutine) {
+            routineEnd = now.plus(LONGEST_ROUTINE);
+        }
+        isInspectionRequested = false;
+        inspectingSince = Optional.of(now);
+        effects.add(new InspectGroup(isRoutine));
+    }
+
+    private boolean needsCloseInspection() {
+        return group.hasContainers() || obstacle.isPresent();
+    }
+
     private void noteInspection(Duration now, Optional<StartObstacle> found) {
         if (!found.equals(obstacle)) {
             alert(found.map(each -> "The start of " + group.subject() + " may fail on this host: " + each.text() + ".")
@@ -214,8 +251,7 @@ final class GroupStateMachine {
         }
         obstacle = found;
         inspectingSince = Optional.empty();
-        nextInspection =
-                now.plus(group.hasContainers() || found.isPresent() ? INSPECTION_INTERVAL : IDLE_INSPECTION_INTERVAL);
+        nextInspection = now.plus(needsCloseInspection() ? INSPECTION_INTERVAL : IDLE_INSPECTION_INTERVAL);
     }
 
     // The changes of phase.

@@ -13,7 +13,7 @@ final class ServiceVerdict {
 
     static final Duration LONGEST_WITHOUT_PROCESS = Duration.ofSeconds(30);
 
-    private Duration lastWithProcess = Duration.ZERO;
+    private Optional<Duration> withoutProcessSince = Optional.of(Duration.ZERO);
 
     private boolean hadEnded;
 
@@ -32,10 +32,8 @@ final class ServiceVerdict {
 
     /** The same for a look without a question. */
     Optional<String> observe(Duration now, boolean hasProcess) {
-        if (hasProcess) {
-            lastWithProcess = now;
-        }
-        return Elapsed.atLeast(LONGEST_WITHOUT_PROCESS, lastWithProcess, now)
+        withoutProcessSince = Elapsed.since(!hasProcess, withoutProcessSince, now);
+        return Elapsed.atLeast(LONGEST_WITHOUT_PROCESS, withoutProcessSince, now)
                 ? Optional.of("has had no process for " + DurationText.write(LONGEST_WITHOUT_PROCESS))
                 : Optional.empty();
     }

@@ -6,6 +6,8 @@ import dev.coordinator.cli.daemon.group.GroupFacts.HostHandicap;
 import dev.coordinator.cli.daemon.group.GroupFacts.MemberFacts;
 import dev.coordinator.cli.daemon.group.GroupFacts.PoolFacts;
 import dev.coordinator.cli.daemon.guard.GuardedService;
+import dev.coordinator.cli.daemon.linux.KernelWatch;
+import dev.coordinator.cli.daemon.linux.NativeLibc;
 import dev.coordinator.cli.daemon.liveness.HealthChecker;
 import dev.coordinator.cli.daemon.service.EngineContainer;
 import dev.coordinator.cli.daemon.service.ErrorCauses;
@@ -15,6 +17,7 @@ import dev.coordinator.cli.daemon.service.GroupMember;
 import dev.coordinator.cli.daemon.service.MemberPlan;
 import dev.coordinator.cli.daemon.service.ServicePlan;
 import dev.coordinator.cli.daemon.service.ServiceState;
+import dev.coordinator.cli.daemon.service.SetupStamp;
 import dev.coordinator.cli.daemon.service.UnsafeServiceException;
 import dev.coordinator.cli.text.SanitizedText;
 import java.io.IOException;
@@ -31,16 +34,24 @@ final class SystemdGroupHost implements GroupHost {
     private final GuardedService guarded;
     private final Optional<HealthChecker> preference;
     private final List<Risk> risksOfOptions;
+    private final Optional<NativeLibc> libc;
     private final Consumer<String> reporter;
 
     /** A periodic inspection during the start may find cgroups that the guard doesn't know. */
     private volatile ServicePlan prepared;
 
+    /** From before the latest inspection that has run its commands. */
+    private volatile Optional<SetupStamp> inspected = Optional.empty();
+
+    private Optional<KernelWatch> kernelWatch = Optional.empty();
+
     SystemdGroupHost(
             GuardedService guarded,
             Optional<HealthChecker> preference,
             List<Risk> risksOfOptions,
+            Optional<NativeLibc> libc,
             Consumer<String> reporter) {
+        this.libc = libc;
         this.risksOfOptions = risksOfOptions;
         this.guarded = guarded;
         this.preference = preference;
@@ -88,9 +99,29 @@ final class SystemdGroupHost implements GroupHost {
                 HandicapKind.LINK, "the link " + address.device() + " of " + address.subject() + " " + fault);
     }
 
+    /** The watch lasts as long as coordctl. */
     @Override
-    public Optional<StartObstacle> inspect() {
+    public synchronized boolean watch(Runnable onChange) {
         try {
+            if (kernelWatch.isEmpty() && libc.isPresent()) {
+                kernelWatch = Optional.of(KernelWatch.open(libc.get(), onChange));
+            }
+        } catch (IOException | OutOfMemoryError hostIsAtALimit) {
+            return false;
+        }
+        ServicePlan plan = guarded.plan();
+        return kernelWatch.isPresent()
+                && kernelWatch.get().arm(guarded.service().filesOfState(plan), plan.processIds());
+    }
+
+    @Override
+    public Optional<StartObstacle> inspect(boolean isRoutine) {
+        try {
+            Optional<SetupStamp> setup = Optional.of(SetupStamp.of(guarded.service(), guarded.plan()));
+            if (isRoutine && setup.equals(inspected)) {
+                return Optional.empty();
+            }
+            inspected = setup;
             try {
                 guarded.inspect();
             } finally {

@@ -58,6 +58,15 @@ final class WatchedMember {
         return true;
     }
 
+    /** Whether nothing but the end of one of its processes needs a look before the {@link #nextIdleQuestion}. */
+    boolean isIdle(Duration now, MemberFacts facts) {
+        return interval(now, facts).equals(IDLE_INTERVAL);
+    }
+
+    Duration nextIdleQuestion() {
+        return askedAt.plus(IDLE_INTERVAL);
+    }
+
     /** A question costs a process. A member that has the same processes as before has neither crashed nor ended. */
     private Duration interval(Duration now, MemberFacts facts) {
         boolean isStarting = !hasStarted() && !Elapsed.atLeast(USUAL_START, start, now);

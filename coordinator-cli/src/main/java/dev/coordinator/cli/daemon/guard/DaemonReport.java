@@ -93,6 +93,10 @@ public final class DaemonReport {
         update(Stream.concat(daemons.stream(), Stream.of(daemon)));
     }
 
+    public synchronized boolean hasDaemons() {
+        return !daemons.isEmpty();
+    }
+
     /** Lets the finding follow daemons that have ended or changed their names. To be called periodically. */
     public synchronized void refresh() {
         update(daemons.stream());

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.daemon.guard;
 
 import com.google.common.collect.Comparators;
+import com.google.common.io.MoreFiles;
 import dev.coordinator.cli.command.CommandContext;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.UsageException;
@@ -47,6 +48,10 @@ public final class GuardedService {
     private final Path backstopRequest;
     private final Path plannedRequest;
     private final Path addressScript;
+
+    /** In a folder of its own, because each change in the runtime folder wakes the group's loop. */
+    private final Path leaseEnd;
+
     private final List<String> addresses;
 
     /** By the latest inspection. */
@@ -65,6 +70,7 @@ public final class GuardedService {
         this.backstopRequest = runtime.resolve("request");
         this.plannedRequest = runtime.resolve("planned-request");
         this.addressScript = runtime.resolve(FloatingAddress.SCRIPT);
+        this.leaseEnd = runtime.resolve("renewals/lease-end");
         this.addresses = service.members(FloatingAddress.class).stream()
                 .map(FloatingAddress::subject)
                 .toList();
@@ -139,6 +145,7 @@ public final class GuardedService {
         guarded = plan;
         Files.createDirectories(Path.of(guarded.gate().folder()));
         if (!addresses.isEmpty()) {
+            MoreFiles.createParentDirectories(leaseEnd);
             replace(addressScript, RunResources.FLOATING_IP_SCRIPT.getBytes(StandardCharsets.UTF_8));
         }
         replace(backstopRequest.resolveSibling(STRAY_WORK_MARK), new byte[0]);
@@ -169,7 +176,7 @@ public final class GuardedService {
     void noteLeaseEnd(long uptime) {
         try {
             if (!addresses.isEmpty()) {
-                replace(addressScript.resolveSibling("lease-end"), (uptime + "\n").getBytes(StandardCharsets.UTF_8));
+                replace(leaseEnd, (uptime + "\n").getBytes(StandardCharsets.UTF_8));
             }
         } catch (IOException e) {
             // They keep the earlier time, which is safe.

@@ -24,13 +24,16 @@ final class ProgramNotifications implements HangDetector {
     private static final int MAX_STATUS_LENGTH = 256;
 
     private final Optional<Duration> watchdogLimit;
+    private final Runnable onStatus;
     private final Time time;
 
     private Optional<Consumer<String>> onHang = Optional.empty();
     private Optional<String> status = Optional.empty();
     private Optional<Long> latestPingNanos = Optional.empty();
 
-    ProgramNotifications(Optional<Duration> watchdogLimit, Time time) {
+    /** @param onStatus runs when the status may have changed, and must not block */
+    ProgramNotifications(Optional<Duration> watchdogLimit, Runnable onStatus, Time time) {
+        this.onStatus = onStatus;
         this.watchdogLimit = watchdogLimit;
         this.time = time;
     }
@@ -45,6 +48,7 @@ final class ProgramNotifications implements HangDetector {
         onHang = listener;
         status = Optional.empty();
         latestPingNanos = Optional.empty();
+        onStatus.run();
     }
 
     /** Handles a message, which has one assignment per line. */
@@ -67,6 +71,7 @@ final class ProgramNotifications implements HangDetector {
         } else if (line.startsWith("STATUS=")) {
             String text = SanitizedText.of(line.substring("STATUS=".length()));
             status = Optional.of(Ascii.truncate(text, MAX_STATUS_LENGTH, "...")).filter(any -> !text.isEmpty());
+            onStatus.run();
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -30,12 +31,17 @@ import java.util.stream.Stream;
  */
 public final class UnitNotifier implements AutoCloseable {
 
+    /** For a watchdog, and after a message that could not be sent. */
     private static final Duration STATUS_INTERVAL = Duration.ofSeconds(1);
+
+    private static final Duration LONGEST_REST = Duration.ofMinutes(1);
     private static final int PINGS_PER_LIMIT = 4;
 
     private final String managerAddress;
     private final String ownAddress = "@coordctl-notify-" + UUID.randomUUID();
+    private final NativeLibc libc;
     private final NotifySocket socket;
+    private final Semaphore changes = new Semaphore(0);
     private final Optional<Duration> watchdogLimit;
     private final ProgramNotifications program;
     private final Consumer<String> alerts;
@@ -49,14 +55,16 @@ public final class UnitNotifier implements AutoCloseable {
 
     private UnitNotifier(
             String managerAddress,
-            NotifySocket socket,
+            NativeLibc libc,
             Optional<Duration> watchdogLimit,
             Consumer<String> alerts,
-            Time time) {
+            Time time)
+            throws IOException {
         this.managerAddress = managerAddress;
-        this.socket = socket;
+        this.libc = libc;
+        this.socket = new NotifySocket(libc);
         this.watchdogLimit = watchdogLimit;
-        this.program = new ProgramNotifications(watchdogLimit, time);
+        this.program = new ProgramNotifications(watchdogLimit, changes::release, time);
         this.alerts = alerts;
         this.time = time;
     }
@@ -74,10 +82,10 @@ public final class UnitNotifier implements AutoCloseable {
             return Optional.empty();
         }
         try {
-            NotifySocket socket = new NotifySocket(NativeLibc.load(
-                    List.of(Path.of(System.getProperty("java.io.tmpdir")), stateRoot, Path.of("/dev/shm"))));
-            UnitNotifier notifier = new UnitNotifier(address, socket, watchdogLimit(variables), alerts, time);
-            socket.listen(notifier.ownAddress, notifier::receive);
+            NativeLibc libc = NativeLibc.load(
+                    List.of(Path.of(System.getProperty("java.io.tmpdir")), stateRoot, Path.of("/dev/shm")));
+            UnitNotifier notifier = new UnitNotifier(address, libc, watchdogLimit(variables), alerts, time);
+            notifier.socket.listen(notifier.ownAddress, notifier::receive);
             return Optional.of(notifier);
         } catch (IOException | LinkageError e) {
             alerts.accept(warning(address, e));
@@ -93,6 +101,11 @@ public final class UnitNotifier implements AutoCloseable {
         return Optional.ofNullable(Longs.tryParse(variables.apply("WATCHDOG_USEC")))
                 .filter(micros -> isOwn && micros > 0)
                 .map(micros -> Duration.of(micros, ChronoUnit.MICROS));
+    }
+
+    /** The library that it has loaded. */
+    public NativeLibc libc() {
+        return libc;
     }
 
     /** Variables for every process that coordctl starts. */
@@ -121,7 +134,7 @@ public final class UnitNotifier implements AutoCloseable {
     /**
      * Reports that the unit is ready. From then on, reports each change of the status, and serves the unit's watchdog.
      *
-     * @param role describes the instance. While it blocks, the watchdog gets no sign of life
+     * @param role describes the instance; {@link #refresh} announces a change. While it blocks, the watchdog gets no sign of life
      */
     public synchronized void start(Supplier<String> role) {
         Duration interval = watchdogLimit
@@ -131,9 +144,10 @@ public final class UnitNotifier implements AutoCloseable {
                 () -> {
                     try {
                         while (true) {
-                            report(role.get());
+                            boolean mayRest = report(role.get()) && watchdogLimit.isEmpty();
                             program.checkWatchdog();
-                            time.sleep(interval);
+                            boolean unused = time.await(mayRest ? LONGEST_REST : interval, changes::tryAcquire);
+                            changes.drainPermits();
                         }
                     } catch (InterruptedException closed) {
                         Thread.currentThread().interrupt();
@@ -145,8 +159,13 @@ public final class UnitNotifier implements AutoCloseable {
         reporter = Optional.of(thread);
     }
 
-    /** A message that could not be sent is repeated by the next call. */
-    private synchronized void report(String role) {
+    /** Notes that the role may have changed. It never blocks. */
+    public void refresh() {
+        changes.release();
+    }
+
+    /** Returns whether systemd has received all. A message that could not be sent is repeated by the next call. */
+    private synchronized boolean report(String role) {
         String status = role + program.status().map(text -> ": " + text).orElse("");
         if (!status.equals(sentStatus) && send("STATUS=" + status)) {
             sentStatus = status;
@@ -157,6 +176,7 @@ public final class UnitNotifier implements AutoCloseable {
         if (watchdogLimit.isPresent()) {
             send("WATCHDOG=1");
         }
+        return isReadySent && status.equals(sentStatus);
     }
 
     /** Confirms a signal that was passed on to the program. With {@code Type=notify-reload}, systemd waits for that. */

@@ -16,6 +16,7 @@ import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Lease;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
+import dev.coordinator.client.internal.MembershipChanges;
 import dev.coordinator.time.Time;
 import java.io.File;
 import java.io.IOException;
@@ -45,7 +46,8 @@ import java.util.stream.Stream;
  * Private directory through which the program reads and writes checkpoints, with the command {@code checkpoint.sh}. That
  * script describes the files. It has a thread of its own, so it also works while the supervisor stops the program.
  *
- * <p>It exists while one process of the primary runs. Its thread sleeps until the kernel reports a request.
+ * <p>It exists while one process of the primary runs. Its thread sleeps until the kernel reports a request, and the
+ * membership reports a change by an operator.
  *
  * <p>A failure of the disk is reported and stops no program, because most programs use no checkpoints.
  */
@@ -54,8 +56,8 @@ public final class CheckpointExchange implements Registration {
     /** Pause while a write is on its way, after a failure, or if the kernel can't watch the directory. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    /** Longest time until the program sees a change by an operator. */
-    private static final Duration REST_INTERVAL = Duration.ofSeconds(1);
+    /** Longest time until another attempt to publish a change, if the failed one has left no trace in the directory. */
+    private static final Duration REST_INTERVAL = Duration.ofMinutes(1);
 
     private static final String REQUEST = ".request";
 
@@ -68,6 +70,7 @@ public final class CheckpointExchange implements Registration {
     private final List<PendingReply> writes = new ArrayList<>();
 
     private Optional<Checkpoints> published = Optional.empty();
+    private Registration changes = () -> {};
     private boolean installed;
     private boolean failed;
     private boolean closed;
@@ -85,6 +88,7 @@ public final class CheckpointExchange implements Registration {
     /** Writes the files for a process that is about to start, and keeps them up to date. */
     static CheckpointExchange open(StateDirectory state, Membership membership, Consumer<String> reporter, Time time) {
         CheckpointExchange exchange = new CheckpointExchange(state, membership, reporter, time);
+        exchange.changes = MembershipChanges.of(membership).onNews(exchange::update);
         exchange.update();
         exchange.thread.setDaemon(true);
         exchange.thread.start();
@@ -294,6 +298,7 @@ public final class CheckpointExchange implements Registration {
     public synchronized void close() {
         update(); // The program may have made a last request.
         closed = true;
+        changes.close();
         thread.interrupt();
         try {
             removeDirectory();

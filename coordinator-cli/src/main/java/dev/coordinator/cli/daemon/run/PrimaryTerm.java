@@ -448,6 +448,11 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
     }
 
     @Override
+    public Optional<Duration> idleTime() {
+        return supervisor.idleTime();
+    }
+
+    @Override
     public void wake() {
         runConfig.work().wake();
         supervisor.wake();

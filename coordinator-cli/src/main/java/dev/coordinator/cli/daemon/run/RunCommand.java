@@ -420,6 +420,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
                 new GroupChecks(preference, liveness, readiness),
                 options.onStandby(Map.of()).map(hook -> ServiceOptions.RISK_OF_STANDBY_HOOK).stream()
                         .toList(),
+                unit,
                 this::report,
                 log.get()::alert,
                 this::crash,

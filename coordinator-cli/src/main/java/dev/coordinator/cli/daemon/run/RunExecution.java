@@ -23,6 +23,7 @@ import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.MemberStatus;
 import dev.coordinator.client.Membership;
 import dev.coordinator.client.Registration;
+import dev.coordinator.client.internal.MembershipChanges;
 import dev.coordinator.time.Time;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,6 +89,7 @@ final class RunExecution {
                 signal -> {
                     supervisor.onSignal(signal);
                     unit.ifPresent(supervisor.isEnding() ? UnitNotifier::stopping : UnitNotifier::reloaded);
+                    unit.ifPresent(UnitNotifier::refresh);
                 },
                 time);
         ProgramGuard guard = runConfig.guard().get();
@@ -102,9 +104,14 @@ final class RunExecution {
             Membership membership = join(coordinator, incarnation, supervisor);
             guard.reportStandIn(membership, alerts);
             StandbyMonitor standby = new StandbyMonitor(membership, incarnation, true);
-            int status = supervise(supervisor, membership, standby);
-            unit.ifPresent(UnitNotifier::stopping);
-            return status;
+            Runnable showRole = () -> unit.ifPresent(UnitNotifier::refresh);
+            showRole.run();
+            Registration roles = MembershipChanges.of(membership).onNews(showRole);
+            try (roles) {
+                int status = supervise(supervisor, membership, standby);
+                unit.ifPresent(UnitNotifier::stopping);
+                return status;
+            }
         }
     }
 
@@ -217,12 +224,12 @@ final class RunExecution {
                 && (healthChecker.isEmpty() || healthChecker.get().awaitFirstSuccess(supervisor::awaitEndingSignal));
     }
 
-    private int supervise(Supervisor supervisor, Membership membership, Runnable monitor) {
+    private int supervise(Supervisor supervisor, Membership membership, StandbyMonitor monitor) {
         healthChecker
                 .filter(HealthChecker::isRequired)
                 .ifPresent(each -> each.startReporting(membership, supervisor::isInPlannedStop));
         Optional<TokenFileWriter> file = token.map(config -> startTokenFile(config, membership));
-        Registration changes = membership.onPrimaryChange(primary -> supervisor.wake());
+        Registration changes = supervisor.restBetweenEvents(membership, monitor::isCalm);
         try (changes) {
             return supervisor.supervise(membership, monitor, programFiles(membership));
         } finally {
@@ -243,7 +250,12 @@ final class RunExecution {
         } catch (IllegalArgumentException e) {
             throw new UsageException("--sign-for: " + e.getMessage() + ".");
         }
-        return TokenFileWriter.start(config.file(), membership::signedFencingToken, reporter, time);
+        return TokenFileWriter.start(
+                config.file(),
+                membership::signedFencingToken,
+                MembershipChanges.of(membership)::onAnyChange,
+                reporter,
+                time);
     }
 
     /** Periodic check while this instance is a standby. */
@@ -286,6 +298,12 @@ final class RunExecution {
                 noticePrinted = true;
                 RunLog.printNoResponseHint(context);
             }
+        }
+
+        /** Whether check-ins succeed. Otherwise a message may become due with time alone. */
+        boolean isCalm() {
+            MemberStatus status = membership.status();
+            return status.role() != MemberRole.UNKNOWN && status.failure().isEmpty();
         }
 
         private void reportOtherPrimary() {

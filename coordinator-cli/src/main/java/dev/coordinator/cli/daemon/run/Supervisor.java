@@ -16,11 +16,13 @@ import dev.coordinator.client.Registration;
 import dev.coordinator.client.StandbyReason;
 import dev.coordinator.client.Successor;
 import dev.coordinator.client.internal.LeaseTerms;
+import dev.coordinator.client.internal.MembershipChanges;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -34,6 +36,9 @@ final class Supervisor implements PrimaryListener {
 
     private static final Duration POLL_INTERVAL = TermProcesses.POLL_INTERVAL;
     private static final Duration REST_INTERVAL = TermProcesses.REST_INTERVAL;
+
+    /** While each change that needs an action wakes the supervisor. */
+    private static final Duration IDLE_INTERVAL = Duration.ofMinutes(1);
 
     private final RunConfig runConfig;
     private final Time time;
@@ -55,6 +60,7 @@ final class Supervisor implements PrimaryListener {
     private long signalNanos;
 
     private Runnable onEvent = () -> {};
+    private BooleanSupplier isMembershipCalm = () -> false;
     private Optional<DaemonReport> daemonReport = Optional.empty();
     private LeaseDurationEstimate leaseDurations = new LeaseDurationEstimate();
 
@@ -151,6 +157,16 @@ final class Supervisor implements PrimaryListener {
     }
 
     /**
+     * Lets it rest between the events of this membership, until the registration is closed.
+     *
+     * @param isCalm whether the caller's periodic check has nothing to wait for
+     */
+    synchronized Registration restBetweenEvents(Membership membership, BooleanSupplier isCalm) {
+        isMembershipCalm = isCalm;
+        return MembershipChanges.of(membership).onAnyChange(this::wake);
+    }
+
+    /**
      * Runs until a signal ends the incarnation, the program has ended permanently, or another one has replaced it.
      *
      * @param onIdle called periodically while this instance has no lease to use
@@ -237,7 +253,16 @@ final class Supervisor implements PrimaryListener {
         return currentTerm
                 .flatMap(term -> runConfig.job())
                 .map(ScheduledProgram::untilNextSecond)
-                .orElse(awaitsLongerLease ? POLL_INTERVAL : REST_INTERVAL);
+                .orElse(awaitsLongerLease ? POLL_INTERVAL : idleTime().orElse(REST_INTERVAL));
+    }
+
+    /** How long it may rest, unless it must poll: for a job, for the end of a job that a stop waits for, or for a daemon. */
+    Optional<Duration> idleTime() {
+        boolean awaitsJob = signals.hasPostponed() || (currentTerm.isPresent() && !grantedEpoch.equals(served));
+        boolean mustPoll = runConfig.job().isPresent()
+                || awaitsJob
+                || daemonReport.filter(DaemonReport::hasDaemons).isPresent();
+        return !mustPoll && isMembershipCalm.getAsBoolean() ? Optional.of(IDLE_INTERVAL) : Optional.empty();
     }
 
     private boolean isJobGone(Membership membership) {

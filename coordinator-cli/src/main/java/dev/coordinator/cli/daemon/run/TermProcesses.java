@@ -37,7 +37,7 @@ final class TermProcesses {
     /** Pause while something is about to happen: a start, a stop or a deadline. */
     static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    /** Longest pause at other times. Whatever needs a quick reaction wakes the supervisor. */
+    /** Longest pause at other times, unless the term is idle. Whatever needs a quick reaction wakes the supervisor. */
     static final Duration REST_INTERVAL = Duration.ofSeconds(1);
 
     /** How late the guard may kill a program before the supervisor checks that guard, in hundredths of a second. */
@@ -80,6 +80,9 @@ final class TermProcesses {
 
         /** Waits, or less if there is an event. */
         void pause(Duration longest);
+
+        /** The longest pause, if each renewal and each other change ends it. */
+        Optional<Duration> idleTime();
 
         /** Ends the current pause. Any thread may call it. */
         void wake();
@@ -242,9 +245,15 @@ final class TermProcesses {
         }
     }
 
-    /** Pauses get shorter as a deadline comes closer, so that a late renewal still reaches the guard in time. */
-    private static Duration pauseBefore(Duration untilDeadline) {
-        return max(POLL_INTERVAL, min(REST_INTERVAL, untilDeadline.dividedBy(20)));
+    /**
+     * Pauses get shorter as a deadline comes closer, so that a late renewal still reaches the guard in time. That also holds for an idle
+     * term, because the event of a renewal needs a thread, which the host may refuse.
+     */
+    private Duration pauseBefore(Duration untilDeadline) {
+        Duration pause = term.idleTime()
+                .map(longest -> min(longest, untilDeadline.dividedBy(2)))
+                .orElseGet(() -> min(REST_INTERVAL, untilDeadline.dividedBy(20)));
+        return max(POLL_INTERVAL, pause);
     }
 
     /** Begins to stop a process, or takes the next step. */
@@ -297,7 +306,7 @@ final class TermProcesses {
 
     /** Returns how long the runs can do without the next call. */
     private Duration tendBackground() {
-        Duration limit = REST_INTERVAL;
+        Duration limit = term.idleTime().orElse(REST_INTERVAL);
         for (BackgroundRun run : List.copyOf(background)) {
             GuardedProcess process = run.process();
             if (!process.hasLiveProcess()) {

@@ -3,6 +3,7 @@ package dev.coordinator.cli.daemon.run;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.command.PrivateFiles;
 import dev.coordinator.cli.daemon.linux.RunRejectedException;
+import dev.coordinator.client.Registration;
 import dev.coordinator.time.Time;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -24,7 +26,7 @@ import java.util.function.Supplier;
  */
 final class TokenFileWriter implements AutoCloseable {
 
-    private static final long POLL_MILLIS = 100;
+    private static final long RETRY_MILLIS = 100;
 
     private final Path file;
     private final Supplier<Optional<String>> latest;
@@ -32,6 +34,9 @@ final class TokenFileWriter implements AutoCloseable {
     private final ScheduledExecutorService timer;
     private Optional<String> written = Optional.empty();
     private boolean failed;
+    private boolean isRetryDue;
+    private boolean closed;
+    private Registration changes = () -> {};
 
     private TokenFileWriter(Path file, Supplier<Optional<String>> latest, Consumer<String> reporter, Time time) {
         this.file = file;
@@ -47,23 +52,29 @@ final class TokenFileWriter implements AutoCloseable {
     /**
      * Starts to update the file.
      *
+     * @param onChange registers a listener for the changes of the token
      * @throws RunRejectedException when an old file can't be removed
      */
-    static TokenFileWriter start(Path file, Supplier<Optional<String>> latest, Consumer<String> reporter, Time time) {
+    static TokenFileWriter start(
+            Path file,
+            Supplier<Optional<String>> latest,
+            Function<Runnable, Registration> onChange,
+            Consumer<String> reporter,
+            Time time) {
         TokenFileWriter followed = new TokenFileWriter(file, latest, reporter, time);
         try {
             Files.deleteIfExists(file);
         } catch (IOException e) {
             throw new RunRejectedException(ExitStatus.FAILED, "Can't remove " + file + ": " + e);
         }
-        Future<?> unused =
-                followed.timer.scheduleWithFixedDelay(followed::update, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        followed.changes = onChange.apply(followed::update);
+        followed.update();
         return followed;
     }
 
     private synchronized void update() {
         Optional<String> token = latest.get();
-        if (token.equals(written)) {
+        if (closed || token.equals(written)) {
             return;
         }
         try {
@@ -79,7 +90,16 @@ final class TokenFileWriter implements AutoCloseable {
                 failed = true;
                 reporter.accept("Can't write the fencing token to " + file + ", trying again: " + e);
             }
+            if (!isRetryDue) {
+                isRetryDue = true;
+                Future<?> unused = timer.schedule(this::retry, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            }
         }
+    }
+
+    private synchronized void retry() {
+        isRetryDue = false;
+        update();
     }
 
     /** Replaces the file atomically: a reader always sees a complete token. */
@@ -93,8 +113,10 @@ final class TokenFileWriter implements AutoCloseable {
     /** Stops, and removes the file. */
     @Override
     public void close() {
-        timer.shutdownNow();
+        changes.close();
         synchronized (this) {
+            closed = true;
+            timer.shutdownNow();
             try {
                 Files.deleteIfExists(file);
             } catch (IOException e) {

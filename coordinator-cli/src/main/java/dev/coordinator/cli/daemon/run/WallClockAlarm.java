@@ -15,13 +15,14 @@ final class WallClockAlarm implements AutoCloseable {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** A smaller change of the time is rounding, and not worth waking the thread. */
+    /** A smaller change of the time is rounding. */
     private static final long MIN_CHANGE_MILLIS = 30;
 
     private final Runnable action;
     private final Time time;
     private final Thread thread = new Thread(this::ringWhenDue, "resume-alarm");
     private volatile long ringAtMillis = NEVER;
+    private volatile long rungFor = NEVER;
     private volatile boolean closed;
 
     /** @param action runs on the thread of the alarm */
@@ -35,14 +36,17 @@ final class WallClockAlarm implements AutoCloseable {
     /** Replaces the time of the alarm. A delay of zero turns it off. */
     void ringIn(Duration delay) {
         long at = delay.isZero() ? NEVER : time.millis() + delay.toMillis();
-        if (Math.abs(at - ringAtMillis) >= MIN_CHANGE_MILLIS) {
+        long former = ringAtMillis;
+        if (Math.abs(at - former) >= MIN_CHANGE_MILLIS) {
             ringAtMillis = at;
-            LockSupport.unpark(thread);
+            // A thread that still waits for the former time finds a later one then.
+            if (at < former || former == rungFor) {
+                LockSupport.unpark(thread);
+            }
         }
     }
 
     private void ringWhenDue() {
-        long rungFor = NEVER;
         while (!closed) {
             long at = ringAtMillis;
             if (at == NEVER || at == rungFor) {

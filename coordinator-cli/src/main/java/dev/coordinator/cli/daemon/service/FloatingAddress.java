@@ -8,6 +8,8 @@ import dev.coordinator.cli.text.SanitizedText;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -232,6 +234,16 @@ public final class FloatingAddress implements GroupMember {
         return Files.exists(root.resolve(ManagedService.RUNTIME_FOLDERS.substring(1))
                 .resolve(group.key())
                 .resolve(subject() + ".waits"));
+    }
+
+    /** What its inspection and its doubt depend on. Call it after an inspection. It starts no process. */
+    String situation() {
+        try {
+            return commands.find("ip") + " " + Files.exists(deviceFolder()) + " "
+                    + NetworkInterface.getByInetAddress(address);
+        } catch (SocketException deviceIsChanging) {
+            return "unknown";
+        }
     }
 
     private boolean isAddedByOthers() throws IOException {

@@ -1,5 +1,7 @@
 package dev.coordinator.cli.daemon.service;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Lists;
 import dev.coordinator.cli.command.Risk;
 import java.io.IOException;
@@ -147,6 +149,21 @@ public final class ManagedService {
     /** A file by which {@code install} asks the running coordctl to inspect the group at once. */
     public Path inspectionRequest() {
         return path(runtimeFolder() + "inspect");
+    }
+
+    /**
+     * The files and folders that change with the gate, with the first and the last process of each unit, with the end of a run, and
+     * with each request or mark in the runtime folder.
+     */
+    public List<Path> filesOfState(ServicePlan plan) {
+        List<Path> files = new ArrayList<>(List.of(Path.of(gate().lease()), path(runtimeFolder())));
+        for (Path cgroup : plan.cgroups()) {
+            files.add(cgroup.resolve("cgroup.events"));
+            files.add(cgroup.resolve("cgroup.procs"));
+            // The kernel doesn't tell the watch of a file that its cgroup was removed.
+            files.add(requireNonNull(cgroup.getParent()));
+        }
+        return files;
     }
 
     /** It exists while the unit of coordctl runs. */

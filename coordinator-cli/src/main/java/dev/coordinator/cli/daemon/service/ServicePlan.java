@@ -83,6 +83,14 @@ public record ServicePlan(ServiceGate gate, List<MemberPlan> members) {
         return units().stream().anyMatch(GatedUnit::hasProcess);
     }
 
+    /** The processes that the members {@linkplain MemberPlan#processIds list}. */
+    public List<Long> processIds() {
+        return members.stream()
+                .flatMap(member -> member.processIds().stream().flatMap(String::lines))
+                .map(Long::valueOf)
+                .toList();
+    }
+
     public StartLimits startLimits() {
         return StartLimits.of(members);
     }

@@ -30,7 +30,8 @@ final class NeedInspector implements AutoCloseable {
         this.time = time;
     }
 
-    Optional<String> obstacleOf(StartNeed need) throws InterruptedException {
+    /** @param trustsLook whether it is enough that the need {@linkplain StartNeed#looksMet looks met} */
+    Optional<String> obstacleOf(StartNeed need, boolean trustsLook) throws InterruptedException {
         hanging.values().removeIf(Future::isDone);
         if (hanging.containsKey(need)) {
             return hangs(need);
@@ -39,14 +40,16 @@ final class NeedInspector implements AutoCloseable {
             return hangs(hanging.keySet().iterator().next());
         }
         try {
-            return inspect(need);
+            return inspect(need, trustsLook);
         } catch (ExecutionException | OutOfMemoryError e) { // Java reports a lack of threads as this error.
             return Optional.of("the check of " + need.subject() + " has failed: " + e.getMessage());
         }
     }
 
-    private Optional<String> inspect(StartNeed need) throws InterruptedException, ExecutionException {
-        Future<Optional<String>> result = worker.submit(need::obstacle);
+    private Optional<String> inspect(StartNeed need, boolean trustsLook)
+            throws InterruptedException, ExecutionException {
+        Future<Optional<String>> result =
+                worker.submit(() -> trustsLook && need.looksMet() ? Optional.empty() : need.obstacle());
         try {
             return time.get(result, TIMEOUT);
         } catch (TimeoutException e) {

@@ -2,6 +2,8 @@ package dev.coordinator.cli.daemon.startcheck;
 
 import dev.coordinator.cli.daemon.guard.ProgramGuard;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -10,6 +12,8 @@ import java.util.function.Supplier;
  * memory, for example.
  */
 public record ProcessNeed(Supplier<ProgramGuard> guard) implements StartNeed {
+
+    private static final Path OVERCOMMIT_MODE = Path.of("/proc/sys/vm/overcommit_memory");
 
     @Override
     public Optional<String> obstacle() {
@@ -27,6 +31,19 @@ public record ProcessNeed(Supplier<ProgramGuard> guard) implements StartNeed {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.empty();
+        }
+    }
+
+    /** A thread counts for the same limits as a process, unless the kernel accounts for memory strictly. */
+    @Override
+    public boolean looksMet() {
+        try {
+            Thread probe = new Thread(() -> {}, "start-probe");
+            probe.start();
+            return Files.isExecutable(Path.of(guard.get().checkCommand().get(0)))
+                    && !Files.readAllLines(OVERCOMMIT_MODE).contains("2");
+        } catch (IOException | OutOfMemoryError e) {
+            return false;
         }
     }
 

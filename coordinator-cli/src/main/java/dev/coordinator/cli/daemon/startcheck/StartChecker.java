@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 
 /**
  * Periodic check whether this host could start its programs. One checker serves all jobs of a process, on a thread of
@@ -24,6 +25,9 @@ public final class StartChecker implements AutoCloseable {
     /** How long the result for a {@linkplain StartNeed#isCostly costly} need is used. */
     static final Duration COSTLY_INTERVAL = Duration.ofSeconds(20);
 
+    /** How long it is enough that a need which was met still {@linkplain StartNeed#looksMet looks met}. */
+    static final Duration LONGEST_TRUST = Duration.ofMinutes(15);
+
     /** A program whose start is checked. Its methods are called on the thread of the checker. */
     interface CheckedProgram {
 
@@ -36,18 +40,25 @@ public final class StartChecker implements AutoCloseable {
          * @param begunNanos when the round has begun
          */
         void checked(Optional<String> obstacle, long begunNanos);
+
+        /** Whether it needs each round, even if that checks nothing. */
+        boolean awaitsRounds();
     }
 
     private final Time time;
     private final Thread thread = new Thread(this::checkUntilClosed, "start-check");
     private final Set<CheckedProgram> programs = ConcurrentHashMap.newKeySet();
 
-    private volatile boolean distrustsResults;
+    private final Semaphore restEnd = new Semaphore(0);
+
+    private volatile boolean distrustsResults = true;
 
     // Only for the thread of the checker.
     private final NeedInspector inspector;
     private final Map<StartNeed, Optional<String>> results = new HashMap<>();
     private long costlyCheckedNanos;
+    private long trustedSinceNanos;
+    private boolean trustsLooks;
 
     public StartChecker(Time time) {
         this.time = time;
@@ -62,28 +73,49 @@ public final class StartChecker implements AutoCloseable {
         if (thread.getState() == Thread.State.NEW) {
             thread.start();
         }
+        noteNewNeeds();
         return () -> programs.remove(program);
+    }
+
+    /** Notes that a program has other needs. */
+    void noteNewNeeds() {
+        restEnd.release();
     }
 
     /** Lets the next round check the costly needs too. */
     void distrustResults() {
         distrustsResults = true;
+        restEnd.release();
     }
 
     private void checkUntilClosed() {
         try (inspector) {
             while (true) {
+                restEnd.drainPermits();
                 checkAll();
                 time.sleep(PAUSE.plus(PAUSE_PER_NEED.multipliedBy(results.size())));
+                if (hasOnlyCostlyWork()) {
+                    boolean unused =
+                            time.await(COSTLY_INTERVAL.minus(time.since(costlyCheckedNanos)), restEnd::tryAcquire);
+                }
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         }
     }
 
+    private boolean hasOnlyCostlyWork() {
+        return results.keySet().stream().allMatch(StartNeed::isCostly)
+                && programs.stream().noneMatch(CheckedProgram::awaitsRounds);
+    }
+
     private void checkAll() throws InterruptedException {
         long begun = time.nanoTime();
         if (distrustsResults || time.since(costlyCheckedNanos).compareTo(COSTLY_INTERVAL) >= 0) {
+            trustsLooks = !distrustsResults
+                    && time.since(trustedSinceNanos).compareTo(LONGEST_TRUST) < 0
+                    && results.values().stream().allMatch(Optional::isEmpty);
+            trustedSinceNanos = trustsLooks ? trustedSinceNanos : begun;
             distrustsResults = false;
             costlyCheckedNanos = begun;
             results.clear();
@@ -98,7 +130,7 @@ public final class StartChecker implements AutoCloseable {
         for (StartNeed need : needs) {
             Optional<String> obstacle = results.containsKey(need)
                     ? results.getOrDefault(need, Optional.empty())
-                    : inspector.obstacleOf(need);
+                    : inspector.obstacleOf(need, trustsLooks);
             results.put(need, obstacle);
             if (obstacle.isPresent()) {
                 return obstacle;

@@ -12,6 +12,11 @@ public interface StartNeed {
      */
     Optional<String> obstacle();
 
+    /** Whether a cheaper look than {@link #obstacle} finds no sign that the host has lost it. It may block too. */
+    default boolean looksMet() {
+        return false;
+    }
+
     /** What is checked, for people. */
     String subject();
 

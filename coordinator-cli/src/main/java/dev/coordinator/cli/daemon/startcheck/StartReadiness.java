@@ -98,6 +98,7 @@ public final class StartReadiness implements StartChecker.CheckedProgram {
     public synchronized void setNeeds(List<StartNeed> latest) {
         if (!latest.equals(needs)) {
             needs = latest;
+            checker.noteNewNeeds();
             doubt = Optional.empty();
             succeeded();
         }
@@ -177,6 +178,12 @@ public final class StartReadiness implements StartChecker.CheckedProgram {
         failure.ifPresent(standing -> reconsider(standing, obstacle.isPresent()));
         earlierFailure = earlierFailure.filter(last -> isStillReported(last, obstacle.isPresent()));
         publish();
+    }
+
+    /** A failure ends with time. */
+    @Override
+    public synchronized boolean awaitsRounds() {
+        return failure.isPresent() || earlierFailure.isPresent();
     }
 
     /** While its cause stands, the failure of a program keeps a failback away from this host. */

@@ -53,6 +53,8 @@ final class GroupRunnerTest {
     private final AtomicBoolean isInspectionRequested = new AtomicBoolean();
 
     private volatile boolean isGateOpen;
+    private volatile boolean canWatch;
+    private volatile Runnable onChange = () -> {};
     private volatile Runnable memberStart = () -> {};
     private Registration reports = () -> {};
 
@@ -122,6 +124,22 @@ final class GroupRunnerTest {
         await().until(() -> inspections.get() == 2);
     }
 
+    @Test
+    void aStandbyRestsUntilTheKernelReportsAChange() throws IOException {
+        canWatch = true;
+        mount.complete(null);
+        GroupRunner unused = join(HangDetector.allOf(List.of()));
+        await().until(() -> {
+            time.advance(Duration.ofMillis(100));
+            return time.timers().stream().anyMatch(timer -> timer.compareTo(Duration.ofSeconds(10)) > 0);
+        });
+
+        isInspectionRequested.set(true);
+        onChange.run();
+
+        await().until(() -> inspections.get() == 2);
+    }
+
     private GroupRunner join(HangDetector liveness) throws IOException {
         StartReadiness readiness =
                 new StartReadiness(checker, new ProcessNeed(TestGuards::standIn), List.of(), false, text -> {}, time);
@@ -130,6 +148,7 @@ final class GroupRunnerTest {
                 new HostWithMount(),
                 new GroupChecks(Optional.empty(), liveness, readiness),
                 text -> {},
+                () -> {},
                 crash::complete,
                 time);
         reports = runner.reportTo(new FakeMembership().membership());
@@ -155,10 +174,16 @@ final class GroupRunnerTest {
         }
 
         @Override
-        public Optional<StartObstacle> inspect() {
+        public Optional<StartObstacle> inspect(boolean isRoutine) {
             inspections.incrementAndGet();
             mount.join();
             return Optional.empty();
+        }
+
+        @Override
+        public boolean watch(Runnable listener) {
+            onChange = listener;
+            return canWatch;
         }
 
         @Override

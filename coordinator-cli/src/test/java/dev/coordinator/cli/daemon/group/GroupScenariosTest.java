@@ -285,6 +285,21 @@ final class GroupScenariosTest {
         assertThat(h2.client.delivered().refusal()).isEmpty();
     }
 
+    @Test
+    void idleHostsRestAndMostOfTheirInspectionsAreRoutine() {
+        for (SimulatedGroupHost host : List.of(h1, h2)) {
+            host.steps = 0;
+            host.inspections = 0;
+            host.routineInspections = 0;
+        }
+
+        pool.pass(Duration.ofMinutes(30));
+
+        assertThat(h1.steps).as("for the inspection and two questions").isLessThanOrEqualTo(30 * 6);
+        assertThat(h2.steps).isLessThanOrEqualTo(30 * 2);
+        assertThat(h2.inspections - h2.routineInspections).isBetween(1, 2);
+    }
+
     private void inject(GroupFault fault, int seconds, SimulatedGroupHost... hosts) {
         Stream.of(hosts).forEach(host -> host.faults.add(fault));
         pool.pass(Duration.ofSeconds(seconds));

@@ -33,8 +33,9 @@ final class ServiceVerdictTest {
     @Test
     void aDaemonThatHangsMattersOnlyWhenNoProcessIsLeft() {
         assertThat(look(600, true, NO_RESPONSE)).isEmpty();
-        assertThat(look(629, false, NO_RESPONSE)).isEmpty();
-        assertThat(look(630, false, NO_RESPONSE)).hasValue("has had no process for 30s");
+        assertThat(look(660, false, NO_RESPONSE)).as("after a rest").isEmpty();
+        assertThat(look(689, false, NO_RESPONSE)).isEmpty();
+        assertThat(look(690, false, NO_RESPONSE)).hasValue("has had no process for 30s");
     }
 
     private Optional<String> look(int second, boolean hasProcess, Optional<ServiceState> state) {

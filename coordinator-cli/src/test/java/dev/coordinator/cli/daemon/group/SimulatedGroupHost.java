@@ -94,6 +94,8 @@ final class SimulatedGroupHost {
 
     int questions;
     int inspections;
+    int routineInspections;
+    int steps;
     int lateErrors;
 
     private final SimulatedPool pool;
@@ -105,6 +107,7 @@ final class SimulatedGroupHost {
     private Optional<String> failure = Optional.empty();
     private Optional<Duration> checkFailsSince = Optional.empty();
     private Duration steppedAt = Duration.ZERO;
+    private List<Object> factsOfLastStep = List.of();
     private boolean hasTerm;
     private boolean isGateOpen;
     private int restarts;
@@ -204,10 +207,27 @@ final class SimulatedGroupHost {
         if (failure.isPresent()) {
             endTerm(failure);
         }
-        if (client.tick(!has(GroupFault.NO_CLUSTER)) || Elapsed.atLeast(Duration.ofSeconds(1), steppedAt, pool.now)) {
+        boolean hasDelivered = client.tick(!has(GroupFault.NO_CLUSTER));
+        boolean isLookDue = machine.restsUntil()
+                .map(end -> pool.now.compareTo(end) >= 0 || !watchedFacts().equals(factsOfLastStep))
+                .orElse(Elapsed.atLeast(Duration.ofSeconds(1), steppedAt, pool.now));
+        if (hasDelivered || isLookDue) {
             step(new LookDue());
         }
         supervise();
+    }
+
+    /** Those whose change wakes a real host. */
+    private List<Object> watchedFacts() {
+        GroupFacts.PoolFacts ofPool = client.facts();
+        return List.of(
+                ofPool.owner(),
+                ofPool.primary(),
+                ofPool.hasSuccessor(),
+                isGateOpen,
+                factsOf(DB),
+                factsOf(WEB),
+                handicaps());
     }
 
     private void supervise() {
@@ -250,7 +270,9 @@ final class SimulatedGroupHost {
     }
 
     private void step(GroupEvent event) {
+        steps++;
         steppedAt = pool.now;
+        factsOfLastStep = watchedFacts();
         StartLimits limits = new StartLimits(startTimeout, List.of(Duration.ofDays(1), startTimeout), startTimeout);
         List<MemberFacts> members = List.of(factsOf(DB), factsOf(WEB));
         machine.step(
@@ -289,8 +311,9 @@ final class SimulatedGroupHost {
     }
 
     private void perform(GroupEffect effect) {
-        if (effect instanceof InspectGroup) {
+        if (effect instanceof InspectGroup inspection) {
             inspections++;
+            routineInspections += inspection.isRoutine() ? 1 : 0;
             run(
                     USUAL_COMMAND,
                     () -> has(GroupFault.QUESTIONS_HANG) || has(GroupFault.MOUNT_HANGS),

@@ -5,7 +5,6 @@ import dev.coordinator.client.Member;
 import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.MemberStatus;
 import dev.coordinator.client.Membership;
-import dev.coordinator.client.Registration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +26,6 @@ public final class FakeMembership {
             case "member" -> member;
             case "status" -> STATUS;
             case "lease" -> Optional.empty();
-            case "onPrimaryChange" -> (Registration) () -> {};
             default -> throw new UnsupportedOperationException(method.getName());
         });
     }

@@ -51,9 +51,10 @@ class UnitNotifierTest {
         AtomicReference<String> role = new AtomicReference<>("Standby");
         try (UnitNotifier unit = open(Map.of("NOTIFY_SOCKET", address)).orElseThrow()) {
             unit.start(() -> Objects.requireNonNull(role.get()));
-            tick();
+            time.awaitTimer(Duration.ofMinutes(1));
             role.set("Primary");
-            tick();
+            unit.refresh();
+            await().until(() -> received.contains("STATUS=Primary"));
             unit.reloaded();
             unit.stopping();
             unit.reloaded();
@@ -78,7 +79,11 @@ class UnitNotifierTest {
                     .orElseThrow()) {
                 received.clear();
                 unit.start(() -> "Standby");
-                tick();
+                if (process.equals("0")) {
+                    time.awaitTimer(Duration.ofMinutes(1));
+                } else {
+                    tick();
+                }
                 unit.stopping();
 
                 await().until(() -> received.contains("STOPPING=1"));
@@ -97,10 +102,8 @@ class UnitNotifierTest {
 
             socket.send(ofProgram, "MAINPID=7\nSTOPPING=1\nSTATUS=3 clients\nWATCHDOG=trigger");
             await().until(() -> !hangs.isEmpty());
-            tick();
             await().until(() -> received.contains("STATUS=Primary: 3 clients"));
             watch.close();
-            tick();
 
             await().until(() -> received.get(received.size() - 1).equals("STATUS=Primary"));
             assertThat(received).noneMatch(text -> text.contains("MAINPID") || text.contains("STOPPING"));
@@ -109,7 +112,7 @@ class UnitNotifierTest {
 
     @Test
     void theWatchdogOfTheProgramBeginsWithItsFirstSignOfLife() {
-        ProgramNotifications program = new ProgramNotifications(Optional.of(Duration.ofSeconds(30)), time);
+        ProgramNotifications program = new ProgramNotifications(Optional.of(Duration.ofSeconds(30)), () -> {}, time);
         Registration watch = program.watch(new Epoch(1), () -> {}, hangs::add);
         try (watch) {
             time.advance(Duration.ofHours(1));

@@ -1,7 +1,9 @@
 package dev.coordinator.cli.daemon.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import dev.coordinator.client.Registration;
 import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,10 +18,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 class TokenFileWriterTest {
 
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
     @TempDir
     Path directory;
 
     private final ManualTime time = new ManualTime();
+    private Runnable onChange = () -> {};
     private volatile Optional<String> latest = Optional.empty();
     private final List<String> messages = new CopyOnWriteArrayList<>();
 
@@ -27,23 +32,23 @@ class TokenFileWriterTest {
     void theFileHasTheCurrentToken() throws IOException {
         Path file = Files.writeString(directory.resolve("a.token"), "of an earlier process");
 
-        TokenFileWriter followed = TokenFileWriter.start(file, () -> latest, messages::add, time);
+        TokenFileWriter followed = TokenFileWriter.start(file, () -> latest, this::listen, messages::add, time);
         assertThat(file).doesNotExist();
 
         latest = Optional.of("first");
-        poll();
+        onChange.run();
         assertThat(Files.readString(file)).isEqualTo("first\n");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
         latest = Optional.of("second");
-        poll();
+        onChange.run();
         assertThat(Files.readString(file)).isEqualTo("second\n");
         latest = Optional.empty();
-        poll();
+        onChange.run();
         assertThat(file).doesNotExist();
 
         latest = Optional.of("third");
-        poll();
+        onChange.run();
         assertThat(file).exists();
         followed.close();
         assertThat(directory).isEmptyDirectory();
@@ -55,22 +60,21 @@ class TokenFileWriterTest {
         Path gone = directory.resolve("gone");
         latest = Optional.of("first");
 
-        TokenFileWriter followed = TokenFileWriter.start(gone.resolve("a.token"), () -> latest, messages::add, time);
-        poll();
+        TokenFileWriter followed =
+                TokenFileWriter.start(gone.resolve("a.token"), () -> latest, this::listen, messages::add, time);
+        time.advance(RETRY_DELAY);
+        time.awaitTimer(RETRY_DELAY);
         assertThat(messages).isNotEmpty();
         Files.createDirectory(gone);
-        poll();
-        assertThat(gone.resolve("a.token")).exists();
+        time.advance(RETRY_DELAY);
+        await().until(() -> Files.exists(gone.resolve("a.token")));
         followed.close();
 
         assertThat(messages).singleElement().asString().contains("a.token");
     }
 
-    /** Lets the writer update the file once more. It sets its timer when an update has ended. */
-    private void poll() {
-        Duration interval = Duration.ofMillis(100);
-        time.awaitTimer(interval);
-        time.advance(interval);
-        time.awaitTimer(interval);
+    private Registration listen(Runnable listener) {
+        onChange = listener;
+        return () -> {};
     }
 }

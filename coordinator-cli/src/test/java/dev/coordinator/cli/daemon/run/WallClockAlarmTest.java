@@ -26,4 +26,15 @@ final class WallClockAlarmTest {
             }
         }
     }
+
+    @Test
+    void aLaterTimeReplacesAnEarlierOne() throws InterruptedException {
+        Semaphore rings = new Semaphore(0);
+        try (WallClockAlarm alarm = new WallClockAlarm(rings::release, Time.system())) {
+            alarm.ringIn(Duration.ofMillis(50));
+            alarm.ringIn(Duration.ofMillis(200));
+
+            assertThat(rings.tryAcquire(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        }
+    }
 }

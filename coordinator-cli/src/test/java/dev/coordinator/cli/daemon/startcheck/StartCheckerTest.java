@@ -55,6 +55,31 @@ final class StartCheckerTest {
     }
 
     @Test
+    void aNeedThatStillLooksMetIsRarelyChecked() {
+        Need process = new Need(true, false);
+        process.looksMet = true;
+        watch(process);
+        time.awaitTimer(pauseFor(1));
+
+        for (long left = StartChecker.LONGEST_TRUST.dividedBy(StartChecker.COSTLY_INTERVAL); left > 0; left--) {
+            assertThat(process.checks).hasValue(1);
+            restUntilTheNextCostlyRound();
+        }
+        assertThat(process.checks).hasValue(2);
+
+        process.looksMet = false;
+        restUntilTheNextCostlyRound();
+        assertThat(process.checks).hasValue(3);
+    }
+
+    private void restUntilTheNextCostlyRound() {
+        Duration rest = StartChecker.COSTLY_INTERVAL.minus(pauseFor(1));
+        time.advance(pauseFor(1));
+        time.awaitTimer(rest);
+        nextRound(rest, 1);
+    }
+
+    @Test
     void aCheckThatHangsIsADoubtAndIsNotRepeated() {
         Need dead = new Need(false, true);
         Job onServer = watch(dead);
@@ -84,7 +109,7 @@ final class StartCheckerTest {
         try (NeedInspector inspector = new NeedInspector(time)) {
             for (int i = 0; i < NeedInspector.MAX_HANGING; i++) {
                 FutureTask<Optional<String>> answer =
-                        new FutureTask<>(() -> inspector.obstacleOf(new Need(false, true)));
+                        new FutureTask<>(() -> inspector.obstacleOf(new Need(false, true), false));
                 new Thread(answer).start();
                 time.awaitTimer(NeedInspector.TIMEOUT);
                 time.advance(NeedInspector.TIMEOUT);
@@ -92,7 +117,7 @@ final class StartCheckerTest {
             }
             Need another = new Need(false, true);
 
-            assertThat(inspector.obstacleOf(another)).isPresent();
+            assertThat(inspector.obstacleOf(another, false)).isPresent();
             assertThat(another.checks).hasValue(0);
         }
     }
@@ -117,6 +142,7 @@ final class StartCheckerTest {
         private final AtomicInteger checks = new AtomicInteger();
         private final boolean isCostly;
         private final boolean isOnServer;
+        private volatile boolean looksMet;
 
         Need(boolean isCostly, boolean isOnServer) {
             this.isCostly = isCostly;
@@ -138,6 +164,11 @@ final class StartCheckerTest {
         }
 
         @Override
+        public boolean looksMet() {
+            return looksMet;
+        }
+
+        @Override
         public boolean isCostly() {
             return isCostly;
         }
@@ -156,6 +187,11 @@ final class StartCheckerTest {
         @Override
         public List<StartNeed> needs() {
             return needs;
+        }
+
+        @Override
+        public boolean awaitsRounds() {
+            return false;
         }
 
         @Override

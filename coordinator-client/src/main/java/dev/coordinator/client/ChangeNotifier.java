@@ -1,29 +1,33 @@
 package dev.coordinator.client;
 
 import java.lang.System.Logger.Level;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
-/** Notifier of one listener of {@link Membership#onPrimaryChange}. Calls it one call at a time, with the latest value. */
-final class PrimaryChangeNotifier {
+/** Notifier of one listener to a part of a membership's state. Calls it one call at a time, with the latest value. */
+final class ChangeNotifier<T> {
 
-    private static final BackgroundLog LOG = new BackgroundLog(PrimaryChangeNotifier.class);
+    private static final BackgroundLog LOG = new BackgroundLog(ChangeNotifier.class);
 
-    private final Consumer<Optional<KnownPrimary>> listener;
+    private final Function<MembershipSnapshot, T> part;
+    private final Consumer<T> listener;
     private final Executor executor;
-    private Optional<KnownPrimary> latest = Optional.empty();
-    private Optional<KnownPrimary> delivered = Optional.empty();
+    private T latest;
+    private T delivered;
     private boolean scheduled;
 
-    PrimaryChangeNotifier(Consumer<Optional<KnownPrimary>> listener, Executor executor) {
+    ChangeNotifier(Function<MembershipSnapshot, T> part, Consumer<T> listener, Executor executor) {
+        this.part = part;
         this.listener = listener;
         this.executor = executor;
+        this.latest = part.apply(MembershipSnapshot.INITIAL);
+        this.delivered = latest;
     }
 
-    synchronized void update(Optional<KnownPrimary> primary) {
-        latest = primary;
+    synchronized void update(MembershipSnapshot snapshot) {
+        latest = part.apply(snapshot);
         if (!scheduled && !latest.equals(delivered)) {
             scheduled = true;
             try {
@@ -36,17 +40,17 @@ final class PrimaryChangeNotifier {
 
     private void deliver() {
         while (true) {
-            Optional<KnownPrimary> primary;
+            T value;
             synchronized (this) {
                 scheduled = !latest.equals(delivered);
                 if (!scheduled) {
                     return;
                 }
                 delivered = latest;
-                primary = latest;
+                value = latest;
             }
             try {
-                listener.accept(primary);
+                listener.accept(value);
             } catch (Throwable e) {
                 LOG.log(Level.ERROR, "a listener threw an exception", e);
             }
