@@ -17,12 +17,15 @@ import java.util.Optional;
 /**
  * Connection that carries the requests of all memberships on one stream, and receives requests to check in now.
  *
- * <p>Processes one response at a time, and requests the next afterwards. Waits for at most 65536 responses; those to
+ * <p>Only a few responses can wait for the event loop, because it requests further ones after it has processed them. Waits for at most 65536 responses; those to
  * older requests are dropped.
  */
 final class StreamConnection implements CheckInConnection {
 
     private static final int MAX_PENDING = 1 << 16;
+
+    /** Each request for responses wakes the network thread. */
+    private static final int RESPONSES_PER_REQUEST = 8;
 
     private final ManagedChannel channel;
     private final EventLoop eventLoop;
@@ -118,12 +121,13 @@ final class StreamConnection implements CheckInConnection {
 
     private final class SessionObserver implements ClientResponseObserver<SessionRequest, SessionResponse> {
 
-        private Runnable requestNext = () -> {};
+        private Runnable requestMore = () -> {};
+        private long handled;
 
         @Override
         public void beforeStart(ClientCallStreamObserver<SessionRequest> call) {
-            call.disableAutoRequestWithInitial(1);
-            requestNext = () -> call.request(1);
+            call.disableAutoRequestWithInitial(RESPONSES_PER_REQUEST);
+            requestMore = () -> call.request(RESPONSES_PER_REQUEST);
         }
 
         @Override
@@ -131,8 +135,8 @@ final class StreamConnection implements CheckInConnection {
             eventLoop.execute(() -> {
                 handle(response);
                 // A closed connection may have shut down the thread of its channel.
-                if (!closed) {
-                    requestNext.run();
+                if (++handled % RESPONSES_PER_REQUEST == 0 && !closed) {
+                    requestMore.run();
                 }
             });
         }

@@ -64,6 +64,8 @@ public final class GrpcChannels {
             Endpoint endpoint, ChannelCredentials credentials, Optional<ClientInterceptor> token) {
         NettyChannelBuilder builder = builder(endpoint, () -> credentials, token)
                 .keepAliveTime(CHECK_IN_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                // Without a fixed window, gRPC measures the link with a ping after each response.
+                .flowControlWindow(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .maxInboundMetadataSize(MAX_METADATA_BYTES)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);
