@@ -154,12 +154,19 @@ final class StartChecksIT {
         assertThat(cluster.output()).doesNotContain("\"start-");
     }
 
+    /** On one machine, the hosts have their files in different folders. That looks like unrelated crontabs. */
     private static Process cron(String id, String line) throws IOException {
         Path crontab = Files.writeString(
                 Files.createDirectory(cluster.file(id)).resolve("jobs"),
                 "PATH=/usr/bin:/bin\n# name: report\n* * * * * * " + line + "\n");
         return cluster.start(
-                id + ".log", "cron", "--seconds", "--id=" + id, "--state-dir=" + cluster.state(), crontab.toString());
+                id + ".log",
+                "cron",
+                "--seconds",
+                "--accept=other-crontab",
+                "--id=" + id,
+                "--state-dir=" + cluster.state(),
+                crontab.toString());
     }
 
     /** The most runs that this host has done in one epoch. */
