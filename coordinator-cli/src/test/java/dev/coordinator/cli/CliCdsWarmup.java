@@ -1,9 +1,13 @@
 package dev.coordinator.cli;
 
+import com.google.common.base.Preconditions;
 import com.google.common.collect.ObjectArrays;
+import com.google.common.reflect.ClassPath;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.coordinator.cli.Coordctl.SilentLogging;
+import dev.coordinator.cli.daemon.group.GroupRunner;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
@@ -49,6 +53,8 @@ final class CliCdsWarmup {
             new String[] {"complete", "--", "pool", "p"},
             new String[] {"--help"});
 
+    private static final String PACKAGES_OF_GROUPS = "dev\\.coordinator\\.cli\\.daemon\\.(group|service|guard|linux)";
+
     private static final int DEPTH = 4;
 
     /** Value of every text field: the address of a node, which identifies it, and also a valid name of a pool. */
@@ -63,14 +69,15 @@ final class CliCdsWarmup {
         SilentLogging.configure();
         Coordctl.startBackgroundTasks(ProcessEnvironment.current());
         Server node = serve(InsecureServerCredentials.create());
-        String endpoints = "--endpoints=127.0.0.1:" + node.getPort();
-        COMMANDS.forEach(command -> run(endpoints, command));
+        String[] connection = {"--endpoints=127.0.0.1:" + node.getPort()};
+        COMMANDS.forEach(command -> run(connection, command));
         node.shutdownNow();
         runOverTls();
+        loadClassesOfGroups();
         System.exit(0);
     }
 
-    /** Runs a command over TLS, with temporary certificates. */
+    /** Runs a command and a program over TLS, with temporary certificates. */
     private static void runOverTls() throws IOException {
         Path directory = Files.createTempDirectory("coordctl-training-");
         try {
@@ -84,15 +91,23 @@ final class CliCdsWarmup {
                     .clientAuth(TlsServerCredentials.ClientAuth.REQUIRE)
                     .build());
             String endpoints = "--endpoints=127.0.0.1:" + node.getPort();
-            run(
-                    endpoints,
-                    "status",
-                    "--ca",
-                    directory.resolve("ca.crt").toString(),
-                    "--cert",
-                    directory.resolve("c.crt").toString(),
-                    "--key",
-                    directory.resolve("c.key").toString());
+            String[] connection = {
+                endpoints,
+                "--ca=" + directory.resolve("ca.crt"),
+                "--cert=" + directory.resolve("c.crt"),
+                "--key=" + directory.resolve("c.key")
+            };
+            run(connection, "status");
+            int status = run(
+                    connection,
+                    "run",
+                    "--pool=p",
+                    "--id=a",
+                    "--state-dir=" + directory.resolve("state"),
+                    "--",
+                    "sleep",
+                    "1");
+            Preconditions.checkState(status == 0, "run has exited with %s", status);
             node.shutdownNow();
         } finally {
             try (Stream<Path> files = Files.walk(directory)) {
@@ -103,8 +118,17 @@ final class CliCdsWarmup {
         }
     }
 
-    private static void run(String endpoints, String... command) {
-        new Coordctl(ProcessEnvironment.current()).run(ObjectArrays.concat(endpoints, command));
+    /** A group can't run without systemd. A class outside the archive costs each group's process more memory. */
+    private static void loadClassesOfGroups() throws IOException {
+        ClassPath.from(GroupRunner.class.getClassLoader()).getAllClasses().stream()
+                .filter(type -> type.getPackageName().matches(PACKAGES_OF_GROUPS))
+                .filter(type -> type.url().getPath().contains("coordctl.jar!"))
+                .forEach(ClassPath.ClassInfo::load);
+    }
+
+    @CanIgnoreReturnValue
+    private static int run(String[] connection, String... command) {
+        return new Coordctl(ProcessEnvironment.current()).run(ObjectArrays.concat(connection, command, String.class));
     }
 
     private static Server serve(ServerCredentials credentials) throws IOException {
@@ -124,6 +148,9 @@ final class CliCdsWarmup {
         for (MethodDescriptor<?, ?> method : service.getMethods()) {
             if (method.getType() == MethodType.UNARY) {
                 addUnaryMethod(out, method);
+            } else if (method.equals(LeaseServiceGrpc.getSessionMethod())) {
+                out.addMethod(
+                        LeaseServiceGrpc.getSessionMethod(), ServerCalls.asyncBidiStreamingCall(WarmupSession::new));
             }
         }
         return out.build();
@@ -164,7 +191,8 @@ final class CliCdsWarmup {
                                 withAllFields(message.newBuilderForField(field).build(), depth - 1));
             case ENUM -> Optional.of(field.getEnumType().getValues().get(1));
             case STRING -> Optional.of(TEXT);
-            case INT, LONG -> Optional.of(field.getJavaType() == FieldDescriptor.JavaType.INT ? (Object) 1 : 1L);
+            case INT -> Optional.of(1);
+            case LONG -> Optional.of(field.getName().equals("lease_ttl_ms") ? 120_000L : 1L); // Enough for a program.
             default -> Optional.empty();
         };
     }

@@ -171,6 +171,7 @@ final class ClassArchiveIT {
         Path recorded = scratch.resolve("classes");
         Ended training = product.runWith(
                 variable.formatted("-XX:DumpLoadedClassList=" + recorded),
+                "NOTIFY_SOCKET=" + scratch.resolve("systemd"), // As in a unit.
                 product.file(script).toString());
         assertThat(training.status()).as(training.output()).isZero();
         // An archived lambda that refers to a class as old as those of picocli would exclude its own class.

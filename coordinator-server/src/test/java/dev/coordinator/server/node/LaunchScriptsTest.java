@@ -328,7 +328,7 @@ final class LaunchScriptsTest {
         Map<String, String> heap = Map.of(variable, "-Xms256m -Xmn64m");
 
         assertThat(startOf("coordctl", heap, "agent").get(0)).doesNotContain("-Xms8m", "-Xmn2m");
-        assertThat(startOf("coordctl", heap, "run").get(0)).contains("-Xms8m -Xmn2m");
+        assertThat(startOf("coordctl", heap, "run").get(0)).contains("-Xms4m -Xmn1m");
     }
 
     @Test
