@@ -597,6 +597,7 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 	m.due = now + a.nextCheckIn
 	m.patience.record(a.nextCheckIn, r.wait, now-r.sent)
 	news := a.primary.Epoch != m.last.primary.Epoch
+	repeatsCall := m.last.nextCheckIn == minPause && !news && now-r.sent < minPause // as a node would that always asks for haste
 	m.last, m.failure, m.interval = a, "", m.due-r.sent
 	if r.wait > 0 && now-r.sent >= r.wait {
 		m.cuts = 0
@@ -645,8 +646,10 @@ func (m *stateMachine) apply(now time.Duration, r *request, a response) {
 		m.known = m.known || !challenged
 		if m.challenges == 1 {
 			m.due = now // proves at once that this run is alive
-		} else if !challenged && r.wait > 0 && a.nextCheckIn <= minPause && now-r.sent >= minPause {
+		} else if !challenged && now < r.sent+r.wait && a.nextCheckIn <= minPause && !repeatsCall {
 			m.due, m.prompt = now, true // the cluster calls this instance
+		} else if !challenged && r.wait >= standbyPause && now >= r.sent+r.wait && m.unfit == "" {
+			m.due = now // one long poll follows the other
 		} else if !challenged {
 			next := now // a change between two long polls is noticed late, so the gap is short
 			if r.wait > 0 || m.fitAt <= now+time.Second {

@@ -413,6 +413,7 @@ class MembershipStateMachine {
     this.due = now + response.nextCheckIn;
     this.#patience.record(response.nextCheckIn, Math.min(request.wait, now - request.sent));
     const news = response.primary?.epoch !== this.#response?.primary?.epoch;
+    const wasCalled = this.#response?.nextCheckIn <= MIN_PAUSE;
     this.#response = response;
     this.failure = null;
     this.#interval = this.due - request.sent;
@@ -433,7 +434,7 @@ class MembershipStateMachine {
       this.processWatch?.answered(request.node, response.processWatch);
     }
     this.grant?.writes.answered(response.epoch, response.writeOutcome, response.writeMessage, Boolean(response.checkpoints));
-    const called = now < request.sent + request.wait && (news || now >= request.sent + MIN_PAUSE);
+    const called = now < request.sent + request.wait && (news || !wasCalled || now >= request.sent + MIN_PAUSE);
     switch (response.role) {
       case 'ROLE_SUPERSEDED':
         if (this.grant && response.reason === 'ROLE_REASON_REPLACED') {

@@ -461,6 +461,7 @@ class MembershipStateMachine:
         self.due = now + response.next_check_in
         self._patience.record(response.next_check_in, min(request.wait, now - request.sent))
         news = _epoch(response) != _epoch(self._response)
+        was_called = self._response is not None and self._response.next_check_in <= MIN_PAUSE
         self._response, self.failure, self._interval = response, None, self.due - request.sent
         if request.wait and now - request.sent >= request.wait:
             self._cuts = 0
@@ -495,7 +496,7 @@ class MembershipStateMachine:
         elif response.role in ("ROLE_STANDBY", "ROLE_UNELECTABLE"):
             self._end(now)
             self._known = self._known or not challenged
-            called = now < request.sent + request.wait and (news or now >= request.sent + MIN_PAUSE)
+            called = now < request.sent + request.wait and (news or not was_called or now >= request.sent + MIN_PAUSE)
             if self._challenges == 1:
                 self.due = now  # proves at once that this run is alive
             elif not challenged and called and response.next_check_in <= MIN_PAUSE:
