@@ -200,7 +200,7 @@ class DoctorTest {
 
     private StatusResponse status(String leader) {
         return StatusResponse.newBuilder()
-                .setNewestRulesVersion(9)
+                .setNewestRulesVersion(10)
                 .setClusterId("prod")
                 .setNodeId("n1")
                 .setRole(leader.isEmpty() ? NodeRole.NODE_ROLE_CANDIDATE : NodeRole.NODE_ROLE_LEADER)

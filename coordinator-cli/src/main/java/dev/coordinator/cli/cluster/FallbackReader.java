@@ -50,13 +50,15 @@ public record FallbackReader(
     }
 
     /** Gives all pools to a collector, one page at a time. Each attempt begins with a new collector. */
-    public <C extends Consumer<Pool>> NodeRead<C> scanPools(Supplier<C> newCollector) {
+    public <C extends Consumer<ListPoolsResponse>> NodeRead<C> scanPools(
+            boolean withInstances, Supplier<C> newCollector) {
         return read((node, consistency) -> {
             C collector = newCollector.get();
-            ListPoolsRequest.Builder request = ListPoolsRequest.newBuilder().setPageSize(PAGE_SIZE);
+            ListPoolsRequest.Builder request =
+                    ListPoolsRequest.newBuilder().setPageSize(PAGE_SIZE).setWithInstances(withInstances);
             do {
                 ListPoolsResponse page = readPage(node, consistency, request);
-                page.getPoolsList().forEach(collector);
+                collector.accept(page);
                 request.setPageToken(page.getNextPageToken());
             } while (!request.getPageToken().isEmpty());
             return collector;

@@ -25,7 +25,7 @@ final class NodeChecks {
     private static final String LOGS = "on its machine run: journalctl -u coordinator-server -n 100";
 
     /** The newest version of the lease rules that release 1.6.0 supports. */
-    private static final int RULES_OF_OLDEST_RELEASE = 9;
+    static final int RULES_OF_OLDEST_RELEASE = 9;
 
     private NodeChecks() {}
 

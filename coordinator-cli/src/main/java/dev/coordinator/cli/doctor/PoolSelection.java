@@ -2,6 +2,7 @@ package dev.coordinator.cli.doctor;
 
 import dev.coordinator.cli.doctor.Finding.Severity;
 import dev.coordinator.cli.doctor.InspectionData.PoolReadResult;
+import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Pool;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -13,7 +14,7 @@ import java.util.function.Consumer;
  * Selection from all pools of a cluster, which may be too many for the memory of coordctl. Each severity has its own
  * limit, so that healthy pools and warnings never displace a problem.
  */
-final class PoolSelection implements Consumer<Pool> {
+final class PoolSelection implements Consumer<ListPoolsResponse> {
 
     private final int maxOfEachSeverity;
     private final List<Pool> selected = new ArrayList<>();
@@ -26,7 +27,11 @@ final class PoolSelection implements Consumer<Pool> {
     }
 
     @Override
-    public void accept(Pool pool) {
+    public void accept(ListPoolsResponse page) {
+        page.getPoolsList().forEach(this::select);
+    }
+
+    private void select(Pool pool) {
         checked++;
         Severity severity = PoolChecks.severityOf(pool);
         if (counts.merge(severity, 1, Integer::sum) <= maxOfEachSeverity) {

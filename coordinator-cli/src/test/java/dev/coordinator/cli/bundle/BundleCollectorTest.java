@@ -216,7 +216,7 @@ class BundleCollectorTest {
 
     private void status(FakeNode node, String id, NodeRole role) {
         StatusResponse status = StatusResponse.newBuilder()
-                .setNewestRulesVersion(9)
+                .setNewestRulesVersion(10)
                 .setClusterId("prod")
                 .setNodeId(id)
                 .setRole(role)

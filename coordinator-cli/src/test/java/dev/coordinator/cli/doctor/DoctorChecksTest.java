@@ -476,7 +476,8 @@ class DoctorChecksTest {
                 PoolReadResult.failed("unread"),
                 sites.build(),
                 List.of(),
-                policy);
+                policy,
+                List.of());
 
         assertThat(NodeChecks.reachability(data))
                 .singleElement()
@@ -521,6 +522,7 @@ class DoctorChecksTest {
                 reading,
                 sites.build(),
                 List.of(),
-                policy);
+                policy,
+                List.of());
     }
 }

@@ -75,6 +75,7 @@ final class HostChecksTest {
                 noPools,
                 ListSitesResponse.getDefaultInstance(),
                 List.of(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 }
