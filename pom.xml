@@ -129,9 +129,10 @@
     <long.skip>true</long.skip>
     <!-- Without a phase, other builds don't report "Tests are skipped". -->
     <long.phase>none</long.phase>
-    <long.names>applications|benchmarks|console|crash|election|faults|figures|footprint|full-cluster|fuzz|grant|hostile|jobs|leader-loss|liveness|membership|model|mutants|peers|revocation|scale|screenshots|short-lease|site|site-layouts|soak|storm|upgrade</long.names>
+    <long.names>applications|benchmarks|breadth|console|crash|election|faults|figures|footprint|full-cluster|fuzz|grant|hostile|jobs|leader-loss|liveness|membership|model|mutants|peers|revocation|scale|screenshots|short-lease|site|site-layouts|soak|storm|upgrade</long.names>
     <long.applications>${test.jit}</long.applications>
     <long.benchmarks>-XX:+UseParallelGC</long.benchmarks>
+    <long.breadth>-XX:+UseSerialGC -Xms512m</long.breadth>
     <long.console>${test.jit}</long.console>
     <long.crash>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</long.crash>
     <long.election>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</long.election>

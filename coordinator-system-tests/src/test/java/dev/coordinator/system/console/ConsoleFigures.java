@@ -3,23 +3,19 @@ package dev.coordinator.system.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.coordinator.system.console.ConsoleStopwatch.PageTimes;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.CpuQuota;
 import dev.coordinator.system.harness.MeasuredRelease;
 import dev.coordinator.system.harness.Registrar;
 import dev.coordinator.system.harness.TestNode;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.ManagedChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.LongSummaryStatistics;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,38 +29,24 @@ final class ConsoleFigures {
     private static final int LOADS = 5;
     private static final int ONE_CORE = 100;
 
-    /** Notes the start of the scripts, the first frame with data, and the first with the result of the pass over all pools. */
-    private static final String STOPWATCH = """
-            window.times = {};
-            const note = (name) => {
-              if (!(name in times)) {
-                times[name] = 0;
-                requestAnimationFrame(() => setTimeout(() => { times[name] = Math.round(performance.now()); }));
-              }
-            };
-            addEventListener('DOMContentLoaded', () => { times.scripts = Math.round(performance.now()); });
-            new MutationObserver(() => {
-              if (document.querySelector('#pools tbody tr, .overview .totals, .events .changes li')) note('data');
-              if (document.querySelector('#summary, .overview .totals')?.textContent.includes((%d).toLocaleString('en-US'))) note('complete');
-            }).observe(document, { subtree: true, childList: true, characterData: true });
-            """.formatted(POOLS);
-
     @ParameterizedTest
     @MethodSource("dev.coordinator.system.harness.MeasuredRelease#available")
     void firstPaintTakesLessThanASecond(MeasuredRelease release, @TempDir Path folder) throws Exception {
         try (CpuQuota quota = new CpuQuota(ONE_CORE);
-                Browser browser = Browser.open(folder);
+                ConsoleStopwatch browser = new ConsoleStopwatch(folder);
                 TestNode node = ClusterSpec.nodes(1)
                         .ofRelease(release.checkout())
                         .withJavaOptions("-Xmx1g")
                         .startOne(folder)) {
             quota.limit(List.of(node.process().handle()));
             System.out.println("FIGURE console: " + release + " release, " + POOLS + " pools, " + quota);
-            register(node);
+            Registrar.registerPairs(
+                    node,
+                    IntStream.range(0, POOLS).mapToObj(pool -> "shard-" + pool).toList(),
+                    Duration.ZERO);
             long events = medianMillis(browser, node, "/#/events");
             long overview = medianMillis(browser, node, "/#/");
             long pools = medianMillis(browser, node, "/#/pools");
-            browser.go("about:blank");
             printCheckInsDuringScans(node);
 
             // No instance checks in again, so every pool gets an outage when its lease has ended.
@@ -83,15 +65,13 @@ final class ConsoleFigures {
         }
     }
 
-    private static long medianMillis(Browser browser, TestNode node, String page) throws Exception {
+    private static long medianMillis(ConsoleStopwatch browser, TestNode node, String page) throws Exception {
         long[] data = new long[LOADS];
         Duration cpuBefore = cpuTime(node);
         for (int load = 0; load < LOADS; load++) {
-            browser.devtools("Network.clearBrowserCache", "{}");
-            browser.goWith(STOPWATCH, node.url() + page);
-            browser.awaitThat("times.data && times.complete");
-            data[load] = browser.run("return times.data").getAsLong();
-            System.out.println("FIGURE console.ms " + page + " " + browser.run("return times"));
+            PageTimes times = browser.load(node.url() + page, POOLS);
+            data[load] = times.data();
+            System.out.println("FIGURE console.ms " + page + " " + times);
         }
         Arrays.sort(data);
         System.out.printf(
@@ -123,27 +103,5 @@ final class ConsoleFigures {
         }
         scans.get();
         System.out.println("FIGURE events.check-ins-meanwhile.ms " + millis);
-    }
-
-    private static void register(TestNode node) throws InterruptedException {
-        ManagedChannel channel = Grpc.newChannelBuilder(node.api(), InsecureChannelCredentials.create())
-                .build();
-        try {
-            CountDownLatch done = new CountDownLatch(2 * POOLS);
-            AtomicInteger failed = new AtomicInteger();
-            // A session serves at most 100,000 instances.
-            Registrar first = new Registrar(channel, done, failed);
-            Registrar second = new Registrar(channel, done, failed);
-            for (int pool = 0; pool < POOLS; pool++) {
-                first.register("shard-" + pool, "a");
-                second.register("shard-" + pool, "b");
-            }
-            assertThat(done.await(2, TimeUnit.MINUTES)).isTrue();
-            assertThat(failed).hasValue(0);
-            first.end();
-            second.end();
-        } finally {
-            channel.shutdownNow();
-        }
     }
 }
