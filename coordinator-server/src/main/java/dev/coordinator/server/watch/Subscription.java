@@ -27,6 +27,7 @@ final class Subscription {
 
     private final WatchHub hub;
     private final ChangeBuffer buffer;
+    private final InitialStateTurns turns;
     private final WatchFilter filter;
     private final Watcher watcher;
     private Optional<InitialState> loadingState = Optional.empty();
@@ -39,9 +40,10 @@ final class Subscription {
     private int backlog;
     private boolean ended;
 
-    Subscription(WatchHub hub, ChangeBuffer buffer, WatchFilter filter, Watcher watcher) {
+    Subscription(WatchHub hub, ChangeBuffer buffer, InitialStateTurns turns, WatchFilter filter, Watcher watcher) {
         this.hub = hub;
         this.buffer = buffer;
+        this.turns = turns;
         this.filter = filter;
         this.watcher = watcher;
     }
@@ -85,6 +87,7 @@ final class Subscription {
 
     void end() {
         ended = true;
+        turns.readEnded(this);
     }
 
     void close() {
@@ -92,12 +95,11 @@ final class Subscription {
         watcher.hubClosed();
     }
 
-    /** Sends messages for as long as the watcher is ready. */
+    /** Sends changes for as long as the watcher is ready. An initial state waits for its turn. */
     void sendAvailable() {
         if (!ended && loadingState.isPresent()) {
-            sendInitialState(loadingState.get());
-        }
-        if (!ended && loadingState.isEmpty()) {
+            continueInitialState(loadingState.get());
+        } else if (!ended) {
             sendChanges();
         }
     }
@@ -111,36 +113,56 @@ final class Subscription {
         sendAvailable();
     }
 
-    private void sendInitialState(InitialState state) {
+    private void continueInitialState(InitialState state) {
         if (resyncDue && watcher.isReady()) {
             resyncDue = false;
             send(ChangeId.NONE, new WatchMessage.Resync());
         }
-        while (!resyncDue && watcher.isReady()) {
+        if (resyncDue || pageAwaited || !watcher.isReady()) {
+            return;
+        }
+        if (state.hasPages()) {
+            turns.request(this, state.hasSinglePage());
+        } else {
+            readPage(state);
+        }
+    }
+
+    /** Sends a part of the initial state. Returns whether it could send more at once. */
+    boolean takeTurn() {
+        if (ended || pageAwaited || loadingState.filter(InitialState::hasPages).isEmpty()) {
+            return false;
+        }
+        InitialState state = loadingState.orElseThrow();
+        for (int sent = 0; watcher.isReady(); sent++) {
+            if (sent == InitialStateTurns.POOLS_PER_TURN) {
+                return true;
+            }
             Optional<PoolView> pool = state.pollUnsent();
             if (pool.isPresent()) {
                 send(ChangeId.NONE, new WatchMessage.CurrentState(pool.get()));
             } else if (state.isComplete()) {
                 finishInitialState(state);
-                return;
+                return false;
             } else {
+                turns.readBegan(this);
                 readPage(state);
-                return;
+                return false;
             }
         }
+        return false;
     }
 
     private void readPage(InitialState state) {
-        if (!pageAwaited) {
-            pageAwaited = true;
-            watcher.read(
-                    state.lastRead(),
-                    InitialState.PAGE,
-                    (logIndex, pools) -> hub.execute(() -> pageReceived(state, logIndex, pools)));
-        }
+        pageAwaited = true;
+        watcher.read(
+                state.lastRead(),
+                InitialState.PAGE,
+                (logIndex, pools) -> hub.execute(() -> pageReceived(state, logIndex, pools)));
     }
 
     private void pageReceived(InitialState state, long logIndex, List<PoolView> pools) {
+        turns.readEnded(this);
         if (!ended && loadingState.filter(current -> current == state).isPresent()) {
             pageAwaited = false;
             state.add(logIndex, pools);
@@ -158,6 +180,7 @@ final class Subscription {
         initialState = Optional.of(state);
         follow(from);
         send(state.isConsistent() ? from : ChangeId.NONE, new WatchMessage.Synced());
+        sendAvailable();
     }
 
     private void follow(ChangeId from) {
@@ -279,6 +302,10 @@ final class Subscription {
 
         boolean hasPages() {
             return !pages.isEmpty();
+        }
+
+        boolean hasSinglePage() {
+            return complete && pages.size() == 1;
         }
 
         /** Last log entry that all pages reflect. */

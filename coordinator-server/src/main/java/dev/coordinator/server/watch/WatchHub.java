@@ -38,6 +38,7 @@ public final class WatchHub implements AutoCloseable {
     private final WatchLimits limits;
     private final ChangeBuffer buffer;
     private final SubscriptionIndex subscriptions = new SubscriptionIndex();
+    private final InitialStateTurns turns = new InitialStateTurns(this::execute);
     private final AtomicInteger watches = new AtomicInteger();
     private final AtomicBoolean dispatchPending = new AtomicBoolean();
     private final ThreadPoolExecutor thread;
@@ -98,7 +99,7 @@ public final class WatchHub implements AutoCloseable {
             watches.decrementAndGet();
             return Optional.empty();
         }
-        Subscription subscription = new Subscription(this, buffer, filter, watcher);
+        Subscription subscription = new Subscription(this, buffer, turns, filter, watcher);
         execute(() -> {
             subscriptions.add(subscription);
             subscription.start(cursor);

@@ -21,6 +21,11 @@ final class ScriptedWatcher implements Watcher {
     private final List<PageRequest> asked = new ArrayList<>();
     private boolean isReady = true;
     private int left = Integer.MAX_VALUE;
+    private Runnable beforeEachMessage = () -> {};
+
+    synchronized void beforeEachMessage(Runnable action) {
+        beforeEachMessage = action;
+    }
 
     /** Accepts this number of further messages. */
     synchronized void takeOnly(int messages) {
@@ -35,6 +40,7 @@ final class ScriptedWatcher implements Watcher {
 
     @Override
     public synchronized void send(WatchCursor cursor, WatchMessage message) {
+        beforeEachMessage.run();
         received.add(describe(message));
         cursors.add(cursor.text());
         left--;

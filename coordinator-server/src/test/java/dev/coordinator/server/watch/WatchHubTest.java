@@ -22,6 +22,7 @@ import dev.coordinator.server.watch.WatchHub.WatchLimits;
 import dev.coordinator.testing.ManualTime;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -79,6 +80,56 @@ final class WatchHubTest {
                         .flatMap(each -> each)
                         .toArray(String[]::new));
         assertThat(watcher.lastCursor()).isEqualTo("here-3-2");
+    }
+
+    @Test
+    void aChangeAndASmallWatchDoNotWaitForLargeInitialStates() {
+        ScriptedWatcher large = new ScriptedWatcher();
+        ScriptedWatcher small = new ScriptedWatcher();
+        AtomicInteger sentBeforeChange = new AtomicInteger(-1);
+        AtomicInteger sentBeforeSmall = new AtomicInteger(-1);
+        hub.subscribe(ALL, Optional.empty(), large);
+        hub.subscribe(ALL, Optional.empty(), small);
+        subscribe(hub, ALL, "here-1-0");
+        watcher.beforeEachMessage(() -> sentBeforeChange.set(large.received().size()));
+        small.beforeEachMessage(() -> sentBeforeSmall.set(large.received().size()));
+
+        hub.execute(() -> {
+            large.page(1, pools(numbered(0, InitialState.PAGE)));
+            small.page(1, pools("a"));
+            publish(hub, 1, "a");
+        });
+
+        watcher.awaitReceived("1 a");
+        small.awaitReceived("a", "synced");
+        large.awaitReceived(numbered(0, InitialState.PAGE));
+        assertThat(sentBeforeChange.get()).isBetween(0, InitialStateTurns.POOLS_PER_TURN);
+        assertThat(sentBeforeSmall.get()).isBetween(0, InitialStateTurns.POOLS_PER_TURN);
+    }
+
+    @Test
+    void onlyAFewFurtherPagesAreReadAtATimeAndAnEndedWatchMakesRoom() {
+        int watches = InitialStateTurns.MAX_READS + 2;
+        try (WatchHub roomy = new WatchHub("here", new WatchLimits(watches + 1, 3, 8), new ManualTime())) {
+            List<ScriptedWatcher> large =
+                    Stream.generate(ScriptedWatcher::new).limit(watches).toList();
+            List<Watch> handles = large.stream()
+                    .map(each -> roomy.subscribe(ALL, Optional.empty(), each).orElseThrow())
+                    .toList();
+            String[] page = numbered(0, InitialState.PAGE);
+            large.forEach(each -> each.page(1, pools(page)));
+            large.get(InitialStateTurns.MAX_READS - 1).awaitReceived(page);
+
+            subscribe(roomy, ALL, "");
+            watcher.page(1, pools("a"));
+            watcher.awaitReceived("a", "synced");
+            assertThat(large.get(watches - 2).received()).isEmpty();
+
+            handles.get(0).cancel();
+            large.get(watches - 2).awaitReceived(page);
+            large.get(1).page(1, pools("z"));
+            large.get(watches - 1).awaitReceived(page);
+        }
     }
 
     @Test
