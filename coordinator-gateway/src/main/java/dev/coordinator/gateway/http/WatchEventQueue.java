@@ -6,10 +6,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Queue of the events that the watches of one event loop have yet to send. The loop sends a few at a time, and serves its
- * other requests in between. In the loop's own queue, a check-in would wait for the events of all watches.
+ * other requests in between. In the loop's own queue, a check-in would wait for the events of all watches. The watches
+ * take turns too, so a change doesn't wait for the first states of all others.
  *
  * <p>Thread-safe. Its size is bounded, because each watch has only a few unsent events.
  */
@@ -19,29 +21,53 @@ final class WatchEventQueue {
     static final int TURN = 16;
 
     private final EventExecutor loop;
-    private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
+    private final Queue<Lane> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean hasTurn = new AtomicBoolean();
 
     WatchEventQueue(EventExecutor loop) {
         this.loop = loop;
     }
 
-    /** Runs a task in the event loop, after those that were added before. */
-    void add(Runnable event) {
-        events.add(event);
-        if (claimTurn()) {
-            loop.execute(this::takeTurn);
+    Lane newLane() {
+        return new Lane();
+    }
+
+    /** The events of one watch. It is among the waiting ones once, for as long as it has any. */
+    final class Lane {
+
+        private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
+        private final AtomicInteger unsent = new AtomicInteger();
+
+        /** Runs a task in the event loop, after those that were added to this lane before. */
+        void add(Runnable event) {
+            events.add(event);
+            if (unsent.getAndIncrement() == 0) {
+                waiting.add(this);
+            }
+            if (claimTurn()) {
+                loop.execute(WatchEventQueue.this::takeTurn);
+            }
+        }
+
+        private void sendOne() {
+            try {
+                events.remove().run();
+            } finally {
+                if (unsent.decrementAndGet() > 0) {
+                    waiting.add(this);
+                }
+            }
         }
     }
 
     private boolean claimTurn() {
-        return !events.isEmpty() && !loop.isShuttingDown() && hasTurn.compareAndSet(false, true);
+        return !waiting.isEmpty() && !loop.isShuttingDown() && hasTurn.compareAndSet(false, true);
     }
 
     private void takeTurn() {
         try {
-            for (int sent = 0; sent < TURN && !events.isEmpty(); sent++) {
-                events.remove().run();
+            for (int sent = 0; sent < TURN && !waiting.isEmpty(); sent++) {
+                waiting.remove().sendOne();
             }
         } finally {
             hasTurn.set(false);

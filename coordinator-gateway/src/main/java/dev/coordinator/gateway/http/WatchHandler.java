@@ -80,7 +80,7 @@ final class WatchHandler implements Route.Handler {
         private final HttpExchange httpExchange;
         private final ClientCall<Message, Message> call;
         private final boolean reconnects;
-        private final WatchEventQueue events;
+        private final WatchEventQueue.Lane events;
         private final List<Future<?>> timers = new ArrayList<>();
         private Optional<EventStream> stream = Optional.empty();
         private boolean isStopped;
@@ -89,7 +89,8 @@ final class WatchHandler implements Route.Handler {
             this.httpExchange = httpExchange;
             this.call = call;
             this.reconnects = comesBack;
-            this.events = queues.computeIfAbsent(httpExchange.loop(), WatchEventQueue::new);
+            this.events = queues.computeIfAbsent(httpExchange.loop(), WatchEventQueue::new)
+                    .newLane();
         }
 
         void begin(GatewayRequest gatewayRequest, Message message) {

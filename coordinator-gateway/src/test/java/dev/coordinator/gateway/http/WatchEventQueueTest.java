@@ -22,6 +22,7 @@ final class WatchEventQueueTest {
     private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final EventLoop loop = loops.next();
     private final WatchEventQueue queue = new WatchEventQueue(loop);
+    private final WatchEventQueue.Lane lane = queue.newLane();
     private final List<Integer> sent = new CopyOnWriteArrayList<>();
 
     @AfterEach
@@ -34,7 +35,7 @@ final class WatchEventQueueTest {
         CompletableFuture<Integer> sentBeforeResponse = new CompletableFuture<>();
 
         loop.execute(() -> {
-            queue.add(() -> loop.execute(() -> sentBeforeResponse.complete(sent.size())));
+            lane.add(() -> loop.execute(() -> sentBeforeResponse.complete(sent.size())));
             addEvents();
         });
 
@@ -42,8 +43,20 @@ final class WatchEventQueueTest {
     }
 
     @Test
+    void anEventWaitsForOneEventOfEachOtherWatch() {
+        CompletableFuture<Integer> sentBeforeChange = new CompletableFuture<>();
+
+        loop.execute(() -> {
+            addEvents();
+            queue.newLane().add(() -> sentBeforeChange.complete(sent.size()));
+        });
+
+        assertThat(sentBeforeChange.join()).isOne();
+    }
+
+    @Test
     void allEventsAreSentInOrderAlsoAfterOneHasFailed() {
-        queue.add(() -> {
+        lane.add(() -> {
             throw new IllegalStateException("expected by the test");
         });
         addEvents();
@@ -53,6 +66,6 @@ final class WatchEventQueueTest {
     }
 
     private void addEvents() {
-        IntStream.range(0, EVENTS).forEach(event -> queue.add(() -> sent.add(event)));
+        IntStream.range(0, EVENTS).forEach(event -> lane.add(() -> sent.add(event)));
     }
 }
