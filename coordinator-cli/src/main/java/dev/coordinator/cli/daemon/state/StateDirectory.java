@@ -66,6 +66,9 @@ public final class StateDirectory implements AutoCloseable {
     private String programLockId = "";
     private List<Long> incarnations = List.of();
 
+    /** Whether the instance had no files here, and has recorded no incarnation since. Then it can't have a program. */
+    private boolean isUnused;
+
     private StateDirectory(
             String pool,
             String instance,
@@ -153,6 +156,8 @@ public final class StateDirectory implements AutoCloseable {
 
     /** Takes over the recorded incarnations, if the record was written under the same locks. */
     private void load() throws IOException {
+        isUnused = Files.notExists(programLock, LinkOption.NOFOLLOW_LINKS)
+                && Files.notExists(state, LinkOption.NOFOLLOW_LINKS);
         boolean programIsKnown = hasIntactProgramRecord();
         if (!programIsKnown) {
             ProcessGroupRecord.erase(programLock);
@@ -424,6 +429,7 @@ public final class StateDirectory implements AutoCloseable {
     }
 
     private void save(List<Long> numbers) {
+        isUnused = false;
         incarnations = numbers;
         String text = new IncarnationRecord(pool, instance, numbers, lockId, programLockId).text();
         try {
@@ -437,8 +443,9 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
+    /** The check of the lock needs a process, which would be half of the work to start a new job. */
     private boolean isProgramGone(Time time) throws IOException {
-        return isUnlocked(time) && recordedProcesses().isEmpty();
+        return (isUnused || isUnlocked(time)) && recordedProcesses().isEmpty();
     }
 
     /** Live processes of the sessions that earlier incarnations have recorded. */

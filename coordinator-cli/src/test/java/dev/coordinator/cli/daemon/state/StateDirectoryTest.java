@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +40,13 @@ class StateDirectoryTest {
 
     private final ManualTime time = new ManualTime();
     private final List<String> messages = new ArrayList<>();
+    private final List<Process> started = new ArrayList<>();
     private KernelFiles kernel;
+
+    @AfterEach
+    void endProcesses() {
+        started.forEach(Process::destroyForcibly);
+    }
 
     @BeforeEach
     void showALocalDisk(@TempDir Path folder) throws IOException {
@@ -271,12 +278,7 @@ class StateDirectoryTest {
     void aDaemonThatInheritedTheLockDelaysOneStartAndIsNotDeclaredDead() throws Exception {
         recordRegisteredIncarnation();
         try (StateDirectory directory = open("orders", "app-1")) {
-            Process program = new ProcessBuilder(
-                            "sh",
-                            "-c",
-                            "exec 9<\"$0\"; flock -s 9; echo; exec sleep 600",
-                            directory.programLock().toString())
-                    .start();
+            Process program = lockAsAGuard(directory);
             try {
                 assertThat(program.getInputStream().read()).isEqualTo('\n');
 
@@ -294,6 +296,38 @@ class StateDirectoryTest {
                 program.destroyForcibly().waitFor();
             }
         }
+    }
+
+    @Test
+    @FullTier("starts flock")
+    void theLockIsOnlyCheckedOnceTheInstanceMayHaveHadAProgram() throws Exception {
+        try (StateDirectory directory = open("orders", "app-1")) {
+            Process program = lockAsAGuard(directory);
+            started.add(program);
+            assertThat(program.getInputStream().read()).isEqualTo('\n');
+            assertThat(mayBeginAtOnce(directory)).isTrue();
+
+            Incarnation unused = directory.recordNewIncarnation();
+            assertThat(mayBeginAtOnce(directory)).isFalse();
+        }
+        Files.delete(state());
+        try (StateDirectory directory = open("orders", "app-1")) {
+            assertThat(mayBeginAtOnce(directory)).isFalse();
+        }
+    }
+
+    private boolean mayBeginAtOnce(StateDirectory directory) {
+        return directory.awaitEndOfEarlierPrograms(Duration.ofMinutes(1), timeout -> true, time);
+    }
+
+    /** The process prints an empty line when it has the lock. */
+    private static Process lockAsAGuard(StateDirectory directory) throws IOException {
+        return new ProcessBuilder(
+                        "sh",
+                        "-c",
+                        "exec 9<\"$0\"; flock -s 9; echo; exec sleep 600",
+                        directory.programLock().toString())
+                .start();
     }
 
     /** sudo, daemons and the child processes of many languages close inherited files. */
