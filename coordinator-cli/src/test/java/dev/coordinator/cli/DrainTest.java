@@ -6,9 +6,11 @@ import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
 import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.v1.CordonRequest;
+import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.HostProblemKind;
 import dev.coordinator.v1.Job;
 import dev.coordinator.v1.JobResult;
+import dev.coordinator.v1.ListInstancesRequest;
 import dev.coordinator.v1.internal.GroupLabels;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -60,6 +62,51 @@ class DrainTest {
                         "orders: cordon a1");
         assertThat(node.requests(CordonRequest.class))
                 .allMatch(request -> request.getComment().equals("drain host=a: kernel") && !request.hasForMs());
+    }
+
+    @Test
+    void aPoolAndItsInstancesAreReadWithOneRequest() {
+        pools.add("orders", "a1", "b1", "c1");
+        AtomicInteger reads = new AtomicInteger();
+        pools.beforeRead = pool -> reads.incrementAndGet();
+
+        assertThat(drain("").status()).isZero();
+
+        assertThat(reads)
+                .as("before, during and after the handover, and after the cordon")
+                .hasValue(4);
+        assertThat(node.requests(GetPoolRequest.class)).isEmpty();
+        assertThat(node.requests(ListInstancesRequest.class))
+                .as("the two surveys, whose lists have no instances here")
+                .hasSize(2);
+    }
+
+    @Test
+    void aPoolWithMoreInstancesThanAListHasIsDrained() {
+        pools.add(
+                "orders",
+                IntStream.range(0, 40)
+                        .mapToObj(id -> (id == 0 ? "a" : "b") + id)
+                        .toArray(String[]::new));
+
+        assertThat(drain("").status()).isZero();
+
+        assertThat(pools.operations).containsExactly("orders: switch to b1", "orders: cordon a0");
+    }
+
+    @Test
+    void aPoolThatWasDeletedIsNotTakenForOneWithALongerName() {
+        pools.add("billing", "b1", "a1");
+        pools.add("orders", "a1", "b1");
+        pools.add("orders-eu", "c1", "b1");
+        pools.before = operation -> pools.remove("orders");
+
+        assertThat(drain("").status()).isZero();
+
+        assertThat(pools.operations).containsExactly("billing: cordon a1");
+        assertThat(node.requests(GetPoolRequest.class))
+                .extracting(GetPoolRequest::getPool)
+                .containsExactly("orders");
     }
 
     @Test

@@ -52,6 +52,7 @@ import java.util.function.UnaryOperator;
 final class FakePools {
 
     private static final int PAGE_SIZE = 2;
+    private static final int MAX_LISTED_INSTANCES = 32;
 
     private final TreeMap<String, Pool.Builder> pools = new TreeMap<>();
     private final Map<String, Map<String, Instance.Builder>> instances = new HashMap<>();
@@ -143,6 +144,9 @@ final class FakePools {
     }
 
     private ListPoolsResponse page(ListPoolsRequest request) {
+        if (request.getPageSize() == 1 && pools.containsKey(request.getPrefix())) {
+            return readWithInstances(request.getPrefix());
+        }
         ListPoolsResponse.Builder page = ListPoolsResponse.newBuilder();
         pools.tailMap(request.getPageToken(), false).values().stream()
                 .filter(pool -> pool.getName().startsWith(request.getPrefix()))
@@ -153,6 +157,15 @@ final class FakePools {
                                 ? ""
                                 : page.getPools(PAGE_SIZE - 1).getName())
                 .build();
+    }
+
+    private ListPoolsResponse readWithInstances(String name) {
+        Pool pool = read(GetPoolRequest.newBuilder().setPool(name).build()).getPool();
+        ListPoolsResponse.Builder page = ListPoolsResponse.newBuilder().addPools(pool);
+        if (instancesOf(name).size() <= MAX_LISTED_INSTANCES) {
+            instancesOf(name).values().forEach(page.addInstancesBuilder().setPool(name)::addInstances);
+        }
+        return page.build();
     }
 
     /** Plans with the code of a real node. */
@@ -228,6 +241,10 @@ final class FakePools {
                 .forEach((id, instance) ->
                         instance.putLabels("host", id).putLabels("site", id.substring(0, id.length() - 1)));
         return pool(name);
+    }
+
+    void remove(String name) {
+        pools.remove(name);
     }
 
     void grant(String name, String id) {

@@ -178,7 +178,9 @@ public final class DrainCommand extends NodePlanCommand {
                     if (cordon(client, pool, step)) {
                         done = done.withInstances(step.getInstanceIdsList());
                     }
-                    current = handovers.awaitEnd();
+                    Optional<PoolMembers> cordoned = client.findMembers(pool.name());
+                    cordoned.ifPresent(after -> requireCandidate(client, pool, after, step));
+                    current = handovers.awaitEnd(cordoned);
                 }
                 case DRAIN_STEP_KIND_WAIT -> current = handovers.awaitEnd();
                 case DRAIN_STEP_KIND_UNCORDON, DRAIN_STEP_KIND_UNSPECIFIED, UNRECOGNIZED ->
@@ -188,12 +190,7 @@ public final class DrainCommand extends NodePlanCommand {
         return Optional.empty();
     }
 
-    /**
-     * Cordons, and takes that back if the other candidates have gone since the pool was read. Of two drains at the
-     * same time, at least one sees the cordons of the other here.
-     *
-     * @return false if the primary has changed, so that a cordon might hit it
-     */
+    /** Returns false if the primary has changed, so that a cordon might hit it. */
     private boolean cordon(PatientClient client, PoolMembers before, DrainStep step) {
         boolean isComplete = true;
         for (String instance : step.getInstanceIdsList()) {
@@ -207,14 +204,20 @@ public final class DrainCommand extends NodePlanCommand {
                             .setComment(comment())
                             .build());
         }
+        return isComplete;
+    }
+
+    /**
+     * Takes the cordons back if the other candidates have gone since the pool was read. Of two drains at the same time, at
+     * least one sees the cordons of the other here.
+     */
+    private void requireCandidate(PatientClient client, PoolMembers before, PoolMembers after, DrainStep step) {
         Predicate<PoolMembers> hasNoCandidate =
                 pool -> pool.instances().stream().noneMatch(MovePlanner::isEligible);
-        if (!hasNoCandidate.test(before)
-                && client.members(before.pool()).filter(hasNoCandidate).isPresent()) {
+        if (!hasNoCandidate.test(before) && hasNoCandidate.test(after)) {
             uncordon(client, step);
             throw new PoolLeftException(NO_CANDIDATE);
         }
-        return isComplete;
     }
 
     private void uncordon(PatientClient client, DrainStep step) {

@@ -25,7 +25,9 @@ import java.util.Optional;
  */
 final class Handovers {
 
-    private static final Duration FIRST_POLL = Duration.ofMillis(50);
+    /** An idle primary hands over within a few commits. */
+    private static final Duration FIRST_POLL = Duration.ofMillis(5);
+
     private static final Duration SLOWEST_POLL = Duration.ofSeconds(1);
 
     private final PatientClient client;
@@ -45,21 +47,26 @@ final class Handovers {
      * @throws PoolLeftException if that takes longer than the pool's settings allow
      */
     Optional<PoolMembers> awaitEnd() {
+        return awaitEnd(client.findMembers(pool));
+    }
+
+    /** As above, for a pool that was just read. */
+    Optional<PoolMembers> awaitEnd(Optional<PoolMembers> justRead) {
         Duration waited = Duration.ZERO;
         Duration pause = FIRST_POLL;
-        Optional<Pool> current = client.find(pool);
-        while (current.filter(MovePlanner::isMoving).isPresent()) {
+        Optional<PoolMembers> current = justRead;
+        while (current.map(PoolMembers::pool).filter(MovePlanner::isMoving).isPresent()) {
             // The primary stops or its lease ends; then two chosen instances may fail to check in.
-            PoolSettings settings = current.get().getSettings();
+            PoolSettings settings = current.get().pool().getSettings();
             if (waited.toMillis() > settings.getDrainTimeoutMs() + 3 * settings.getLeaseTtlMs()) {
                 throw new PoolLeftException("its handover has not ended. To see why: coordctl explain " + pool);
             }
             client.sleep(pause);
             waited = waited.plus(pause);
             pause = Comparators.min(pause.multipliedBy(2), SLOWEST_POLL);
-            current = client.find(pool);
+            current = client.findMembers(pool);
         }
-        return current.flatMap(client::members);
+        return current;
     }
 
     /**

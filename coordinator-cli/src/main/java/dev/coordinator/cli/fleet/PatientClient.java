@@ -10,7 +10,10 @@ import dev.coordinator.cli.operation.ServiceStartWait;
 import dev.coordinator.cli.operation.StartVerdict;
 import dev.coordinator.client.internal.ErrorDetails;
 import dev.coordinator.v1.ListInstancesRequest;
+import dev.coordinator.v1.ListPoolsRequest;
+import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Pool;
+import dev.coordinator.v1.PoolServiceGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -39,6 +42,27 @@ final class PatientClient {
     /** Reads a pool; empty if it doesn't exist. */
     Optional<Pool> find(String pool) {
         return unlessMissing(() -> call(any -> PoolQueries.fetch(any, pool)));
+    }
+
+    /**
+     * Reads a pool with its instances; empty if it doesn't exist. Each read costs a commit, so it uses a list, which has
+     * both.
+     */
+    Optional<PoolMembers> findMembers(String name) {
+        ListPoolsResponse page = read(
+                PoolServiceGrpc.getListPoolsMethod(),
+                ListPoolsRequest.newBuilder()
+                        .setPrefix(name)
+                        .setPageSize(1)
+                        .setWithInstances(true)
+                        .build());
+        if (page.getPoolsCount() == 0 || !page.getPools(0).getName().equals(name)) {
+            return find(name).flatMap(this::members); // A list silently omits a pool that the caller may not read.
+        }
+        return page.getInstancesCount() == 0
+                ? members(page.getPools(0))
+                : Optional.of(
+                        new PoolMembers(page.getPools(0), page.getInstances(0).getInstancesList()));
     }
 
     /** Reads the instances of a pool; empty if it no longer exists. */

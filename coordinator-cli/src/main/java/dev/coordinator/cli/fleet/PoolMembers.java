@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Pool with all its instances. The instances were read a moment after the pool. */
+/** Pool with all its instances. The instances may have been read a moment after the pool. */
 record PoolMembers(Pool pool, List<Instance> instances) {
 
     String name() {
