@@ -32,8 +32,10 @@ record ConsoleTimes(BreadthTable table, DrawnInputs inputs) {
     private void measure(ConsoleStopwatch stopwatch, TestNode node, int pools) throws Exception {
         for (String page : List.of("", "pools", "events")) {
             String name = page.isEmpty() ? "overview" : page;
+            // Each pool has got its TTL and its first primary.
+            int total = page.equals("events") ? 2 * pools : pools;
             for (int load = 0; load < LOADS; load++) {
-                PageTimes times = stopwatch.load(node.url() + "/#/" + page, pools);
+                PageTimes times = stopwatch.load(node.url() + "/#/" + page, total);
                 table.row(name + ", first data", "console", count(pools, "pool"))
                         .add(Duration.ofMillis(times.data()));
                 table.row(name + ", complete", "console", count(pools, "pool"))

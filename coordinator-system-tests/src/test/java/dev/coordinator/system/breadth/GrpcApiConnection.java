@@ -25,9 +25,9 @@ import java.util.Optional;
 /** Connection for gRPC, over TCP or a Unix socket. */
 final class GrpcApiConnection implements ApiConnection {
 
-    /** All connections share it, so that hundreds of them leave the processor to the node. */
-    private static final EventLoopGroup LOOP =
-            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("grpc", true), NioIoHandler.newFactory());
+    /** Enough threads that a response doesn't wait in this process for the messages of hundreds of watches. */
+    private static final EventLoopGroup LOOPS =
+            new MultiThreadIoEventLoopGroup(32, new DefaultThreadFactory("grpc", true), NioIoHandler.newFactory());
 
     private final ManagedChannel channel;
 
@@ -38,7 +38,7 @@ final class GrpcApiConnection implements ApiConnection {
         if (endpoint instanceof TcpEndpoint) {
             builder.channelType(NioSocketChannel.class);
         }
-        channel = builder.eventLoopGroup(LOOP).build();
+        channel = builder.eventLoopGroup(LOOPS).build();
     }
 
     @Override

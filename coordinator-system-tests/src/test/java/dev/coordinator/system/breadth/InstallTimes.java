@@ -15,7 +15,7 @@ import java.util.Map;
  */
 record InstallTimes(BreadthTable table, DrawnInputs inputs) {
 
-    private static final int ROUNDS = 3;
+    private static final int ROUNDS = 2;
 
     void measure(Path folder) throws Exception {
         for (int round = 0; round < ROUNDS; round++) {

@@ -73,6 +73,7 @@ record WatchTimes(BreadthTable table, DrawnInputs inputs) {
         String prefix = "probe/" + inputs.letters(12);
         try (ApiConnection instance = via.connect();
                 WatchCrowd crowd = new WatchCrowd()) {
+            new TimedPrimary(instance, prefix + "/connects", Map.of()).checkIn(new Row());
             crowd.begin(via, CROWD, "pools/");
             Concurrently.run(List.of(
                     rounds(round -> new TimedPrimary(instance, prefix + "/" + round, Map.of()).checkIn(checkIns)),

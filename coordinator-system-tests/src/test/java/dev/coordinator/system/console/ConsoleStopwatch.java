@@ -28,7 +28,7 @@ public final class ConsoleStopwatch implements AutoCloseable {
     /**
      * Milliseconds since the navigation began.
      *
-     * @param complete until the page shows the number of all pools
+     * @param complete until the page shows its total
      */
     public record PageTimes(long scripts, long data, long complete) {}
 
@@ -38,10 +38,10 @@ public final class ConsoleStopwatch implements AutoCloseable {
         browser = Browser.open(folder);
     }
 
-    /** Loads a page, waits until it shows that there are so many pools, and leaves it. */
-    public PageTimes load(String url, int pools) throws IOException, InterruptedException {
+    /** Loads a page, waits until it shows this total of pools or events, and leaves it. */
+    public PageTimes load(String url, int total) throws IOException, InterruptedException {
         browser.devtools("Network.clearBrowserCache", "{}");
-        browser.goWith(STOPWATCH.formatted(pools), url);
+        browser.goWith(STOPWATCH.formatted(total), url);
         browser.awaitThat("times.data && times.complete");
         JsonObject times = browser.run("return times").getAsJsonObject();
         browser.go("about:blank");
