@@ -52,8 +52,12 @@ final class TheStateKeepsItsBudget implements StateInvariant {
         boolean isEvicted = instance.eviction()
                 .filter(eviction -> !eviction.incarnation().isBare())
                 .isPresent();
+        // A check-in may have stated a shorter lease.
+        long ttlMillis = Math.min(
+                before.settings().leaseTtlMillis(),
+                after.orElse(before).settings().leaseTtlMillis());
         boolean isLive = instance.liveness() == Liveness.LIVE
-                && silentMillis < before.settings().leaseTtlMillis()
+                && silentMillis < ttlMillis
                 && walkStep.commands().stream().noneMatch(command -> command instanceof Command.Leave);
         if (holdsLease || instance.cordon().isPresent() || (isRetained && (isEvicted || isLive))) {
             assertThat(kept).as("instance " + instance.id()).isPresent();
