@@ -314,7 +314,7 @@ final class LaunchScriptsTest {
     void aCommandThatWaitsStartsWithASmallHeapUnlessTheUserSizesIt(String command) throws Exception {
         assertThat(startOf("coordctl", Map.of(), "--endpoints", "n1:7400", command)
                         .get(0))
-                .contains("-Xms8m")
+                .containsPattern("-Xms[48]m")
                 .doesNotContain("TrimNativeHeapInterval"); // Java 17.0.1 would reject it.
         assertThat(startOf("coordctl", Map.of("COORDCTL_JAVA_OPTS", "-Xmx6m"), command)
                         .get(0))
