@@ -95,7 +95,7 @@ final class DefaultMembership
     private final Executor callbacks;
     private final Executor ownThreads;
     private final Set<PendingWrite> pendingWrites = ConcurrentHashMap.newKeySet();
-    private final List<ChangeNotifier<?>> changeNotifiers = new CopyOnWriteArrayList<>();
+    private final List<SnapshotNotifier<?>> changeNotifiers = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> termination = new CompletableFuture<>();
     private final RoleWait roleWait;
     private final JobGate jobGate;
@@ -457,7 +457,7 @@ final class DefaultMembership
     }
 
     private <T> Registration onChange(Function<MembershipSnapshot, T> part, Consumer<T> listener) {
-        ChangeNotifier<T> notifier = new ChangeNotifier<>(part, listener, callbacks);
+        SnapshotNotifier<T> notifier = new SnapshotNotifier<>(part, listener, callbacks);
         changeNotifiers.add(notifier);
         eventLoop.execute(() -> notifier.update(snapshot));
         return () -> changeNotifiers.remove(notifier);
@@ -895,7 +895,7 @@ final class DefaultMembership
     }
 
     private void notifyOfChanges() {
-        for (ChangeNotifier<?> notifier : changeNotifiers) {
+        for (SnapshotNotifier<?> notifier : changeNotifiers) {
             notifier.update(snapshot);
         }
     }

@@ -3,6 +3,7 @@ package dev.coordinator.cli.daemon.linux;
 import static dev.coordinator.testing.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.testing.FullTier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +42,7 @@ final class KernelWatchTest {
     }
 
     @Test
+    @FullTier("starts a process")
     void theEndOfAProcessIsReported() throws Exception {
         Process process = new ProcessBuilder("sleep", "600").start();
         try {

@@ -7,9 +7,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Notifier of one listener to a part of a membership's state. Calls it one call at a time, with the latest value. */
-final class ChangeNotifier<T> {
+final class SnapshotNotifier<T> {
 
-    private static final BackgroundLog LOG = new BackgroundLog(ChangeNotifier.class);
+    private static final BackgroundLog LOG = new BackgroundLog(SnapshotNotifier.class);
 
     private final Function<MembershipSnapshot, T> part;
     private final Consumer<T> listener;
@@ -18,7 +18,7 @@ final class ChangeNotifier<T> {
     private T delivered;
     private boolean scheduled;
 
-    ChangeNotifier(Function<MembershipSnapshot, T> part, Consumer<T> listener, Executor executor) {
+    SnapshotNotifier(Function<MembershipSnapshot, T> part, Consumer<T> listener, Executor executor) {
         this.part = part;
         this.listener = listener;
         this.executor = executor;
