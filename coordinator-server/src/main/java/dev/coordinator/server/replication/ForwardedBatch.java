@@ -124,7 +124,7 @@ final class ForwardedBatch implements PeerTransport.PeerCallback {
         if (isLast ? owner.endForwarded(this) : owner.fetch(this, new PeerMessage.Fetch(continuation, to))) {
             completedCount = to;
             for (int i = from; i < to; i++) {
-                batch.get(i).completed(next.logIndex(), commandResults.get(i - from));
+                batch.get(i).completed(next.logIndexes().get(i - from), commandResults.get(i - from));
             }
         }
     }

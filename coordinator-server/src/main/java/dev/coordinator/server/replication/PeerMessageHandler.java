@@ -1,5 +1,6 @@
 package dev.coordinator.server.replication;
 
+import com.google.common.primitives.ImmutableLongArray;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.server.replication.CommandQueue.PendingCommand;
@@ -154,16 +155,17 @@ final class PeerMessageHandler {
         private final PeerTransport.PeerResponder response;
         private final boolean acceptsParts;
         private final List<CommandResult> commandResults;
+        private final long[] logIndexes;
         private int remaining;
         private int notAppended;
         private boolean unknown;
         private boolean overloaded;
-        private long logIndex;
 
         ResultCollector(int size, boolean acceptsParts, PeerTransport.PeerResponder response) {
             this.acceptsParts = acceptsParts;
             this.response = response;
             this.commandResults = new ArrayList<>(Collections.nCopies(size, CommandResult.BARRIER_PASSED));
+            this.logIndexes = new long[size];
             this.remaining = size;
         }
 
@@ -183,7 +185,7 @@ final class PeerMessageHandler {
 
         private synchronized void completed(int position, long index, CommandResult commandResult) {
             commandResults.set(position, commandResult);
-            logIndex = Math.max(logIndex, index);
+            logIndexes[position] = index;
             countDown();
         }
 
@@ -210,11 +212,14 @@ final class PeerMessageHandler {
             } else if (notAppended > 0) {
                 response.send(ForwardResponseCodec.encode(new ForwardResponse.NotLeading()));
             } else if (commandResults.size() > MAX_RESULTS_ENCODED_INLINE) {
-                encoder.execute(() ->
-                        send(new ForwardResponse.Completed(logIndex, commandResults, true), acceptsParts, response));
+                encoder.execute(() -> send(allResults(true), acceptsParts, response));
             } else {
-                send(new ForwardResponse.Completed(logIndex, commandResults), false, response);
+                send(allResults(false), false, response);
             }
+        }
+
+        private ForwardResponse.Completed allResults(boolean supportsParts) {
+            return new ForwardResponse.Completed(ImmutableLongArray.copyOf(logIndexes), commandResults, supportsParts);
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.coordinator.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.primitives.ImmutableLongArray;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.Command.ReportedEpoch;
@@ -59,9 +60,11 @@ final class ForwardingTest {
             respond(decided(1));
         }
 
-        respond(ForwardResponseCodec.encode(new ForwardResponse.Completed(4, List.of(first, second))));
+        respond(ForwardResponseCodec.encode(
+                new ForwardResponse.Completed(ImmutableLongArray.of(5, 4), List.of(first, second), false)));
 
         assertThat(last.calls).containsExactly(second);
+        assertThat(last.logIndex).isEqualTo(4);
     }
 
     @Test

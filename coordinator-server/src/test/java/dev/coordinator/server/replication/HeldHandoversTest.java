@@ -20,8 +20,10 @@ import dev.coordinator.server.replication.CommandSubmitter.CommandFailure;
 import dev.coordinator.server.replication.CommandSubmitter.QuotaKey;
 import dev.coordinator.server.replication.ReplicatedLog.LogStatus;
 import dev.coordinator.server.replication.ReplicatedLog.Term;
+import dev.coordinator.server.replication.codec.ForwardResponseCodec;
 import dev.coordinator.server.replication.codec.LogEntryCodec;
 import dev.coordinator.server.replication.codec.PeerMessage;
+import dev.coordinator.server.replication.codec.PeerMessage.ForwardResponse;
 import dev.coordinator.server.replication.codec.PeerMessageCodec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -401,6 +403,20 @@ final class HeldHandoversTest {
         assertThat(roleOf(successor)).isEqualTo(Role.PRIMARY);
         follower.fillWindow();
         assertThat(follower.peers.sent).hasSize(CommandPipeline.MAX_IN_FLIGHT_BATCHES);
+    }
+
+    /** With a later index, the instance would miss a request to check in that its own entry has caused. */
+    @Test
+    void aCommandThatWasForwardedWithAHeldOneKeepsItsOwnEntry() {
+        long entryOfCheckIn = leader.log.committed().size() + 1;
+        List<byte[]> responses = leader.peers.ask(FakePeers.passedOn(List.of(leave("p", "a"), checkIn("q", "a"))));
+        commit();
+        pass(WAIT_MILLIS);
+        commit();
+
+        ForwardResponse.Completed response = (ForwardResponse.Completed) ForwardResponseCodec.decode(responses.get(0));
+        assertThat(response.logIndexes().get(1)).isEqualTo(entryOfCheckIn);
+        assertThat(response.logIndexes().get(0)).isGreaterThan(entryOfCheckIn);
     }
 
     private void forward(PipelineFixture follower) {

@@ -33,13 +33,13 @@ final class PeerMessageHandlerTest {
         pipelineFixture.log.commitAll(pipelineFixture.replica);
         assertThat(responses).hasSize(1);
         ForwardResponse.Completed completed = (ForwardResponse.Completed) ForwardResponseCodec.decode(responses.get(0));
-        assertThat(completed.logIndex()).isEqualTo(2);
+        assertThat(completed.logIndexes().asList()).containsExactly(2L, 2L);
         assertThat(completed.commandResults().get(0)).isInstanceOf(CommandResult.CheckInResult.class);
         assertThat(completed.commandResults().get(1)).isEqualTo(CommandResult.BARRIER_PASSED);
     }
 
     @Test
-    void responseForABatchInSeveralEntriesHasTheIndexOfTheLast() {
+    void responseForABatchInSeveralEntriesHasTheIndexOfEachCommand() {
         PipelineFixture pipelineFixture = PipelineFixture.leading();
         List<Command> many = Collections.nCopies(CommandQueue.MAX_BATCH_COMMANDS + 1, BARRIER);
 
@@ -51,7 +51,7 @@ final class PeerMessageHandlerTest {
         pipelineFixture.callbackExecutor.drain();
         ForwardResponse.Completed completed = (ForwardResponse.Completed) ForwardResponseCodec.decode(responses.get(0));
         assertThat(completed.commandResults()).hasSize(many.size());
-        assertThat(completed.logIndex()).isEqualTo(3);
+        assertThat(completed.logIndexes().asList()).startsWith(2L).endsWith(2L, 3L);
     }
 
     @Test

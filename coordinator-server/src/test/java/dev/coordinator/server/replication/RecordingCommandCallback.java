@@ -10,9 +10,11 @@ import java.util.List;
 final class RecordingCommandCallback implements CommandCallback {
 
     final List<Object> calls = new ArrayList<>();
+    long logIndex;
 
     @Override
     public synchronized void completed(long logIndex, CommandResult commandResult) {
+        this.logIndex = logIndex;
         calls.add(commandResult);
     }
 

@@ -1,5 +1,6 @@
 package dev.coordinator.server.replication.codec;
 
+import com.google.common.primitives.ImmutableLongArray;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.coordinator.journal.v1.Answer;
 import dev.coordinator.journal.v1.ForwardReply;
@@ -43,8 +44,10 @@ public final class ForwardResponseCodec {
         }
         ForwardReply.Builder reply = ForwardReply.newBuilder();
         if (forwardResponse instanceof ForwardResponse.Part part) {
-            PartBuilder out = new PartBuilder(part.completed().logIndex());
-            part.completed().commandResults().forEach(out::add);
+            PartBuilder out = new PartBuilder(part.completed());
+            for (int i = 0; i < part.completed().commandResults().size(); i++) {
+                out.add(i);
+            }
             reply.setPart(out.build(part.continuation()));
         } else if (forwardResponse instanceof ForwardResponse.Unknown) {
             reply.setUnknown(dev.coordinator.journal.v1.Unknown.getDefaultInstance());
@@ -61,11 +64,13 @@ public final class ForwardResponseCodec {
     /** Encodes a response in one piece, in which each result has its own copy of the primary; empty if it exceeds {@code maxBytes}. */
     public static Optional<byte[]> encode(ForwardResponse.Completed completed, int maxBytes) {
         dev.coordinator.journal.v1.Outcomes.Builder out =
-                dev.coordinator.journal.v1.Outcomes.newBuilder().setLogIndex(completed.logIndex());
+                dev.coordinator.journal.v1.Outcomes.newBuilder().setLogIndex(completed.lastLogIndex());
         Map<PrimaryView, Primary> labelled = new HashMap<>();
         long bytes = 0;
-        for (CommandResult commandResult : completed.commandResults()) {
-            Outcome outcome = encode(commandResult, labelled);
+        for (int i = 0; i < completed.commandResults().size(); i++) {
+            Outcome outcome = encode(completed.commandResults().get(i), labelled)
+                    .setLaterEntries(out.getLogIndex() - completed.logIndexes().get(i))
+                    .build();
             bytes += outcome.getSerializedSize();
             if (bytes > maxBytes) {
                 return Optional.empty();
@@ -88,10 +93,10 @@ public final class ForwardResponseCodec {
      */
     public static EncodedPart encodePart(
             ForwardResponse.Completed completed, int from, long continuation, int fullBytes) {
-        PartBuilder part = new PartBuilder(completed.logIndex());
+        PartBuilder part = new PartBuilder(completed);
         int next = from;
         while (next < completed.commandResults().size() && part.bytes < fullBytes) {
-            part.add(completed.commandResults().get(next));
+            part.add(next);
             next++;
         }
         boolean isLast = next == completed.commandResults().size();
@@ -112,22 +117,28 @@ public final class ForwardResponseCodec {
         private final dev.coordinator.journal.v1.Outcomes.Builder outcomes =
                 dev.coordinator.journal.v1.Outcomes.newBuilder();
         private final Map<PrimaryView, Integer> positions = new HashMap<>();
+        private final ForwardResponse.Completed completed;
         private long bytes;
 
-        PartBuilder(long logIndex) {
-            outcomes.setLogIndex(logIndex);
+        PartBuilder(ForwardResponse.Completed completed) {
+            this.completed = completed;
+            outcomes.setLogIndex(completed.lastLogIndex());
         }
 
-        void add(CommandResult commandResult) {
-            Outcome outcome = commandResult instanceof CommandResult.CheckInResult checkInResult
+        /** Adds the result with this position in the response. */
+        void add(int number) {
+            CommandResult commandResult = completed.commandResults().get(number);
+            Outcome.Builder encoded = commandResult instanceof CommandResult.CheckInResult checkInResult
                     ? Outcome.newBuilder()
                             .setAnswer(encode(checkInResult)
                                     .setSharedPrimary(checkInResult
                                             .primary()
                                             .map(this::position)
                                             .orElse(0)))
-                            .build()
                     : encode(commandResult, Map.of());
+            Outcome outcome = encoded.setLaterEntries(
+                            outcomes.getLogIndex() - completed.logIndexes().get(number))
+                    .build();
             bytes += outcome.getSerializedSize();
             outcomes.addOutcomes(outcome);
         }
@@ -178,7 +189,7 @@ public final class ForwardResponseCodec {
     }
 
     /** @param labelled encoded primaries with labels, which are long and the same in many results */
-    private static Outcome encode(CommandResult commandResult, Map<PrimaryView, Primary> labelled) {
+    private static Outcome.Builder encode(CommandResult commandResult, Map<PrimaryView, Primary> labelled) {
         Outcome.Builder out = Outcome.newBuilder();
         if (commandResult instanceof CommandResult.CheckInResult checkInResult) {
             Answer.Builder encoded = encode(checkInResult);
@@ -205,7 +216,7 @@ public final class ForwardResponseCodec {
         } else {
             throw new IllegalStateException("no encoding for " + commandResult);
         }
-        return out.build();
+        return out;
     }
 
     private static Refused encode(CommandResult.Rejected rejected) {
@@ -276,7 +287,8 @@ public final class ForwardResponseCodec {
     private static ForwardResponse.Completed decode(
             dev.coordinator.journal.v1.Outcomes in, List<PrimaryView> sharedPrimaries, boolean partsKnown) {
         return new ForwardResponse.Completed(
-                in.getLogIndex(),
+                ImmutableLongArray.copyOf(in.getOutcomesList().stream()
+                        .mapToLong(outcome -> in.getLogIndex() - outcome.getLaterEntries())),
                 CodecSupport.decodeList(in.getOutcomesList(), outcome -> decode(outcome, sharedPrimaries)),
                 partsKnown);
     }

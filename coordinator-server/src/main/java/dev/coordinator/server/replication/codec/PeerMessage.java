@@ -1,9 +1,11 @@
 package dev.coordinator.server.replication.codec;
 
+import com.google.common.primitives.ImmutableLongArray;
 import dev.coordinator.lease.Change;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.CommandResult;
 import dev.coordinator.server.signing.KeyRing.ProposedKey;
+import java.util.Collections;
 import java.util.List;
 
 /** Message from one node to another. */
@@ -47,17 +49,25 @@ public sealed interface PeerMessage {
         /**
          * One result for each command, in order.
          *
+         * @param logIndexes the entry of each command. A batch may be spread over several
          * @param supportsParts whether the leader supports {@link PeerMessage.Forward#acceptsParts}; only set in responses to
          *     many commands, for nodes of release 1.6.0
          */
-        record Completed(long logIndex, List<CommandResult> commandResults, boolean supportsParts)
+        record Completed(ImmutableLongArray logIndexes, List<CommandResult> commandResults, boolean supportsParts)
                 implements ForwardResponse {
             public Completed {
                 commandResults = List.copyOf(commandResults);
             }
 
             public Completed(long logIndex, List<CommandResult> commandResults) {
-                this(logIndex, commandResults, false);
+                this(
+                        ImmutableLongArray.copyOf(Collections.nCopies(commandResults.size(), logIndex)),
+                        commandResults,
+                        false);
+            }
+
+            long lastLogIndex() {
+                return logIndexes.stream().max().orElse(0);
             }
         }
 

@@ -1,5 +1,6 @@
 package dev.coordinator.server.replication.codec;
 
+import com.google.common.primitives.ImmutableLongArray;
 import dev.coordinator.lease.CheckInExtras;
 import dev.coordinator.lease.CheckpointResult;
 import dev.coordinator.lease.CheckpointsView;
@@ -27,7 +28,9 @@ final class RandomCommandResults {
     }
 
     ForwardResponse.Completed decided() {
-        return new ForwardResponse.Completed(any.positive(), any.list(12, this::decision));
+        List<CommandResult> results = any.list(12, this::decision);
+        return new ForwardResponse.Completed(
+                ImmutableLongArray.copyOf(results.stream().mapToLong(result -> any.positive())), results, false);
     }
 
     private CommandResult decision() {
