@@ -23,7 +23,11 @@ interface GroupHost {
         return false;
     }
 
-    /** @param isRoutine whether the last one has passed, and its result may be used again if nothing has changed */
+    /**
+     * Checks whether the group could start.
+     *
+     * @param isRoutine whether the last check has passed, and its result may be used again if nothing has changed
+     */
     Optional<StartObstacle> inspect(boolean isRoutine);
 
     /** Whether {@code install} has asked for an inspection since the last call. It never hangs. */
