@@ -39,6 +39,7 @@
 
   <!-- All versions of dependencies and plugins. Modules name only the artifacts. -->
   <properties>
+    <!-- The build needs JDK 25. Its results also run on 17: see docs/decisions/0150-versions-of-java.md. -->
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, for reproducible builds. -->
@@ -59,25 +60,25 @@
     <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
 
     <!-- gRPC and Protocol Buffers. -->
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <grpc.version>1.86.0</grpc.version>
-    <!-- coordinator-client and coordinator-proto bring these into applications, and are built and tested with them. This
+    <!-- coordinator-client and coordinator-proto bring this into applications, and are built and tested with it. This
          gRPC is the last that runs with both Netty 4.1 and 4.2: see docs/decisions/0032-grpc-client.md. -->
     <client.grpc.version>1.82.4</client.grpc.version>
-    <client.netty.version>4.1.141.Final</client.netty.version>
-    <!-- Also that of protoc: its code runs with 3.25 and with 4, but the code of a later one needs 4. -->
-    <client.protobuf.version>3.25.9</client.protobuf.version>
+    <!-- The messages are generated and compiled with it. They then run with 3.25 and with 4, but those of a later one need 4. -->
+    <protoc.version>3.25.9</protoc.version>
     <!-- Generated code must not be newer than its gRPC. The generator isn't published for every patch. -->
     <protoc-gen-grpc-java.version>1.82.2</protoc-gen-grpc-java.version>
+    <!-- Its later versions need Protocol Buffers 4. -->
     <google-common-protos.version>2.64.1</google-common-protos.version>
 
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <prometheus.version>1.10.0</prometheus.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <nimbus-jose-jwt.version>10.11.1</nimbus-jose-jwt.version>
+    <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>3.30.17</jline.version>
+    <jline.version>4.7.1</jline.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <jspecify.version>1.0.1</jspecify.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -85,11 +86,11 @@
     <!-- The starter supports both, and only its modules use them. -->
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-6.version>6.2.19</spring-6.version>
-    <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <spring-boot-4.version>4.2.1</spring-boot-4.version>
 
     <!-- Pinned because libraries require different versions. -->
     <guava.version>33.8.0-jre</guava.version>
-    <error-prone-annotations.version>2.52.0</error-prone-annotations.version>
+    <error-prone-annotations.version>2.54.0</error-prone-annotations.version>
     <gson.version>2.15.0</gson.version>
     <j2objc-annotations.version>3.1</j2objc-annotations.version>
 
@@ -174,15 +175,15 @@
     <manual.skip>${packages.skip}</manual.skip>
     <guard.skip>false</guard.skip>
     <permissions.skip>false</permissions.skip>
-    <junit.version>5.14.4</junit.version>
+    <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <axe.version>4.10.2</axe.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
-    <h2.version>2.4.240</h2.version>
-    <shedlock.version>7.9.0</shedlock.version>
+    <axe.version>4.14.1</axe.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
+    <h2.version>2.6.260</h2.version>
+    <shedlock.version>7.12.0</shedlock.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <pitest.version>1.30.1</pitest.version>
+    <pitest.version>1.31.0</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <jmh.version>1.37</jmh.version>
     <!-- TLC, the model checker. -->
@@ -191,38 +192,37 @@
     <helm-java.version>0.0.21</helm-java.version>
     <kubernetes-client.version>8.0.0</kubernetes-client.version>
 
-    <!-- Error Prone 2.42.0 is the last version that runs on JDK 17. -->
-    <error-prone.version>2.42.0</error-prone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <!-- -Dnullaway.jspecify=true also checks generics. Off by default, because javac before 17.0.19, 21.0.8 and 22
          lacks the information that NullAway needs, and the build must be equally strict on every supported JDK. -->
     <nullaway.jspecify>false</nullaway.jspecify>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <cyclonedx-maven-plugin.version>2.9.3</cyclonedx-maven-plugin.version>
-    <japicmp-maven-plugin.version>0.27.0</japicmp-maven-plugin.version>
-    <jdeb.version>1.14</jdeb.version>
-    <exec-maven-plugin.version>3.5.1</exec-maven-plugin.version>
-    <jib-maven-plugin.version>3.5.2</jib-maven-plugin.version>
-    <maven-antrun-plugin.version>3.1.0</maven-antrun-plugin.version>
-    <maven-assembly-plugin.version>3.7.1</maven-assembly-plugin.version>
+    <japicmp-maven-plugin.version>1.1.0</japicmp-maven-plugin.version>
+    <jdeb.version>1.15</jdeb.version>
+    <exec-maven-plugin.version>3.8.1</exec-maven-plugin.version>
+    <jib-maven-plugin.version>3.5.4</jib-maven-plugin.version>
+    <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>
+    <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
-    <maven-compiler-plugin.version>3.14.1</maven-compiler-plugin.version>
-    <maven-dependency-plugin.version>3.9.0</maven-dependency-plugin.version>
-    <maven-deploy-plugin.version>3.1.4</maven-deploy-plugin.version>
-    <maven-enforcer-plugin.version>3.6.1</maven-enforcer-plugin.version>
-    <extra-enforcer-rules.version>1.12.0</extra-enforcer-rules.version>
-    <maven-install-plugin.version>3.1.4</maven-install-plugin.version>
-    <maven-javadoc-plugin.version>3.11.2</maven-javadoc-plugin.version>
-    <maven-jar-plugin.version>3.5.0</maven-jar-plugin.version>
-    <maven-resources-plugin.version>3.4.0</maven-resources-plugin.version>
-    <maven-shade-plugin.version>3.6.1</maven-shade-plugin.version>
-    <maven-site-plugin.version>3.21.0</maven-site-plugin.version>
-    <maven-source-plugin.version>3.3.1</maven-source-plugin.version>
-    <maven-surefire-plugin.version>3.5.4</maven-surefire-plugin.version>
-    <protobuf-maven-plugin.version>3.10.3</protobuf-maven-plugin.version>
+    <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
+    <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
+    <maven-deploy-plugin.version>3.2.0</maven-deploy-plugin.version>
+    <maven-enforcer-plugin.version>3.8.0</maven-enforcer-plugin.version>
+    <extra-enforcer-rules.version>1.14.0</extra-enforcer-rules.version>
+    <maven-install-plugin.version>3.2.0</maven-install-plugin.version>
+    <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
+    <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
+    <maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
+    <maven-shade-plugin.version>3.6.2</maven-shade-plugin.version>
+    <maven-site-plugin.version>3.22.0</maven-site-plugin.version>
+    <maven-source-plugin.version>3.5.0</maven-source-plugin.version>
+    <maven-surefire-plugin.version>3.7.0</maven-surefire-plugin.version>
+    <protobuf-maven-plugin.version>5.1.14</protobuf-maven-plugin.version>
     <rpm-maven-plugin.version>1.13.0</rpm-maven-plugin.version>
-    <spotless-maven-plugin.version>3.11.0</spotless-maven-plugin.version>
+    <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
   </properties>
 
   <dependencyManagement>
@@ -793,10 +793,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8.7,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requirePluginVersions/>
                 <dependencyConvergence/>

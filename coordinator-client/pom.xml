@@ -15,7 +15,6 @@
   <description>Java client: tells an application whether it is primary.</description>
 
   <properties>
-    <netty.version>${client.netty.version}</netty.version>
     <maven.source.skip>false</maven.source.skip>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <test.forks>${busy.forks}</test.forks>
@@ -32,7 +31,7 @@
       <dependency>
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>
-        <version>${client.protobuf.version}</version>
+        <version>${protobuf.version}</version>
       </dependency>
       <dependency>
         <groupId>io.grpc</groupId>
@@ -60,6 +59,25 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
+    </dependency>
+    <!-- Listed, so that an application gets their newest versions, and not the older ones that the modules above name. -->
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http2</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler-proxy</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-unix-common</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>

@@ -30,7 +30,7 @@
       <dependency>
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>
-        <version>${client.protobuf.version}</version>
+        <version>${protoc.version}</version>
       </dependency>
       <dependency>
         <groupId>io.grpc</groupId>
@@ -109,7 +109,7 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${client.protobuf.version}</protocVersion>
+          <protoc>${protoc.version}</protoc>
         </configuration>
         <executions>
           <execution>
@@ -118,14 +118,14 @@
               <goal>generate</goal>
             </goals>
             <configuration>
-              <binaryMavenPlugins>
-                <binaryMavenPlugin>
+              <plugins>
+                <plugin kind="binary-maven">
                   <groupId>io.grpc</groupId>
                   <artifactId>protoc-gen-grpc-java</artifactId>
                   <version>${protoc-gen-grpc-java.version}</version>
                   <options>@generated=omit</options>
-                </binaryMavenPlugin>
-              </binaryMavenPlugins>
+                </plugin>
+              </plugins>
             </configuration>
           </execution>
           <execution>

@@ -115,7 +115,7 @@
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
-      <version>42.7.14</version>
+      <version>42.7.15</version>
       <scope>test</scope>
     </dependency>
     <!-- Only for axe.min.js, which checks the accessibility of the console. -->

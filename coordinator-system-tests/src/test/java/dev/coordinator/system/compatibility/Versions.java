@@ -12,7 +12,7 @@ enum Versions {
     NETTY_4_2(bom("io.netty:netty-bom:4.2.22.Final"), ""),
     GRPC_1_75(bom("io.grpc:grpc-bom:1.75.0"), ""),
     GRPC_1_86(bom("io.grpc:grpc-bom:1.86.0"), ""),
-    PROTOBUF_4(bom("com.google.protobuf:protobuf-bom:" + BuildFiles.property("protobuf.version")), ""),
+    PROTOBUF_3(bom("com.google.protobuf:protobuf-bom:" + BuildFiles.property("protoc.version")), ""),
     /** An application that overrides the gRPC of Spring Boot. */
     SPRING_BOOT_3_AND_GRPC_1_82(bom("io.grpc:grpc-bom:1.82.4") + SPRING_BOOT_3.managed, ""),
 
