@@ -1,4 +1,4 @@
-// The package for `require`. Node.js 18 can't require an ES module, so lib is CommonJS, and index.js exports it again.
+// The package for `require`. Some test runners can't require an ES module, so lib is CommonJS, and index.js exports it again.
 const { CheckpointError } = require('./lib/checkpoints.js');
 const { Member, RejectedError, SKIPPED, STOPPED, SupersededError } = require('./lib/member.js');
 

@@ -3,7 +3,7 @@
 
 const { basename, dirname, isAbsolute, join } = require('./builtins.js').path;
 
-const MAX_SOCKET_PATH = 107; // bytes, in Linux. Node.js 18 cuts a longer path off without an error.
+const MAX_SOCKET_PATH = 107; // bytes, in Linux
 const SOCKET = /^unix:(?!\d+(\/|$))/i; // unix:7402 is a port of a host with that name
 
 /**

@@ -26,8 +26,7 @@ class Connection {
     if (identity !== this.#identity || performance.now() - this.#since > MAX_IDLE) this.close();
     this.#identity = identity;
     this.#since = performance.now();
-    // Node.js 18 would try only the first address of a name, such as ::1 for localhost.
-    const options = { keepAlive: true, maxSockets: 1, autoSelectFamily: true };
+    const options = { keepAlive: true, maxSockets: 1 };
     const host = url.hostname.replace(/\.$/, ''); // a last dot is for the resolver only; TLS forbids it
     const name = isIP(host) || host.startsWith('[') ? {} : { servername: host };
     return this.#agent ??= url.protocol === 'https:'
