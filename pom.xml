@@ -194,9 +194,6 @@
 
     <error-prone.version>2.54.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
-    <!-- -Dnullaway.jspecify=true also checks generics. Off by default, because javac before 17.0.19, 21.0.8 and 22
-         lacks the information that NullAway needs, and the build must be equally strict on every supported JDK. -->
-    <nullaway.jspecify>false</nullaway.jspecify>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <cyclonedx-maven-plugin.version>2.9.3</cyclonedx-maven-plugin.version>
@@ -987,7 +984,7 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <!-- JMH calls @Setup methods first, as initializers. Generated code isn't checked. -->
-                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify} -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup -XepExcludedPaths:.*/generated-(test-)?sources/.*</arg>
+                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup -XepExcludedPaths:.*/generated-(test-)?sources/.*</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

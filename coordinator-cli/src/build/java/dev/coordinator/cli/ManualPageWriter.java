@@ -171,7 +171,7 @@ final class ManualPageWriter {
                     continue;
                 }
                 if (section.isEmpty() || (!indented && !section.equals("NOTES"))) {
-                    section = !indented ? "NOTES" : spec.root() == spec ? "\"EXIT STATUS\"" : "EXAMPLES";
+                    section = !indented ? "NOTES" : spec.parent() == null ? "\"EXIT STATUS\"" : "EXAMPLES";
                     roff.request(".SH " + section);
                 } else if (!indented) {
                     roff.request(".PP");

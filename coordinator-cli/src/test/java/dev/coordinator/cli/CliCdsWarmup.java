@@ -1,5 +1,7 @@
 package dev.coordinator.cli;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.base.Preconditions;
 import com.google.common.collect.ObjectArrays;
 import com.google.common.reflect.ClassPath;
@@ -123,7 +125,9 @@ final class CliCdsWarmup {
         ClassPath.from(GroupRunner.class.getClassLoader()).getAllClasses().stream()
                 .filter(type -> type.getPackageName().matches(PACKAGES_OF_GROUPS))
                 .filter(type -> type.url().getPath().contains("coordctl.jar!"))
-                .forEach(ClassPath.ClassInfo::load);
+                .forEach(type -> {
+                    Class<?> unused = type.load();
+                });
     }
 
     @CanIgnoreReturnValue
@@ -158,7 +162,7 @@ final class CliCdsWarmup {
 
     private static <Q, A> void addUnaryMethod(ServerServiceDefinition.Builder out, MethodDescriptor<Q, A> method) {
         PrototypeMarshaller<A> marshaller = (PrototypeMarshaller<A>) method.getResponseMarshaller();
-        Message empty = (Message) marshaller.getMessagePrototype();
+        Message empty = (Message) requireNonNull(marshaller.getMessagePrototype());
         A everything =
                 marshaller.parse(withAllFields(empty, DEPTH).toByteString().newInput());
         out.addMethod(method, ServerCalls.asyncUnaryCall((request, response) -> {

@@ -67,6 +67,7 @@ final class TransportCheck {
         }
     }
 
+    @SuppressWarnings("deprecation") // Netty 4.1 has no other event loop.
     private static void beginCall(ChannelCredentials credentials) {
         EventLoopGroup thread = new NioEventLoopGroup(1, new DefaultThreadFactory("coordinator-check", true));
         try {

@@ -7,6 +7,7 @@ import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.token.ClientToken;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +44,8 @@ final class ClientFilesTest {
                 "X-UTF-32LE-BOM", "UTF-32",
                 "windows-1252", "Windows-1252");
         for (Map.Entry<String, String> each : named.entrySet()) {
-            Path file = Files.write(folder.resolve("app.connection"), "site = k\u00F6ln\n".getBytes(each.getKey()));
+            Path file = Files.write(
+                    folder.resolve("app.connection"), "site = k\u00F6ln\n".getBytes(Charset.forName(each.getKey())));
 
             assertThatThrownBy(() -> ConnectionFile.read(file))
                     .hasMessageContainingAll("app.connection", each.getValue());

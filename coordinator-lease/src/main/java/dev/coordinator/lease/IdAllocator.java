@@ -1,5 +1,7 @@
 package dev.coordinator.lease;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.coordinator.lease.Recovery.PossiblyGrantedEpochs;
 import java.util.List;
 import java.util.Optional;
@@ -184,7 +186,7 @@ final class IdAllocator {
 
         /** Moves an entry behind a slot that has become free, if it could not be found otherwise. */
         private void moveUp(int slot) {
-            Instance instance = slots[slot];
+            Instance instance = requireNonNull(slots[slot]);
             slots[slot] = null;
             slots[slotOf(instance.handleNumber())] = instance;
         }

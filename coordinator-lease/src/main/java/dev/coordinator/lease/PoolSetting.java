@@ -20,7 +20,7 @@ public enum PoolSetting {
 
     /** Part of the TTL that the holder must not use. It covers clock-rate errors and the time to stop. */
     SAFETY_MARGIN("safety_margin_ms", range(1, days(1))) {
-        /** 10 % of the TTL, rounded up. */
+        // 10 % of the TTL, rounded up.
         @Override
         long defaultValue(SettingsOverrides others) {
             long ttl = others.valueOrDefault(LEASE_TTL);

@@ -42,28 +42,28 @@ public final class Timeouts implements InvocationInterceptor {
 
     @Override
     public void interceptBeforeAllMethod(
-            Invocation<Void> invocation, ReflectiveInvocationContext<Method> method, ExtensionContext context)
+            Invocation<@Nullable Void> invocation, ReflectiveInvocationContext<Method> method, ExtensionContext context)
             throws Throwable {
         explainTimeout(invocation, context);
     }
 
     @Override
     public void interceptBeforeEachMethod(
-            Invocation<Void> invocation, ReflectiveInvocationContext<Method> method, ExtensionContext context)
+            Invocation<@Nullable Void> invocation, ReflectiveInvocationContext<Method> method, ExtensionContext context)
             throws Throwable {
         explainTimeout(invocation, context);
     }
 
     @Override
     public void interceptTestMethod(
-            Invocation<Void> invocation, ReflectiveInvocationContext<Method> method, ExtensionContext context)
+            Invocation<@Nullable Void> invocation, ReflectiveInvocationContext<Method> method, ExtensionContext context)
             throws Throwable {
         explainTimeout(invocation, context);
     }
 
     @Override
     public void interceptTestTemplateMethod(
-            Invocation<Void> invocation, ReflectiveInvocationContext<Method> method, ExtensionContext context)
+            Invocation<@Nullable Void> invocation, ReflectiveInvocationContext<Method> method, ExtensionContext context)
             throws Throwable {
         explainTimeout(invocation, context);
     }
@@ -112,7 +112,8 @@ public final class Timeouts implements InvocationInterceptor {
         return dumps.toString();
     }
 
-    private static void explainTimeout(Invocation<Void> invocation, ExtensionContext context) throws Throwable {
+    private static void explainTimeout(Invocation<@Nullable Void> invocation, ExtensionContext context)
+            throws Throwable {
         try {
             invocation.proceed();
         } catch (Throwable failure) {

@@ -104,7 +104,7 @@ interface CheckInClient {
         }
 
         private void onStreamEnded(ClientCall<SessionRequest, SessionResponse> call, String why) {
-            if (call != stream) {
+            if (!call.equals(stream)) {
                 return;
             }
             stream = null;
@@ -134,7 +134,7 @@ interface CheckInClient {
             @Override
             public void onMessage(SessionResponse response) {
                 // After close(), the instance may use another session, in which this response's handle isn't valid.
-                if (call == stream) {
+                if (call.equals(stream)) {
                     call.request(1);
                     handle(response);
                 }

@@ -147,7 +147,7 @@ public final class ClusterInspector {
                 .flatMap(node -> node.status().stream())
                 .sorted(Comparator.comparing(
                                 (StatusResponse own) -> own.getLeaderId().isEmpty())
-                        .thenComparing(own -> -own.getLinksCount()))
+                        .thenComparingInt(own -> -own.getLinksCount()))
                 .toList();
         for (StatusResponse node : bestFirst) {
             Optional<ListSitesResponse> response = Optional.ofNullable(

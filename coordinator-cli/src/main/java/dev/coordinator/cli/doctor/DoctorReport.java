@@ -179,7 +179,7 @@ public record DoctorReport(List<CheckFinding> entries) {
         text.addAll(TextWidth.wrap(next, columns(layout) - LEVEL_COLUMNS));
         List<String> lines = new ArrayList<>();
         text.forEach(line -> lines.add((lines.isEmpty() ? start : " ".repeat(LEVEL_COLUMNS)) + line));
-        return lines;
+        return List.copyOf(lines);
     }
 
     private static int columns(TextLayout layout) {

@@ -140,7 +140,7 @@ final class JLineScreen implements TerminalScreen {
 
     private void draw(List<String> lines) {
         if (!size.equals(drawnOn)) {
-            display.resize(size.rows(), size.columns());
+            display.resize(Size.of(size.columns(), size.rows()));
             display.clear(); // Terminals differ in what they keep after a resize.
             drawnOn = size;
         }

@@ -62,7 +62,7 @@ record PoolListView(PoolListing listing, List<Pool> rows, ViewState view, Screen
         for (int line = 0; line < plain.size(); line++) {
             lines.add((line == selected - from + 1 ? SELECTED : OTHER) + plain.get(line));
         }
-        return lines;
+        return List.copyOf(lines);
     }
 
     private int selected() {

@@ -29,7 +29,7 @@ class JLineScreenTest {
     private final JLineScreen stage;
 
     JLineScreenTest() throws IOException {
-        terminal.setSize(new Size(60, 10));
+        terminal.setSize(Size.of(60, 10));
         stage = new JLineScreen(terminal, written, false);
     }
 
@@ -122,7 +122,7 @@ class JLineScreenTest {
     @Test
     void aNewSizeOfTheTerminalIsNoticed() {
         assertThat(stage.size()).isEqualTo(new ScreenSize(60, 10, false));
-        terminal.setSize(new Size(40, 20));
+        terminal.setSize(Size.of(40, 20));
 
         terminal.raise(Terminal.Signal.WINCH);
 

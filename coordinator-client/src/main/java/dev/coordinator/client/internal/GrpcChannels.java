@@ -60,6 +60,7 @@ public final class GrpcChannels {
     private GrpcChannels() {}
 
     /** Opens a channel for check-ins. Limits on received data are low, because responses are small. */
+    @SuppressWarnings("deprecation") // Netty 4.1 has no other event loop.
     public static ManagedChannel openForCheckIns(
             Endpoint endpoint, ChannelCredentials credentials, Optional<ClientInterceptor> token) {
         NettyChannelBuilder builder = builder(endpoint, () -> credentials, token)

@@ -135,7 +135,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event == PausableRequestDecoder.NEXT_REQUEST_WAITS && current != null) {
+        if (event.equals(PausableRequestDecoder.NEXT_REQUEST_WAITS) && current != null) {
             current.nextRequestWaits();
             return;
         }

@@ -1,5 +1,7 @@
 package dev.coordinator.gateway.http;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.api.AnnotationsProto;
 import com.google.api.HttpRule;
 import com.google.protobuf.Descriptors;
@@ -137,8 +139,9 @@ record RpcRoute(
 
     Message parseRequest(Map<String, String> path, Map<String, List<String>> parameters, ByteBuf content)
             throws RequestRejectedException {
-        Message.Builder message = ((MethodDescriptor.PrototypeMarshaller<Message>) method.getRequestMarshaller())
-                .getMessagePrototype()
+        Message.Builder message = requireNonNull(
+                        ((MethodDescriptor.PrototypeMarshaller<Message>) method.getRequestMarshaller())
+                                .getMessagePrototype())
                 .newBuilderForType();
         if (content.isReadable()) {
             Optional<FieldDescriptor> field = bodyField();

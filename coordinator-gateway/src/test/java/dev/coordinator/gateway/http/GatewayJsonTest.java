@@ -1,5 +1,6 @@
 package dev.coordinator.gateway.http;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
@@ -44,8 +45,8 @@ final class GatewayJsonTest {
     void randomResponsesOfAllRoutesEqualThoseOfTheProtobufLibrary() throws Exception {
         JsonFormat.Printer library = JsonFormat.printer().alwaysPrintFieldsWithNoPresence();
         for (RpcRoute route : RpcRoute.all()) {
-            Message type =
-                    ((PrototypeMarshaller<Message>) route.method().getResponseMarshaller()).getMessagePrototype();
+            Message type = requireNonNull(
+                    ((PrototypeMarshaller<Message>) route.method().getResponseMarshaller()).getMessagePrototype());
             for (int seed = 0; seed < SearchDepth.times(5); seed++) {
                 Message response = random(type.newBuilderForType(), new SplittableRandom(seed));
 

@@ -147,7 +147,7 @@ final class ScenarioRunner {
         List<String> lines = new ArrayList<>();
         lines.add("last epoch " + machine().snapshot().lastEpoch());
         lines.addAll(leaseStates(new ScenarioCluster.Outcome(List.of(), List.of()), true));
-        return lines;
+        return List.copyOf(lines);
     }
 
     private List<String> applied(long timestampMillis, List<ScenarioRoles.Line> requests) {

@@ -119,7 +119,7 @@ public final class ClusterProbe {
                         .filter(info -> info.isTooOld() && info.lastLogIndex() > 0)
                         .ifPresent(info -> tooOld.add(info.node()));
             }
-            return tooOld;
+            return List.copyOf(tooOld);
         } finally {
             client.shutdown();
         }

@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 @SPI(name = "coordinator", priority = 10)
 public final class PeerRpcFactory implements RaftRpcFactory {
 
-    /** Nothing to register: {@link PeerRpc} has the parsers. */
     /** JRaft creates this factory, and its own timers follow the machine's clock too. */
     private final Time time = Time.system();
 
+    /** Nothing to register: {@link PeerRpc} has the parsers. */
     @Override
     public void registerProtobufSerializer(String className, Object... arguments) {}
 

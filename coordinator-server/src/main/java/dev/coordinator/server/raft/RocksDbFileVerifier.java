@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -96,7 +97,7 @@ final class RocksDbFileVerifier {
         try (Stream<Path> files = Files.list(folder)) {
             // By number, so the newest write-ahead log precedes the manifest.
             read = files.filter(file -> name(file).equals(manifest) || isWriteAhead(file))
-                    .sorted(Comparator.comparing((Path file) -> name(file).length())
+                    .sorted(Comparator.comparingInt((Path file) -> name(file).length())
                             .thenComparing(RocksDbFileVerifier::name))
                     .toList();
         }
@@ -110,7 +111,7 @@ final class RocksDbFileVerifier {
                 torn.put(file, valid);
             }
         }
-        return torn;
+        return Collections.unmodifiableMap(torn);
     }
 
     private static String name(Path file) {

@@ -185,10 +185,8 @@ public final class ReplicaReader implements StateReader {
                     readers.forEach(reader -> AppliedIndex.runGuarded(() -> reader.completed(logIndex, commandResult)));
                 }
 
-                /**
-                 * Also fails the readers that wait for the next barrier: it might take just as long, and they may
-                 * repeat the read.
-                 */
+                // Also fails the readers that wait for the next barrier: it might take just as long, and they may
+                // repeat the read.
                 @Override
                 public void failed(CommandFailure commandFailure) {
                     List<CommandCallback> waiting = endAndTakeWaiting();

@@ -408,7 +408,7 @@ final class HeldHandoversTest {
     /** With a later index, the instance would miss a request to check in that its own entry has caused. */
     @Test
     void aCommandThatWasForwardedWithAHeldOneKeepsItsOwnEntry() {
-        long entryOfCheckIn = leader.log.committed().size() + 1;
+        long entryOfCheckIn = leader.log.committed().size() + 1L;
         List<byte[]> responses = leader.peers.ask(FakePeers.passedOn(List.of(leave("p", "a"), checkIn("q", "a"))));
         commit();
         pass(WAIT_MILLIS);

@@ -234,8 +234,9 @@ final class RevisionInstallerTest {
 
     @Test
     void aNodeThatRelease110HasInstalledTakesADescendantOfItsRules() throws Exception {
-        String heading = "# Installed from a node file: revision 1, checksum %s\n";
-        Files.writeString(files.access(), heading.formatted(RevisionHistory.checksum(rules("first"))) + rules("first"));
+        String heading =
+                "# Installed from a node file: revision 1, checksum " + RevisionHistory.checksum(rules("first")) + "\n";
+        Files.writeString(files.access(), heading + rules("first"));
 
         assertRefused(signed(revision("other", "second"), authority), 2, "doesn't descend");
         RevisionHistory beginsLater =

@@ -55,17 +55,18 @@ final class LocalLeases {
     }
 
     void drop(SimulatedClient holder) {
-        leases.removeIf(each -> each.holder == holder);
+        leases.removeIf(each -> each.holder.equals(holder));
     }
 
     boolean isHolder(SimulatedClient holder) {
-        return leases.stream().anyMatch(each -> each.holder == holder && each.untilNanos > simulatedTime.nowNanos());
+        return leases.stream()
+                .anyMatch(each -> each.holder.equals(holder) && each.untilNanos > simulatedTime.nowNanos());
     }
 
     /** Remaining time of its lease, unless it receives another response. */
     long remainingNanos(SimulatedClient holder) {
         return leases.stream()
-                .filter(each -> each.holder == holder)
+                .filter(each -> each.holder.equals(holder))
                 .mapToLong(each -> each.untilNanos - simulatedTime.nowNanos())
                 .max()
                 .orElse(0);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The same seed gives the same bytes on two releases of Java: every log entry, every response and the last state.
  *
- * <p>One is the Java of the build, and {@code -Dnewest.java=JAVA_HOME} names the other.
+ * <p>One is the Java of the build, and {@code -Doldest.java=JAVA_HOME} names the other.
  */
 final class SameBytesTest {
 
@@ -25,8 +25,8 @@ final class SameBytesTest {
     @Test
     @FullTier("starts a second release of Java")
     void aSeedGivesTheSameBytesOnBothReleasesOfJava(@TempDir Path folder) throws Exception {
-        String otherHome = System.getProperty("newest.java", "");
-        InstalledTools.require(!otherHome.isEmpty(), "a second Java (-Dnewest.java=JAVA_HOME)");
+        String otherHome = System.getProperty("oldest.java", "");
+        InstalledTools.require(!otherHome.isEmpty(), "a second Java (-Doldest.java=JAVA_HOME)");
 
         runOn(Path.of(otherHome), folder);
 

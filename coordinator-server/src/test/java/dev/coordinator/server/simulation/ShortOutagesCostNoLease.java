@@ -83,7 +83,7 @@ final class ShortOutagesCostNoLease implements Rule {
             if (leftMillis >= ATTEMPT_MILLIS) {
                 simulationContext.coverageReport().count(CoverageItem.OUTAGES_SURVIVED);
                 boolean lasts = simulationContext.localLeases().now().stream()
-                        .anyMatch(now -> now.holder() == before.holder() && now.epoch() == before.epoch());
+                        .anyMatch(now -> now.holder().equals(before.holder()) && now.epoch() == before.epoch());
                 require(
                         lasts,
                         pool(before),

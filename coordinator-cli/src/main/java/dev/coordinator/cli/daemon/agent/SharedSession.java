@@ -176,8 +176,10 @@ final class SharedSession {
         @Override
         public void onError(Throwable failure) {
             Status status = StatusProto.fromThrowable(failure);
-            boolean isGone = status == null || status.getCode() == Code.UNAVAILABLE_VALUE;
-            loop.execute(() -> end(isGone ? AgentErrors.outcomeUnknown() : status));
+            Status reason = status == null || status.getCode() == Code.UNAVAILABLE_VALUE
+                    ? AgentErrors.outcomeUnknown()
+                    : status;
+            loop.execute(() -> end(reason));
         }
 
         @Override

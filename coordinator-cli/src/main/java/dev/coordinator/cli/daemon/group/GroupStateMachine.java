@@ -339,7 +339,7 @@ final class GroupStateMachine {
         }
         List<String> parts = new ArrayList<>(givingWay.lasting());
         parts.addAll(start.partsDown(now));
-        return parts;
+        return List.copyOf(parts);
     }
 
     private static Optional<String> recent(Optional<TimedText> event, Duration now) {

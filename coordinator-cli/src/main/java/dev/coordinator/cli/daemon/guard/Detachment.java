@@ -67,7 +67,7 @@ public record Detachment(
         List<OutputPipe> pipes = new ArrayList<>(List.of(follow(OutputPipe.of(process, 1, process.getInputStream()))));
         errors.ifPresent(receiver -> pipes.add(new Detachment("", receiver.andThen(output), inheritsVariables)
                 .follow(OutputPipe.of(process, 2, process.getErrorStream()))));
-        return pipes;
+        return List.copyOf(pipes);
     }
 
     private OutputPipe follow(OutputPipe pipe) {

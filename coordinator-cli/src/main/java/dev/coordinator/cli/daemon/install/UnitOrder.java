@@ -58,7 +58,7 @@ final class UnitOrder {
                 predecessors.add(earlier.name());
             }
         }
-        return predecessors;
+        return List.copyOf(predecessors);
     }
 
     private boolean follows(String unit, String other) throws IOException {

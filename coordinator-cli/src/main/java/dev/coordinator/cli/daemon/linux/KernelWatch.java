@@ -71,6 +71,8 @@ public final class KernelWatch implements AutoCloseable {
     }
 
     /**
+     * Opens a watch that is not yet armed.
+     *
      * @param onChange runs on the thread of the watch
      * @throws IOException at a limit of the host, such as that of inotify instances
      */

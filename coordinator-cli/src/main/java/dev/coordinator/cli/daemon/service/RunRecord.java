@@ -28,6 +28,7 @@ public final class RunRecord implements RunSource {
     private static final int MAX_BYTES = 64 * 1024;
 
     /** Both commands do nothing unless a coordctl has created the file. A unit with a job to stop hasn't crashed. */
+    @SuppressWarnings("InlineFormatString") // It is a whole file.
     private static final String DROP_IN = """
             # Tells coordctl how each run has ended. Remove it with coordctl uninstall.
             [Service]

@@ -435,6 +435,7 @@ public final class AuthInterceptor {
         }
 
         /** Ends the call if a change of the access rules took away its permission. May be called by any thread. */
+        @SuppressWarnings("ReferenceEquality") // Each change makes a new version.
         void reauthorize() {
             Object version = caller.permissionsVersion();
             if (version != lastPermissionsVersion) {

@@ -267,6 +267,7 @@ final class SessionInstances {
         }
 
         /** Whether the permissions have not changed since the last call. */
+        @SuppressWarnings("ReferenceEquality") // Each change makes a new version.
         boolean updatePermissionsVersion(Object version) {
             boolean isChecked = permissionsVersion == version;
             permissionsVersion = version;

@@ -382,7 +382,7 @@ public final class JobEndpoint extends JobServiceGrpc.JobServiceImplBase {
                                 .orElse(gone)));
                     }
 
-                    /** The request is applied, so the error must not invite a repetition. */
+                    // The request is applied, so the error must not invite a repetition.
                     @Override
                     public void failed(CommandFailure failure) {
                         responder.fail(commands.replicationError(

@@ -16,6 +16,7 @@ import dev.coordinator.v1.ListInstancesRequest;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.Charset;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
@@ -172,7 +173,8 @@ final class HttpRequestsTest {
     void bodyMayBeginWithAByteOrderMark(String charset) throws Exception {
         HttpResponse<String> response = http.send(http.to(CHECK_IN)
                 .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofByteArray("\uFEFF{\"address\": \"Zürich\"}".getBytes(charset))));
+                .POST(HttpRequest.BodyPublishers.ofByteArray(
+                        "\uFEFF{\"address\": \"Zürich\"}".getBytes(Charset.forName(charset)))));
 
         assertThat(json(response).getAsJsonObject("primary").get("address").getAsString())
                 .isEqualTo("Zürich");

@@ -297,8 +297,8 @@ final class InstallCommandTest {
 
     @Test
     void aRevokedTokenIsRefusedEvenWithOverwrite() throws IOException {
-        String named = "- name: \"orders\"\n      tokens:\n        - hash: sha256:%s\n  grants:";
-        String leaked = named.formatted("1a".repeat(32));
+        String leaked =
+                "- name: \"orders\"\n      tokens:\n        - hash: sha256:%s\n  grants:".formatted("1a".repeat(32));
         assertInstalled(revision(1).text().replace("grants:", "  " + leaked));
         installed(revision(2));
 
