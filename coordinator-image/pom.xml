@@ -135,7 +135,7 @@
         <!-- Keep deploy/container/Dockerfile alike. -->
         <configuration>
           <from>
-            <image>eclipse-temurin:17-jre-noble</image>
+            <image>eclipse-temurin:25-jre-noble</image>
           </from>
           <to>
             <image>coordinator</image>

@@ -189,12 +189,12 @@
   </build>
 
   <profiles>
-    <!-- -Dnewest.java=JAVA_HOME: runs the launch scripts, TLS and a failover once more, on that Java. -->
+    <!-- -Doldest.java=JAVA_HOME: runs the launch scripts, TLS and a failover once more, on that Java. -->
     <profile>
-      <id>newest-java</id>
+      <id>oldest-java</id>
       <activation>
         <property>
-          <name>newest.java</name>
+          <name>oldest.java</name>
         </property>
       </activation>
       <build>
@@ -203,15 +203,15 @@
             <artifactId>maven-failsafe-plugin</artifactId>
             <executions>
               <execution>
-                <id>newest-java</id>
+                <id>oldest-java</id>
                 <goals>
                   <goal>integration-test</goal>
                   <goal>verify</goal>
                 </goals>
                 <configuration>
-                  <jvm>${newest.java}/bin/java</jvm>
-                  <reportNameSuffix>newest-java</reportNameSuffix>
-                  <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-newest-java.xml</summaryFile>
+                  <jvm>${oldest.java}/bin/java</jvm>
+                  <reportNameSuffix>oldest-java</reportNameSuffix>
+                  <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-oldest-java.xml</summaryFile>
                   <includes>
                     <include>**/LaunchScriptIT.java</include>
                     <include>**/TlsIT.java</include>

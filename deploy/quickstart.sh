@@ -2,7 +2,7 @@
 # Demo of Coordinator on one machine: builds it, starts three nodes, an agent and a pool, and shows a failover.
 # Usage: deploy/quickstart.sh --help
 #
-# Needs Linux, bash 4 with GNU coreutils or bash 5 with BusyBox, a JDK and Maven.
+# Needs Linux, bash 4 with GNU coreutils or bash 5 with BusyBox, JDK 25 and Maven 3.10.
 # /proc shows whether a process to be stopped belongs to the demo.
 
 # This is a bash script, but only sh has the same path on every system. The caller's shell settings must not change the script.
@@ -24,7 +24,6 @@ set -euo pipefail
 usage() {
   cat <<'EOF'
 Usage: deploy/quickstart.sh [--dir DIR] [--port-base N] [--no-demo] [--no-build]
-                            [--yes]
        deploy/quickstart.sh --stop | --clean [--dir DIR]
 
 Builds Coordinator, and starts three nodes, an agent and a pool of three
@@ -38,7 +37,6 @@ are down are started again.
                  Default: 7400.
   --no-demo      Start only the three nodes.
   --no-build     Don't build.
-  --yes          Install a missing JDK or Maven with apt-get without asking.
   --stop         Stop the cluster and keep its data for the next start.
   --clean        Stop the cluster and remove the folder.
   --help         Show this.
@@ -53,7 +51,6 @@ dir=$tree/.quickstart
 port_base=
 demo=yes
 build=yes
-assume_yes=no
 action=start
 
 nodes=(n1 n2 n3)
@@ -79,7 +76,6 @@ while (($#)); do
       ;;
     --no-demo) demo=no ;;
     --no-build) build=no ;;
-    --yes) assume_yes=yes ;;
     --stop) action=stop ;;
     --clean) action=clean ;;
     -h | --help)
@@ -678,59 +674,17 @@ java_home_or_path() {
   fi
 }
 
-# Missing build tools: "jdk", "maven".
-missing_packages() {
+need_build_tools() {
   local javac said
   javac=$(java_home_or_path javac)
   said=$([[ -z $javac ]] || "$javac" -version 2>&1)
-  if [[ ! $said =~ javac\ ([0-9]+) ]] || ((BASH_REMATCH[1] < 17)); then printf 'jdk '; fi
-  if ! type -P mvn >/dev/null; then printf 'maven '; fi
-}
-
-# Oldest sufficient JDK of the distribution.
-jdk_package() {
-  local version
-  for version in 17 21 25; do
-    if [[ -n $(apt-cache search --names-only "^openjdk-$version-jdk-headless\$" 2>/dev/null) ]]; then
-      printf 'openjdk-%d-jdk-headless' "$version"
-      return
-    fi
-  done
-  printf 'default-jdk-headless'
-}
-
-install() {
-  local packages=() root=() answer='' name words=()
-  for name in "$@"; do
-    case $name in
-      jdk) words+=("a JDK, 17 or later") ;;
-      maven) words+=("Maven, 3.8.7 or later") ;;
-    esac
-  done
-  local hint="Install it, or set JAVA_HOME to the JDK, and run this again."
-  if ((${#words[@]} == 2)); then hint="Install them, or set JAVA_HOME to the JDK, and run this again."; fi
-  local missing=${words[0]}${words[1]:+ and ${words[1]}}
-  if ! type -P apt-get >/dev/null; then fail "The build needs $missing." "$hint"; fi
-  if ((EUID != 0)); then
-    type -P sudo >/dev/null || fail "The build needs $missing." "$hint"
-    root=(sudo)
+  if [[ ! $said =~ javac\ ([0-9]+) ]] || ((BASH_REMATCH[1] < 25)); then
+    fail "The build needs JDK 25 or later." "Install it, or set JAVA_HOME to it, and run this again."
   fi
-  for name in "$@"; do
-    if [[ $name == jdk ]]; then packages+=("$(jdk_package)"); else packages+=("$name"); fi
-  done
-  local command="${root[*]:+${root[*]} }apt-get install -y ${packages[*]}"
-  if [[ $assume_yes == no ]]; then
-    [[ -t 0 && -t 1 ]] || fail "The build needs $missing." "$command" "Or run this again with --yes."
-    say "The build needs $missing."
-    read -r -p "   Run '$command'? [y/N] " answer
-    [[ $answer == [yY]* ]] || fail "Nothing was installed." "$hint"
+  said=$(mvn -B --version 2>&1) || true
+  if [[ ! $said =~ Maven\ ([0-9]+)\.([0-9]+) ]] || ((BASH_REMATCH[1] * 1000 + BASH_REMATCH[2] < 3010)); then
+    fail "The build needs Maven 3.10 or later." "Put it into PATH, and run this again."
   fi
-  say "Installing: ${packages[*]}"
-  "${root[@]}" apt-get update -q >"$dir/log/install.log" 2>&1 || true
-  culprit=install
-  "${root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -q -y "${packages[@]}" >>"$dir/log/install.log" 2>&1 ||
-    fail "apt-get could not install ${packages[*]}."
-  culprit=
 }
 
 need_space() {
@@ -741,7 +695,7 @@ need_space() {
 }
 
 build_if_needed() {
-  local why missing began pid
+  local why began pid
   step "Build"
   if [[ $build == no ]]; then
     say "Skipped because of --no-build."
@@ -752,12 +706,7 @@ build_if_needed() {
     say "Everything is built and up to date."
     return
   fi
-  missing=$(missing_packages)
-  # shellcheck disable=SC2086 # A list of words.
-  [[ -z $missing ]] || install $missing
-  # The installed version may be too old, or JAVA_HOME may name another one.
-  missing=$(missing_packages)
-  [[ -z $missing ]] || fail "Still missing after the installation: $missing" "Check whether JAVA_HOME names an older JDK."
+  need_build_tools
   need_space 500 "$tree" "building"
   say "Reason: $why." "The first build downloads libraries, which can last minutes."
   began=$(now_millis)

@@ -1,7 +1,7 @@
 # Builds the image from the release archive. In its unpacked folder:
 #   docker build -t coordinator -f deploy/container/Dockerfile .
 # The build creates the same image without Docker: mvn package -Pimage. Keep coordinator-image/pom.xml alike.
-ARG BASE=eclipse-temurin:17-jre-noble
+ARG BASE=eclipse-temurin:25-jre-noble
 FROM $BASE
 
 COPY . /opt/coordinator

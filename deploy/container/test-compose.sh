@@ -136,7 +136,7 @@ if [[ -f image.tar ]]; then
   "$engine" load -i image.tar
 else
   step "Build the image"
-  tar -c -C /srv/debian --exclude=./proc --exclude=./var . | quietly "$engine" import - docker.io/library/eclipse-temurin:17-jre-noble
+  tar -c -C /srv/debian --exclude=./proc --exclude=./var . | quietly "$engine" import - docker.io/library/eclipse-temurin:25-jre-noble
   quietly "$engine" build -t coordinator -f deploy/container/Dockerfile .
 fi
 
