@@ -37,6 +37,7 @@ class OutboxRelay {
         Checkpoints position = membership.checkpoints(epoch);
         String from = position.get("from").orElse("1:1:");
         String to = position.get("to").orElseGet(this::snapshot);
+        @SuppressWarnings("NullAway") // No row maps to null.
         List<Message> batch = jdbc.sql("""
                 SELECT id, payload FROM outbox
                 WHERE tx >= pg_snapshot_xmin(:from::pg_snapshot) AND NOT pg_visible_in_snapshot(tx, :from::pg_snapshot)

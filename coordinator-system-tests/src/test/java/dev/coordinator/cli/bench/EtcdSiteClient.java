@@ -101,9 +101,9 @@ final class EtcdSiteClient implements CheckInClient {
 
     /** If this client is used again, it repeats the call. */
     private void failed(ClientCall<byte[], byte[]> call, Status status) {
-        if (call == keepAlives) {
+        if (call.equals(keepAlives)) {
             keepAlives = null;
-        } else if (call == campaign) {
+        } else if (call.equals(campaign)) {
             campaign = null;
         }
         listener.onDisconnected(CheckInClient.label(status));

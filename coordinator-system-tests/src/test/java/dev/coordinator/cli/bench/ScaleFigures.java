@@ -3,6 +3,7 @@ package dev.coordinator.cli.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.errorprone.annotations.FormatMethod;
 import dev.coordinator.cli.bench.BenchReport.LatencyFormat;
 import dev.coordinator.cli.bench.BenchReport.NodeUsage;
 import dev.coordinator.cli.bench.CheckInClient.SessionCheckInClient;
@@ -283,6 +284,7 @@ final class ScaleFigures {
             return Math.round(latencyRecorder.responses() * 1e9 / (System.nanoTime() - beginNanos));
         }
 
+        @FormatMethod
         private void print(String format, Object... values) {
             System.out.printf(
                     Locale.ROOT,

@@ -397,7 +397,7 @@ final class RecipesIT {
 
     private String output(Process process) throws IOException {
         int number = IntStream.range(0, processes.size())
-                .filter(each -> processes.get(each) == process)
+                .filter(each -> processes.get(each).equals(process))
                 .findFirst()
                 .orElseThrow();
         return Files.readString(folder.resolve(number + ".log"));

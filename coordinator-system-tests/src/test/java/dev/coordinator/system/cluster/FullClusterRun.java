@@ -58,7 +58,7 @@ final class FullClusterRun {
     /** The instances that fill the cluster check in once, and must stay live. */
     private static final long LONG_TTL_MILLIS = Duration.ofHours(3).toMillis();
 
-    private enum Way {
+    enum Way {
         LARGEST_INSTANCES,
         RESTARTS_OF_PODS,
         MANY_POOLS,

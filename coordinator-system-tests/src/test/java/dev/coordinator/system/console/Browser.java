@@ -44,6 +44,7 @@ final class Browser implements AutoCloseable {
     private static final Pattern RETRIED = Pattern.compile("Failed to load resource: .* status of (429|503|504)");
 
     /** Waits up to two seconds for an expression. Inside the page, that costs far less than a command for each look. */
+    @SuppressWarnings("InlineFormatString") // It is too long for that.
     private static final String WAIT = """
             const holds = () => Boolean(%s);
             const end = performance.now() + 2000;
@@ -66,6 +67,7 @@ final class Browser implements AutoCloseable {
      * The driver clicks where an element was a moment ago, and the page may have moved it since. This cancels a click
      * that misses; {@code window.aim} is cleared by one that hits.
      */
+    @SuppressWarnings("InlineFormatString") // It is too long for that.
     private static final String AIM = """
             window.aim = %s;
             window.guard ??= (event) => {

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ConsoleFailoverIT {
 
     /** Routes to the first node that is reachable; when that node ends, so do the page's connections to it. */
+    @SuppressWarnings("InlineFormatString") // It is too long for that.
     private static final String PROXY = """
             defaults
               mode http

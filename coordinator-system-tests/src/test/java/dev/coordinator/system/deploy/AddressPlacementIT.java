@@ -45,7 +45,7 @@ final class AddressPlacementIT {
             }
             """;
 
-    private enum Form {
+    enum Form {
         UNIT,
         PROGRAM
     }

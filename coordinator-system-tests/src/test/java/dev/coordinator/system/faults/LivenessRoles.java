@@ -27,7 +27,7 @@ record LivenessRoles(
         }
         // The leader fails last. Otherwise an election could end with the vote of the second victim.
         while (victims.size() < tested.nodes() / 2) {
-            victims.add(followers.remove(followers.size() - 1));
+            victims.add(followers.remove(/* index */ followers.size() - 1));
         }
         victims.sort((one, other) -> Boolean.compare(one == leader, other == leader));
         return new LivenessRoles(

@@ -138,7 +138,7 @@ interface Situation {
                         "the leader was blocked for so long that it has stopped itself");
             }
 
-            /** A leader may keep the entry that removes a node from that node. */
+            // A leader may keep the entry that removes a node from that node.
             @Override
             public boolean storesEntries(int node) {
                 return node != subject;
