@@ -23,7 +23,7 @@ const { MembershipStateMachine } = require('./state-machine.js');
 
 /** @import { Attributes, Checkpoints, Lease, MemberOptions, Primary, Status } from '../index.cjs' */
 /** @import { CallPath, CallState } from './call-path.js' */
-/** @import { Grant } from './grant.js' */
+/** @typedef {InstanceType<typeof import('./grant.js').Grant>} Grant */
 /**
  * @typedef {object} JobCall of a function with primaryOnly
  * @property {string} name of the job
@@ -83,7 +83,7 @@ class Member {
   #eventLoop = new EventLoopWatch(this.#clock);
   #warnedOfSkips = false;
   #usesRun = false;
-  /** @type {StateDirectory | null} */
+  /** @type {InstanceType<typeof StateDirectory> | null} */
   #state = null;
   /** @type {{ error: unknown } | null} */
   #failure = null; // of the work that has just ended

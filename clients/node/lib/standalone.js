@@ -21,7 +21,7 @@ function standaloneNode(instanceId) {
       values = changed(values, changes);
       return { outcome: 'CHECKPOINT_OUTCOME_CONFIRMED' };
     } catch (error) {
-      const { reason, detail } = /** @type {CheckpointError} */ (error);
+      const { reason, detail } = /** @type {InstanceType<typeof CheckpointError>} */ (error);
       return { outcome: `CHECKPOINT_OUTCOME_${reason}`, message: detail };
     }
   };

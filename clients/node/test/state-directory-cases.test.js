@@ -29,7 +29,7 @@ function stepsOfNewHost(t) {
   const folder = mkdtempSync(`${tmpdir()}/state-`), kernel = { bootId: `${folder}/boot`, mountTable: `${folder}/mounts` };
   let root = `${folder}/state`;
   const files = () => `${root}/p.d/a.node`;
-  /** @type {Record<string, StateDirectory>} */
+  /** @type {Record<string, InstanceType<typeof StateDirectory>>} */
   const processes = {};
   t.after(async () => {
     await Promise.all(Object.values(processes).map((state) => state.close()));

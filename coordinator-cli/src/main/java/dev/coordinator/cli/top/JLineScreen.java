@@ -69,6 +69,7 @@ final class JLineScreen implements TerminalScreen {
         this.colours = colours;
         this.originalAttributes = terminal.enterRawMode();
         Attributes raw = terminal.getAttributes();
+        raw.setLocalFlag(Attributes.LocalFlag.ISIG, true); // Ctrl-C must work while a frame or a request hangs.
         raw.setControlChar(Attributes.ControlChar.VSUSP, 0);
         terminal.setAttributes(raw);
         terminal.handle(Terminal.Signal.WINCH, signal -> resized = true);
@@ -94,6 +95,7 @@ final class JLineScreen implements TerminalScreen {
                             .provider(TerminalBuilder.PROP_PROVIDER_EXEC)
                             .dumb(false)
                             .nativeSignals(false)
+                            .graphemeCluster(false) // It would send a query, and wait for the terminal's response.
                             .encoding(StandardCharsets.UTF_8)
                             .build(),
                     new FileOutputStream(FileDescriptor.out),

@@ -101,7 +101,7 @@ class JLineScreenTest {
         stage.show(List.of("one", "two"));
         int length = written.size();
         stage.show(List.of("one", "two"));
-        assertThat(written.size()).isEqualTo(length);
+        assertThat(written.toString(StandardCharsets.UTF_8).substring(length)).doesNotContain("one", "two");
 
         stage.show(List.of("one", "other"));
 

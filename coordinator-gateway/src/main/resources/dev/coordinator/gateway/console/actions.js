@@ -34,7 +34,7 @@ const VERBS = {
 };
 
 /**
- * @typedef {keyof VERBS} Verb
+ * @typedef {keyof typeof VERBS} Verb
  * @typedef {{epoch: string, successor: string}} Condition
  * @typedef {object} Notice
  * @property {string} text

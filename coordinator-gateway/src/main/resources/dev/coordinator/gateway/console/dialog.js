@@ -15,9 +15,9 @@ export function field(label, input, hint) {
 /**
  * Opens a dialog.
  *
- * @param {{title: string, content: Array, confirm?: string, confirmed?: function(): Promise<boolean>}} asked
+ * @param {{title: string, content: Array, confirm?: string, confirmed?: () => Promise<boolean>}} asked
  *     `confirmed` returns whether to close the dialog; until then its buttons are disabled
- * @returns {{fail: function(string), enable: function(boolean), close: function()}}
+ * @returns {{fail: (text: string) => void, enable: (isEnabled: boolean) => void, close: () => void}}
  */
 export function open(asked) {
   if (openDialog) {

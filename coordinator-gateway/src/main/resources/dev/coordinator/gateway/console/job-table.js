@@ -118,18 +118,18 @@ export class JobTable {
     return this.#verbs(job).map((verb) => actionButton(`${verb} job`, `${words[verb]}…`, () => this.#ask(verb, job)));
   }
 
-  /** @type {(job: Job) => (keyof VERBS)[]} */
+  /** @type {(job: Job) => (keyof typeof VERBS)[]} */
   #verbs = (job) => {
     const isRunning = job.result === 'JOB_RESULT_RUNNING';
-    /** @type {(keyof VERBS)[]} */
+    /** @type {(keyof typeof VERBS)[]} */
     const stop = job.stoppable && (isRunning || job.background) ? ['stop'] : [];
-    /** @type {(keyof VERBS)[]} */
+    /** @type {(keyof typeof VERBS)[]} */
     const run = isRunning && job.stoppable ? [] : ['run'];
     return this.#context.offersActions ? [...run, ...stop, job.pause ? 'resume' : 'pause'] : [];
   };
 
   /**
-   * @param {keyof VERBS} verb
+   * @param {keyof typeof VERBS} verb
    * @param {Job} job
    */
   async #ask(verb, job) {

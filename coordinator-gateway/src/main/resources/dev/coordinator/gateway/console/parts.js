@@ -20,7 +20,7 @@ const ICONS = {
   arrow: 'M2.5 8h11M9.5 4l4 4-4 4',
 };
 
-/** @param {keyof ICONS} name */
+/** @param {keyof typeof ICONS} name */
 export const icon = (name) =>
   svg('svg', { class: 'icon', viewBox: '0 0 16 16', 'aria-hidden': 'true' }, svg('path', { d: ICONS[name] }));
 

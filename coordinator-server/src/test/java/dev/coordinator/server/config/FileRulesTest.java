@@ -178,7 +178,7 @@ final class FileRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '#', textBlock = """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
         listen: [::1]:7400     | an IPv6 address needs quotes: "[::1]:7400"
         listen: [fe80::1%eth0]:7400 | an IPv6 address needs quotes: "[fe80::1%eth0]:7400"
         hosts: [*]             | a value that begins with * needs quotes: "*"

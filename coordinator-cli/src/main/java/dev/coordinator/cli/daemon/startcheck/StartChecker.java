@@ -70,10 +70,10 @@ public final class StartChecker implements AutoCloseable {
     /** Checks the program in each round, until the registration is closed. */
     synchronized Registration watch(CheckedProgram program) {
         programs.add(program);
+        noteNewNeeds();
         if (thread.getState() == Thread.State.NEW) {
             thread.start();
         }
-        noteNewNeeds();
         return () -> programs.remove(program);
     }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class DelegatedWorkTest {
 
     @ParameterizedTest
-    @CsvSource(delimiter = '#', quoteCharacter = '~', textBlock = """
+    @CsvSource(delimiter = '#', quoteCharacter = '~', commentCharacter = '%', textBlock = """
             docker # docker run --rm report
             docker # cd /srv && /usr/bin/docker compose -f app.yml exec -T web rake
             docker # flock -n /tmp/lock docker exec db backup
