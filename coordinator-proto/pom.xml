@@ -110,6 +110,7 @@
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
           <protoc>${protoc.version}</protoc>
+          <embedSourcesInClassOutputs>false</embedSourcesInClassOutputs>
         </configuration>
         <executions>
           <execution>
