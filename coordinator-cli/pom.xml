@@ -196,9 +196,11 @@
                   <!-- Without the protos of Google's products. -->
                   <artifact>com.google.api.grpc:proto-google-common-protos</artifact>
                   <includes>
-                    <include>com/google/api/*</include>
+                    <include>com/google/api/AnnotationsProto*</include>
+                    <include>com/google/api/*Http*</include>
                     <include>com/google/rpc/*</include>
-                    <include>google/api/*</include>
+                    <include>google/api/annotations.proto</include>
+                    <include>google/api/http*.proto</include>
                     <include>google/rpc/*</include>
                   </includes>
                 </filter>
