@@ -227,6 +227,7 @@ final class GroupStateMachine {
             failedTerm = failedStart.map(TimedText::text).or(() -> failure);
         }
         wasCutOff = false;
+        routineEnd = Duration.ZERO; // What the group has hidden, such as an address of another program, shows now.
         becomeStandby();
     }
 

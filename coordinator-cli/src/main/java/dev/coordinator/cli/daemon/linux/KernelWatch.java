@@ -6,11 +6,13 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Watch for the next change of files, of the network links, or the end of a process. Java's own watch has only folders. It doesn't say
- * what has changed, and may also report a change of something that it has watched earlier. Safe for use by any thread.
+ * what has changed, and may also report a change from before it was armed. Safe for use by any thread.
  *
  * <p>The numbers and layouts are those of Linux on x86-64 and AArch64.
  */
@@ -41,9 +43,13 @@ public final class KernelWatch implements AutoCloseable {
     /** What is left after so many reads only ends the next wait early. */
     private static final int MAX_READS = 100;
 
+    /** Changes come in bursts. After the end of a service's process, systemd runs its commands before it shows that end. */
+    private static final int SETTLE_MILLIS = 200;
+
     private final NativeLibc libc;
     private final List<Integer> lasting = new ArrayList<>();
     private final List<Integer> processes = new ArrayList<>();
+    private final Set<Integer> watches = new HashSet<>();
     private final int epoll;
     private final int files;
     private final int links;
@@ -95,6 +101,9 @@ public final class KernelWatch implements AutoCloseable {
             return false;
         }
         closeAll(processes);
+        // Most kernels keep the watches of a cgroup that was removed.
+        watches.forEach(watch -> libc.callUnchecked("inotify_rm_watch", files, watch));
+        watches.clear();
         try {
             for (int source : List.of(files, links)) {
                 discardEvents(source);
@@ -114,7 +123,7 @@ public final class KernelWatch implements AutoCloseable {
 
     private void watch(Path path) {
         try {
-            libc.call("inotify_add_watch", files, path.toString(), NEXT_CHANGE);
+            watches.add(libc.call("inotify_add_watch", files, path.toString(), NEXT_CHANGE));
         } catch (LastErrorException e) {
             Path folder = path.getParent();
             if (e.getErrorCode() != ENOENT || folder == null) {
@@ -122,7 +131,7 @@ public final class KernelWatch implements AutoCloseable {
             }
             watch(folder);
             // It may have appeared before its folder was watched.
-            libc.callUnchecked("inotify_add_watch", files, path.toString(), NEXT_CHANGE);
+            watches.add(libc.callUnchecked("inotify_add_watch", files, path.toString(), NEXT_CHANGE));
         }
     }
 
@@ -144,6 +153,7 @@ public final class KernelWatch implements AutoCloseable {
         int[] event = new int[4];
         while (!isClosed) {
             if (libc.callUnchecked("epoll_wait", epoll, event, 1, -1) > 0 && !isClosed) {
+                libc.callUnchecked("poll", 0L, 0L, SETTLE_MILLIS);
                 onChange.run();
             }
         }

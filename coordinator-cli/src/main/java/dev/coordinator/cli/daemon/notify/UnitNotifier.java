@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  */
 public final class UnitNotifier implements AutoCloseable {
 
-    /** For a watchdog, and after a message that could not be sent. */
+    /** For a watchdog, after a message that could not be sent, and after a change: a program may change its status all the time. */
     private static final Duration STATUS_INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration LONGEST_REST = Duration.ofMinutes(1);
@@ -140,23 +140,27 @@ public final class UnitNotifier implements AutoCloseable {
         Duration interval = watchdogLimit
                 .map(limit -> Comparators.min(STATUS_INTERVAL, limit.dividedBy(PINGS_PER_LIMIT)))
                 .orElse(STATUS_INTERVAL);
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        while (true) {
-                            boolean mayRest = report(role.get()) && watchdogLimit.isEmpty();
-                            program.checkWatchdog();
-                            boolean unused = time.await(mayRest ? LONGEST_REST : interval, changes::tryAcquire);
-                            changes.drainPermits();
-                        }
-                    } catch (InterruptedException closed) {
-                        Thread.currentThread().interrupt();
-                    }
-                },
-                "coordctl-notify");
+        Thread thread = new Thread(() -> keepReporting(role, interval), "coordctl-notify");
         thread.setDaemon(true);
         thread.start();
         reporter = Optional.of(thread);
+    }
+
+    private void keepReporting(Supplier<String> role, Duration interval) {
+        try {
+            boolean wasWoken = false;
+            while (true) {
+                changes.drainPermits();
+                boolean mayRest = report(role.get()) && watchdogLimit.isEmpty() && !wasWoken;
+                program.checkWatchdog();
+                wasWoken = mayRest && time.await(LONGEST_REST, changes::tryAcquire);
+                if (!mayRest) {
+                    time.sleep(interval);
+                }
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Notes that the role may have changed. It never blocks. */

@@ -239,8 +239,13 @@ public final class FloatingAddress implements GroupMember {
     /** What its inspection and its doubt depend on. Call it after an inspection. It starts no process. */
     String situation() {
         try {
-            return commands.find("ip") + " " + Files.exists(deviceFolder()) + " "
-                    + NetworkInterface.getByInetAddress(address);
+            // Something else can add it beside ours, with another prefix or on another device.
+            List<String> places = NetworkInterface.networkInterfaces()
+                    .flatMap(each -> each.getInterfaceAddresses().stream()
+                            .filter(present -> present.getAddress().equals(address))
+                            .map(present -> each.getName() + "/" + present.getNetworkPrefixLength()))
+                    .toList();
+            return commands.find("ip") + " " + Files.exists(deviceFolder()) + " " + places;
         } catch (SocketException deviceIsChanging) {
             return "unknown";
         }

@@ -30,6 +30,7 @@ public record SetupStamp(List<String> parts) {
     public static SetupStamp of(ManagedService group, ServicePlan plan) {
         List<String> parts = new ArrayList<>();
         parts.add(versionOf(group.path("/" + RELOADS).toFile()));
+        parts.add("responds: " + SystemdPing.isAnswered(group.path(SystemdPing.SOCKET)));
         List<String> beginnings = Stream.concat(plan.units().stream().map(GatedUnit::name), plan.sockets().stream())
                 .flatMap(SetupStamp::beginningsOfFileNames)
                 .toList();

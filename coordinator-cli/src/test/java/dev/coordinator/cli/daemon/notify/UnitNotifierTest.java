@@ -102,11 +102,29 @@ class UnitNotifierTest {
 
             socket.send(ofProgram, "MAINPID=7\nSTOPPING=1\nSTATUS=3 clients\nWATCHDOG=trigger");
             await().until(() -> !hangs.isEmpty());
-            await().until(() -> received.contains("STATUS=Primary: 3 clients"));
+            awaitLastMessage("STATUS=Primary: 3 clients");
             watch.close();
 
-            await().until(() -> received.get(received.size() - 1).equals("STATUS=Primary"));
+            awaitLastMessage("STATUS=Primary");
             assertThat(received).noneMatch(text -> text.contains("MAINPID") || text.contains("STOPPING"));
+        }
+    }
+
+    @Test
+    void afterAChangeTheNextOnesWaitForASecond() {
+        AtomicReference<String> role = new AtomicReference<>("first");
+        try (UnitNotifier unit = open(Map.of("NOTIFY_SOCKET", address)).orElseThrow()) {
+            unit.start(() -> Objects.requireNonNull(role.get()));
+            time.awaitTimer(Duration.ofMinutes(1));
+            for (String next : List.of("second", "skipped", "last")) {
+                role.set(next);
+                unit.refresh();
+                time.awaitTimer(SECOND);
+            }
+
+            awaitLastMessage("STATUS=last");
+
+            assertThat(received).containsExactly("STATUS=first", "READY=1", "STATUS=second", "STATUS=last");
         }
     }
 
@@ -142,6 +160,13 @@ class UnitNotifierTest {
 
     private Optional<UnitNotifier> open(Map<String, String> variables) {
         return UnitNotifier.open(name -> variables.getOrDefault(name, ""), folder, alerts::add, time);
+    }
+
+    private void awaitLastMessage(String text) {
+        await().until(() -> {
+            time.advance(Duration.ofMillis(500));
+            return received.stream().reduce((earlier, later) -> later).equals(Optional.of(text));
+        });
     }
 
     /** Lets the notifier report once more. */
