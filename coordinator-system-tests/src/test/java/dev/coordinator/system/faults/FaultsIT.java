@@ -41,6 +41,7 @@ final class FaultsIT {
     /** A lease of the probes expires every second, so each election has one that must not end early. */
     @Test
     @Tag("mixed-releases")
+    @Tag("stress")
     void noLeaseEndsEarlyThroughElectionsOfBothReleases() throws Exception {
         InstalledTools.require(
                 System.getProperty("upgrade.from") != null, "an earlier release (-Dupgrade.from, .ci/build-release)");
