@@ -17,18 +17,20 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("applications")
 final class ApplicationsRun {
 
-    private static final Project CONFLICTING = new Project(Library.CLIENT, Versions.CONFLICTING);
+    private static final List<Project> CONFLICTING = List.of(
+            new Project(Library.CLIENT, Versions.CONFLICTING), new Project(Library.CLIENT, Versions.OWN_NETTY_4_1));
 
     @TestFactory
     Stream<DynamicTest> applicationsOfTheLatestReleaseKeepWorking(@TempDir Path folder) throws Exception {
         List<Project> projects = projects();
         ApplicationCases tests = new ApplicationCases(folder, projects);
-        List<DynamicTest> all = new ArrayList<>(List.of(tests.failsWhenBuilt(CONFLICTING)));
+        List<DynamicTest> all =
+                new ArrayList<>(CONFLICTING.stream().map(tests::failsWhenBuilt).toList());
         for (Versions versions : List.of(Versions.UNMANAGED, Versions.SPRING_BOOT_3, Versions.SPRING_BOOT_4)) {
             all.add(tests.withReleasedClient(new Project(Library.CLIENT, versions)));
         }
         projects.stream()
-                .filter(project -> !project.equals(CONFLICTING))
+                .filter(project -> !CONFLICTING.contains(project))
                 .forEach(project -> all.add(tests.withPresentLibrary(project)));
         return all.stream().onClose(tests::close);
     }

@@ -17,6 +17,7 @@ enum Versions {
     SPRING_BOOT_3_AND_GRPC_1_82(bom("io.grpc:grpc-bom:1.82.4") + SPRING_BOOT_3.managed, ""),
 
     // Without a BOM, Maven mixes the application's versions of some modules with the client's versions of the others.
+    /** Modules of Netty 4.1 and 4.2 don't work together. */
     OWN_NETTY_4_1("", dependency("io.netty:netty-handler:4.1.141.Final", "")),
     OWN_NETTY_4_2("", dependency("io.netty:netty-handler:4.2.22.Final", "")),
     OWN_NETTY_4_2_HTTP("", dependency("io.netty:netty-codec-http:4.2.22.Final", "")),
