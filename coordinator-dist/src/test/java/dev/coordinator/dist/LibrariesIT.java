@@ -28,7 +28,8 @@ final class LibrariesIT {
 
     /** What the build leaves out on purpose: the protos of Google's products, and code for Windows. */
     private static final String UNUSED =
-            "com/google/(?!api/[^/]+$|rpc/[^/]+$|protobuf/|common/|gson/|thirdparty/).*" + "|com/sun/jna/win32/.*";
+            "com/google/(?!api/(AnnotationsProto|[A-Za-z]*Http)|rpc/[^/]+$|protobuf/|common/|gson/|thirdparty/).*"
+                    + "|com/sun/jna/win32/.*";
 
     @TempDir
     private static Path scratch;
