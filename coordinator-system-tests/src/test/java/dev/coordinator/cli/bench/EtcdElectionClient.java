@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 /** Instance that uses etcd's service {@code Election}: a lease and a campaign, and at its end {@code Resign}. */
 final class EtcdElectionClient implements ElectionClient {
 
-    private static final long TTL_SECONDS = 120;
+    /** Longer than a run, because this client doesn't renew it. */
+    private static final long TTL_SECONDS = 3_600;
 
     private final long startNanos = System.nanoTime();
     private final ManagedChannel channel;
