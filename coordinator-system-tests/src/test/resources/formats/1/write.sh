@@ -34,10 +34,19 @@ stop() {
   wait "$pid" || true
   pid=
 }
+await_snapshot() { # Of all that has been written.
+  local index
+  index=$(curl -fsS "$url/pools" | jq -r .logIndex)
+  for _ in {1..300}; do
+    sleep 0.2
+    compgen -G "$work/data/snapshot/snapshot_*" | awk -F_ -v wanted="$index" '$NF >= wanted + 0 { found = 1 } END { exit !found }' && return
+  done
+}
 request() { # METHOD PATH [JSON]
   curl -sS --fail-with-body -m 10 -X "$1" -H "Content-Type: application/json" ${3:+-d "$3"} "$url/$2" >>"$out/responses"
   echo >>"$out/responses"
 }
+is_second_major() { "$ctl" cluster hold-upgrade --help 2>/dev/null | grep -q hold-upgrade; }
 # So long that nothing expires while a test runs. Since 1.2.0, it leaves room for a cap below the highest TTL.
 interval=3600000
 ! "$ctl" help site >/dev/null 2>&1 || interval=3000000
@@ -147,8 +156,53 @@ failed_terms() { # SUFFIX of the pool
   check_in "failed$1" c
 }
 
+epoch_of() { curl -fsS "$url/pools/$1" | jq .pool.primary.epoch; }
+
+# Since 2.0.0: a pool whose work has failed twice and that has a newcomer, one whose primary has given way, and one in
+# which a move waits for a job. The commands of the operator have conditions.
+reports_of_work() { # SUFFIX of the pools
+  is_second_major || return 0
+  local pool=crashed$1 installed='"labels": {"coordinator/installed": "true"}' epoch
+  settings "$pool"
+  check_in "$pool" a "$installed"
+  check_in "$pool" b '"work": {"startedEpoch": 0}'
+  request POST "pools/$pool/instances/a:leave" '{"incarnation": "7", "seq": "1000", "work": {"failure": {"reason": "status 3"}}}'
+  check_in "$pool" b '"work": {"startedEpoch": 0}'
+  epoch=$(epoch_of "$pool")
+  check_in "$pool" b "\"work\": {\"startedEpoch\": $epoch}"
+  check_in "$pool" c
+  check_in "$pool" b "\"release\": true, \"work\": {\"failure\": {\"epoch\": $epoch, \"reason\": \"IOException\"}}"
+  check_in "$pool" c
+
+  pool=gave-way$1
+  settings "$pool"
+  check_in "$pool" a
+  check_in "$pool" b
+  check_in "$pool" a '"work": {"failingParts": [{"job": "report", "reason": "status 4"}]}'
+  check_in "$pool" a '"release": true'
+  check_in "$pool" b
+  operate "$pool/instances/a:cordon" # Or b would give way too, a minute later.
+  check_in "$pool" b '"work": {"failingParts": [{"member": "web.service", "reason": "status 5"}]}'
+
+  pool=awaiting$1
+  settings "$pool"
+  check_in "$pool" a
+  check_in "$pool" b
+  epoch=$(epoch_of "$pool")
+  operate "$pool:updateCheckpoints" "\"values\": {\"offset\": \"1\"}, \"epoch\": $epoch"
+  operate "$pool:switchOver" "\"epoch\": $epoch, \"successor\": \"b\""
+  check_in "$pool" a '"work": {"awaitedJob": "backup"}'
+
+  pool=insisting$1
+  settings "$pool"
+  check_in "$pool" a
+  check_in "$pool" b
+  operate "$pool:switchOver" '"interruptJobs": true'
+}
+
 # Into a snapshot.
 start --set raft.snapshot_interval=10s
+! is_second_major || request POST policy:capLeaseTtl '{"maxLeaseTtlMs": "10800000"}' # A new cluster has a lower cap.
 settings held '"safetyMarginMs": "60000", "flapWindowMs": "7200000", "failback": false, "holdDownMs": "5000"'
 check_in held a '"address": "10.0.0.1:80", "labels": {"zone": "z1", "size": "groß"}, "info": {"build": 17, "tags": ["x", 1.5, true]}'
 check_in held b '"address": "10.0.0.2:80", "priority": 5'
@@ -184,8 +238,8 @@ host_problems ''
 work_on_standby ''
 group_problems ''
 failed_terms ''
-until compgen -G "$work/data/snapshot/snapshot_*" >/dev/null; do sleep 0.2; done
-sleep 1
+reports_of_work ''
+await_snapshot
 stop
 
 # Into the log behind that snapshot.
@@ -221,6 +275,7 @@ host_problems -in-log
 work_on_standby -in-log
 group_problems -in-log
 failed_terms -in-log
+reports_of_work -in-log
 # A second node, added and removed.
 sed -e 's/id: n1, data_dir: "[^"]*/&2/; s/{id: n1/{id: n2/g; s/:740\([0-2]\)"/:741\1"/g' "$work/node.yaml" >"$work/n2.yaml"
 "$server" join --config "$work/n2.yaml"
@@ -260,8 +315,24 @@ start
 responses /v1/pools >"$out/restored.json"
 stop
 
+# Since 2.0.0: two clusters that containers have created, and that outwait a lost one. The second has a snapshot.
+folders=(data)
+if is_second_major; then
+  sed -i "/^cluster:/{n; s/id: .*/id: first-format/}" "$work/node.yaml"
+  for folder in automatic-in-log automatic; do
+    rm -r "$work/data"
+    "$server" bootstrap --wait --config "$work/node.yaml"
+    start --set raft.snapshot_interval=10s
+    check_in waiting a
+    [[ $folder == *-in-log ]] || await_snapshot
+    stop
+    cp -a "$work/data" "$out/$folder"
+    folders+=("$folder")
+  done
+fi
+
 # Every start creates these again.
-rm -rf "$out"/data/{lock,native} "$out"/data/log/{LOCK,LOG*}
+rm -rf "$out"/*/{lock,native} "$out"/*/log/{LOCK,LOG*}
 # The protobuf files, without comments and imports.
 cat >"$work/Protos.java" <<'JAVA'
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
@@ -278,4 +349,4 @@ class Protos {
 JAVA
 java -cp "$(echo "$tree"/coordinator-server/target/dist/lib/protobuf-java-[0-9]*.jar)" "$work/Protos.java" \
   <"$tree/coordinator-proto/target/classes/dev/coordinator/protos.binpb" >"$out/protos.binpb"
-(cd "$out" && jar --create --no-manifest --file files.zip data state.backup protos.binpb)
+(cd "$out" && jar --create --no-manifest --file files.zip "${folders[@]}" state.backup protos.binpb)

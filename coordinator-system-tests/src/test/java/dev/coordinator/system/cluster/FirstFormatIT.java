@@ -255,6 +255,41 @@ final class FirstFormatIT {
         return PastRelease.rulesVersions().filter(release -> release >= 6);
     }
 
+    /** They appear only as findings, and in the responses to check-ins. */
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("releasesWithReportsOfWork")
+    void theReportsOfWorkAreReadFromTheSnapshotAndFromTheLog(int release) throws Exception {
+        unpack(release);
+        try (CoordinatorNode node = start(configuration("first-format", "data", URI.create("http://127.0.0.1:1/")))) {
+            assertThat(node.httpPort()).hasValue(ports.get(2));
+            String checkIn = "{'incarnation': 7, 'seq': 5000}";
+            for (String suffix : List.of("", "-in-log")) {
+                assertThat(get("/v1/pools/gave-way" + suffix).body()).contains("web.service keeps failing (status 5)");
+                assertThat(post("/v1/pools/awaiting" + suffix + "/instances/a:checkIn", checkIn))
+                        .contains("RUNS_AT_STOP_FINISH");
+                assertThat(post("/v1/pools/insisting" + suffix + "/instances/a:checkIn", checkIn))
+                        .contains("RUNS_AT_STOP_INTERRUPT");
+            }
+        }
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("releasesWithReportsOfWork")
+    void aClusterOfContainersStillOutwaitsALostOne(int release) throws Exception {
+        unpack(release);
+        for (String data : List.of("automatic", "automatic-in-log")) {
+            try (CoordinatorNode node = start(configuration("first-format", data, URI.create("http://127.0.0.1:1/")))) {
+                assertThat(node.httpPort()).hasValue(ports.get(2));
+                assertThat(post("/v1/pools/new/instances/a:checkIn", "{'leaseTtlMs': 600000}"))
+                        .contains("ROLE_REASON_QUIET");
+            }
+        }
+    }
+
+    static IntStream releasesWithReportsOfWork() {
+        return PastRelease.rulesVersions().filter(release -> release >= 10);
+    }
+
     /** Creates a pool whose primary reports a failed run. */
     private String historyAfterFailedRun(String pool) throws Exception {
         String incident = "{'job': 'j', 'kind': 'JOB_INCIDENT_KIND_FAILED', 'due': '2026-01-01T00:00:00Z'}";
@@ -476,9 +511,15 @@ final class FirstFormatIT {
      * By their epochs. While the release ran, nothing listened at the address of its webhook. The second release made
      * three grants before it registered the webhook.
      */
-    private static Set<Integer> undeliveredGrants(int release) {
-        int last =
-                Map.of(1, 13, 2, 13, 3, 19, 4, 21, 5, 23, 6, 25, 7, 27, 8, 27).getOrDefault(release, 33);
+    private static Set<Integer> undeliveredGrants(int release) throws IOException {
+        int last = json(release + "/started.json").asMap().entrySet().stream()
+                .filter(response -> response.getKey().contains("/history"))
+                .flatMap(response -> response.getValue().getAsJsonObject().getAsJsonArray("changes").asList().stream())
+                .map(JsonElement::getAsJsonObject)
+                .filter(FirstFormatIT::isGrant)
+                .mapToInt(change -> change.get("epoch").getAsInt())
+                .max()
+                .orElseThrow();
         return IntStream.rangeClosed(release == 2 ? 4 : 1, last).boxed().collect(Collectors.toSet());
     }
 
@@ -487,9 +528,13 @@ final class FirstFormatIT {
         return receiver.requests().stream()
                 .map(request -> JsonParser.parseString(request.body()).getAsJsonObject())
                 .map(event -> event.getAsJsonObject("change"))
-                .filter(change -> change.get("kind").getAsString().equals("CHANGE_KIND_GRANTED"))
+                .filter(FirstFormatIT::isGrant)
                 .map(change -> change.get("epoch").getAsInt())
                 .collect(Collectors.toSet());
+    }
+
+    private static boolean isGrant(JsonObject change) {
+        return change.get("kind").getAsString().equals("CHANGE_KIND_GRANTED");
     }
 
     private static Set<String> fields(FileDescriptorSet protos) {
