@@ -3,7 +3,9 @@
 A cancellation ends only the wait for such a function. asyncio has no hook for them, so this wraps the loop's method.
 """
 import asyncio
-from concurrent.futures import Future
+import concurrent.futures
+import threading
+from concurrent.futures import Future, ThreadPoolExecutor
 from contextvars import ContextVar
 from typing import Any, Callable, Optional, Tuple
 
@@ -11,6 +13,13 @@ Watcher = Callable[["Future[Any]"], None]  # receives a future that is done when
 
 # Those of the work and the jobs that the current task is part of.
 WATCHERS: "ContextVar[Tuple[Watcher, ...]]" = ContextVar("coordinator_watchers", default=())
+
+_THREAD = threading.local()  # no ContextVar, because asyncio.to_thread runs its function in another context
+
+
+def running_call() -> "Optional[Future[None]]":
+    """Returns what the watchers have received for the function that this thread runs."""
+    return getattr(_THREAD, "end", None)
 
 
 def watch_executor_calls(loop: Any) -> None:
@@ -26,34 +35,49 @@ class _RunInExecutor:
     def __call__(self, executor: Optional[Any], func: Callable[..., Any], *args: Any) -> "asyncio.Future[Any]":
         if not WATCHERS.get():
             return self._original(executor, func, *args)
-        if executor is not None:
-            return self._original(_WatchedExecutor(executor), func, *args)
-        # The loop hides its default executor. That has threads, so the function itself can report its end.
+        if not _has_threads(executor):
+            return self._original(_WatchedExecutor(executor, _report), func, *args)
+        # The loop hides its default executor, so the function itself reports its end.
         end: "Future[None]" = Future()
 
         def run() -> Any:
             if not end.set_running_or_notify_cancel():
                 return None
+            _THREAD.end = end
             try:
                 return func(*args)
             finally:
+                _THREAD.end = None
                 end.set_result(None)
 
-        result = self._original(None, run)
-        result.add_done_callback(lambda _: end.cancel())
-        _report(end)
+        def follow(call: Any) -> None:
+            call.add_done_callback(lambda _: end.cancel())  # if it has never begun
+
+        _report(end)  # before the function can begin
+        try:
+            result = self._original(None if executor is None else _WatchedExecutor(executor, follow), run)
+        except BaseException:
+            end.cancel()
+            raise
+        follow(result)
         return result
+
+
+def _has_threads(executor: Optional[Any]) -> bool:
+    """A pool of interpreters is a ThreadPoolExecutor too, but it pickles its functions."""
+    interpreters = getattr(concurrent.futures, "InterpreterPoolExecutor", ())
+    return executor is None or (isinstance(executor, ThreadPoolExecutor) and not isinstance(executor, interpreters))
 
 
 class _WatchedExecutor:
     """Leaves the function as it is, because a pool of processes must pickle it."""
 
-    def __init__(self, executor: Any) -> None:
-        self._executor = executor
+    def __init__(self, executor: Any, watcher: Watcher) -> None:
+        self._executor, self._watcher = executor, watcher
 
     def submit(self, function: Callable[..., Any], *args: Any) -> "Future[Any]":
         end: "Future[Any]" = self._executor.submit(function, *args)
-        _report(end)
+        self._watcher(end)
         return end
 
 

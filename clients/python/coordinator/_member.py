@@ -17,7 +17,7 @@ from ._child_processes import CHILDREN, Children, end_of, watch_child_processes
 from ._clock import LeaseClock
 from ._connection_file import connection_file_of, refuse_secrets
 from ._endpoints import endpoints
-from ._executor_calls import WATCHERS, watch_executor_calls
+from ._executor_calls import WATCHERS, running_call, watch_executor_calls
 from ._failure import describe
 from ._grant import Grant, StopReason
 from ._http import Transport
@@ -503,10 +503,17 @@ class Member:
 
     def close(self) -> None:
         """Asks the work to stop, waits for that, and leaves the pool. Doesn't wait in a thread that runs work."""
-        if self._process == this_process() and threading.current_thread() in (self._worker, *self._callers):
+        if self._process == this_process() and self._is_in_work():
             self._begin_to_leave()
         else:
             self._leave(math.inf)
+
+    def _is_in_work(self) -> bool:
+        """Whether the lease is held for what this thread runs."""
+        end = running_call()
+        if end and any(call.end is end for call in self._calls):
+            return True
+        return threading.current_thread() in (self._worker, *self._callers)
 
     @property
     def status(self) -> Status:
@@ -808,7 +815,7 @@ class Member:
 
     def _hold_until(self, end: "Future[Any]", grant: Grant, name: Wrapper) -> None:
         call = Call(name)
-        call.grant = grant
+        call.grant, call.end = grant, end
         with self._lock:
             self._calls.append(call)
             grant.calls.add(call)

@@ -5,6 +5,7 @@ import functools
 import inspect
 import threading
 from collections import deque
+from concurrent.futures import Future
 from contextlib import suppress
 from contextvars import ContextVar
 from itertools import takewhile
@@ -48,6 +49,7 @@ class Call:
         self.outermost: Optional[Call] = None  # of the same member; None if this call is the outermost
         self.grant: Optional[Grant] = None  # None if it is skipped
         self.ended: bool = False  # see Member._settle
+        self.end: "Optional[Future[Any]]" = None  # if it stands for an executor call, or for child processes
 
     def follow(self, outer: "Call") -> None:
         """Continues the path of the caller. A wrapper that comes again cuts it there."""

@@ -1,8 +1,9 @@
 """The lease is held for the functions that a coroutine has passed to an executor, and for no others."""
 import asyncio
 import threading
-from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
+from concurrent.futures import Future, ProcessPoolExecutor, ThreadPoolExecutor
 from typing import Any, List, Optional
+from unittest import mock
 
 from coordinator import Lease, Member
 from tests.test_abilities import PATIENCE, LoggedTest, until
@@ -63,6 +64,75 @@ class ExecutorCallsTest(LoggedTest):
 
         asyncio.run(main())
         self.assertEqual(ran, [])
+
+    def test_function_that_closes_the_member_does_not_wait_for_itself(self) -> None:
+        async def main(executor: Optional[ThreadPoolExecutor]) -> None:
+            member = Member("billing", "b", standalone=True)
+            self.addCleanup(member.close)
+
+            async def work(_: int) -> None:
+                await asyncio.get_running_loop().run_in_executor(executor, close_and_block, member)
+
+            run = asyncio.ensure_future(member.run(work))
+            await asyncio.get_running_loop().run_in_executor(None, self.began.wait, PATIENCE)
+            closed, role = self.began.is_set(), member.status.role
+            self.may_end.set()
+            for call in member._calls:  # ends a deadlock, so that the test can fail
+                call.ended |= not closed
+            await run
+            self.assertEqual((closed, role, member.status.role), (True, "DRAINING", "CLOSED"))
+
+        def close_and_block(member: Member) -> None:
+            member.close()
+            self.block()
+
+        for executor in (None, ThreadPoolExecutor(1)):
+            with self.subTest(executor):
+                self.began.clear()
+                self.may_end.clear()
+                asyncio.run(main(executor))
+
+    def test_close_in_any_other_function_waits(self) -> None:
+        other = self.start(Member("billing", "b", standalone=True))
+
+        def close(member: Member) -> str:
+            member.close()
+            return member.status.role
+
+        @self.member.primary_only
+        async def job(_: Lease) -> str:
+            return await asyncio.get_running_loop().run_in_executor(None, close, other)
+
+        async def main() -> None:
+            loop = asyncio.get_running_loop()
+            loop.set_default_executor(ThreadPoolExecutor(1))
+            self.assertEqual(await job(), "CLOSED")
+            self.assertEqual(await loop.run_in_executor(None, close, self.member), "CLOSED")  # in the same thread
+
+        asyncio.run(main())
+
+    def test_function_that_its_executor_refuses_holds_nothing(self) -> None:
+        @self.member.primary_only
+        async def job(_: Lease) -> None:
+            executor = ThreadPoolExecutor(1)
+            executor.shutdown()
+            await asyncio.get_running_loop().run_in_executor(executor, self.block)
+
+        self.assertRaisesRegex(RuntimeError, "after shutdown", asyncio.run, job())
+        self.hand_over()
+
+    def test_function_that_its_executor_drops_after_the_end_of_the_loop_holds_nothing(self) -> None:
+        executor = mock.Mock(ThreadPoolExecutor)
+        executor.submit.return_value = Future()
+
+        @self.member.primary_only
+        async def job(_: Lease) -> None:
+            asyncio.get_running_loop().run_in_executor(executor, self.block)
+
+        asyncio.run(job())
+        with mock.patch("concurrent.futures._base.LOGGER"):  # asyncio may find its loop closed
+            executor.submit.return_value.cancel()
+        self.hand_over()
 
     def test_pool_of_processes_receives_its_function(self) -> None:
         @self.member.primary_only
