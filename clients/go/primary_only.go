@@ -49,8 +49,10 @@ func (m *Membership) PrimaryOnly(work Work) Job {
 		}
 		defer end()
 		err := work(lease, lease.grant.epoch)
-		if err != nil && !errors.Is(err, lease.Err()) {
-			machine := m.run.machine
+		if machine := m.run.machine; err != nil && errors.Is(err, lease.Err()) { // Schedulers drop the result.
+			warnf(machine.logger, "%s: a job of epoch %d was cut off (%s), and no instance repeats that run: %s",
+				machine.name, lease.grant.epoch, StopReason(lease), name)
+		} else if err != nil {
 			warnf(machine.logger, "%s: a job of epoch %d has failed: %v", machine.name, lease.grant.epoch, err)
 		}
 		return err

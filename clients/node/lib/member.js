@@ -319,8 +319,12 @@ class Member {
     try {
       return await this.#callersJob.run(call, () => this.#callersLease.run(lease, job, lease));
     } catch (error) {
-      if (lease.mustStop() && isAbort(error)) return STOPPED;
-      this.#logger.warn(`${this.#name}: a job of epoch ${grant.epoch} has failed: ${textOf(error)}`);
+      const subject = `${this.#name}: a job of epoch ${grant.epoch}`;
+      if (lease.mustStop() && isAbort(error)) { // Schedulers drop the result.
+        this.#logger.warn(`${subject} was cut off (${lease.stopReason()}), and no instance repeats that run: ${wrapper.name}`);
+        return STOPPED;
+      }
+      this.#logger.warn(`${subject} has failed: ${textOf(error)}`);
       throw error;
     } finally {
       state.ended = true;

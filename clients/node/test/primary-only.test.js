@@ -24,7 +24,7 @@ function standalone(t) {
     member.run();
     return until(async () => (await epoch()) === 1);
   };
-  return { member, epoch, start, logs: (/** @type {string} */ text) => until(() => lines.join('\n').includes(text)) };
+  return { member, epoch, start, lines, logs: (/** @type {string} */ text) => until(() => lines.join('\n').includes(text)) };
 }
 
 test('a call runs only on the primary', async (t) => {
@@ -139,4 +139,20 @@ test('a block of the event loop explains only what it has delayed', () => {
   now = 4_300;
   assert.match(watch.blockSince(2_000), /event loop was blocked.* 4\.0 s/);
   assert.equal(watch.blockSince(4_300), '');
+});
+
+test('a job that a handover aborts is logged, and one that finishes is not', async (t) => {
+  const { member, start, logs, lines } = standalone(t);
+  await start();
+  const finishes = member.primaryOnly(async function sendMail({ signal }) {
+    await until(() => signal.aborted);
+  })();
+  const aborted = member.primaryOnly(async function sendInvoices({ signal }) {
+    await finishes;
+    await sleep(30_000, undefined, { signal });
+  })();
+  member.unelectable('disk full');
+  assert.equal(await aborted, STOPPED);
+  await logs('a job of epoch 1 was cut off (UNELECTABLE), and no instance repeats that run: sendInvoices');
+  assert(!lines.join('\n').includes('sendMail'));
 });

@@ -105,7 +105,13 @@ def primary_only(member: "Member", function: Callable[..., Any]) -> Callable[...
             if lease is None:
                 return SKIPPED
             task = await member._supervise(function(lease, *args, **options), lease, this.outer)
-            return STOPPED if task.cancelled() and lease.must_stop() else task.result()
+            if not (task.cancelled() and lease.must_stop()):
+                return task.result()
+            member._log.warning(  # schedulers drop the result
+                "%s: a job of epoch %d was cut off (%s), and no instance repeats that run: %s",
+                member._name, lease.epoch, lease.stop_reason, shared.name
+            )
+            return STOPPED
         finally:
             this.ended = True
             member._end_call(this)

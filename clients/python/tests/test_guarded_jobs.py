@@ -85,6 +85,7 @@ class GuardedJobsTest(LoggedTest):
 
         asyncio.run(main())
         self.assertEqual(results, ["CLOSED"])
+        self.await_log("a job of epoch 1 was cut off (CLOSED), and no instance repeats that run: " + outer.__qualname__)
 
     def test_coroutines_wait_for_the_role_unless_the_program_has(self) -> None:
         async def work(_: Lease) -> bool:
