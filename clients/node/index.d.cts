@@ -120,6 +120,7 @@ export interface MemberOptions extends Attributes {
  *
  * `for await (const lease of member)` waits until this instance is primary. The instance holds the lease for as long as
  * the body of the loop runs. If the body ends early, another instance takes over. The end of the loop leaves the pool.
+ * The client can't tell an error in the body from `break`, so the history calls it planned. With run(), it fails the term.
  */
 export class Member implements AsyncIterable<Lease> {
   constructor(pool: string, instance: string, options?: MemberOptions);
@@ -148,8 +149,8 @@ export class Member implements AsyncIterable<Lease> {
    * A call from another such job is part of that run. It is still admitted after a request to stop, unless the job
    * starts its next round without awaiting it. So a loop of such calls must watch its lease.
    *
-   * If the job throws an AbortError because it must stop, the call resolves to STOPPED. Another error is logged and goes
-   * to the caller. It doesn't affect the lease.
+   * If the job throws an AbortError because it must stop, that is logged, and the call resolves to STOPPED. Another error
+   * is logged and goes to the caller. It doesn't affect the lease.
    */
   primaryOnly<Args extends unknown[], Result, This = unknown>(
     job: (this: This, lease: Lease, ...args: Args) => Result,
