@@ -5,6 +5,7 @@ import functools
 import inspect
 import threading
 from collections import deque
+from concurrent.futures import Future
 from contextlib import suppress
 from contextvars import ContextVar
 from itertools import takewhile
@@ -48,6 +49,7 @@ class Call:
         self.outermost: Optional[Call] = None  # of the same member; None if this call is the outermost
         self.grant: Optional[Grant] = None  # None if it is skipped
         self.ended: bool = False  # see Member._settle
+        self.end: "Optional[Future[Any]]" = None  # if it stands for an executor call, or for child processes
 
     def follow(self, outer: "Call") -> None:
         """Continues the path of the caller. A wrapper that comes again cuts it there."""
@@ -103,7 +105,13 @@ def primary_only(member: "Member", function: Callable[..., Any]) -> Callable[...
             if lease is None:
                 return SKIPPED
             task = await member._supervise(function(lease, *args, **options), lease, this.outer)
-            return STOPPED if task.cancelled() and lease.must_stop() else task.result()
+            if not (task.cancelled() and lease.must_stop()):
+                return task.result()
+            member._log.warning(  # schedulers drop the result
+                "%s: a job of epoch %d was cut off (%s), and no instance repeats that run: %s",
+                member._name, lease.epoch, lease.stop_reason, shared.name
+            )
+            return STOPPED
         finally:
             this.ended = True
             member._end_call(this)
