@@ -115,20 +115,13 @@ export interface MemberOptions extends Attributes {
   logger?: Pick<Console, 'info' | 'warn'> | Pick<Console, 'log' | 'warn'>;
 }
 
-/**
- * Instance of a pool.
- *
- * `for await (const lease of member)` waits until this instance is primary. The instance holds the lease for as long as
- * the body of the loop runs. If the body ends early, another instance takes over. The end of the loop leaves the pool.
- * The client can't tell an error in the body from `break`, so the history calls it planned. With run(), it fails the term.
- */
-export class Member implements AsyncIterable<Lease> {
+/** Instance of a pool. */
+export class Member {
   constructor(pool: string, instance: string, options?: MemberOptions);
-  [Symbol.asyncIterator](): AsyncGenerator<Lease, void, void>;
   /**
-   * Runs the work whenever this instance is primary, until leave() is called. Unlike the loop, it expects that work
-   * throws when its signal is aborted. Other errors end the membership and are thrown again. With `retry` they are
-   * logged instead, and the work runs again after a rest or on another instance.
+   * Runs the work whenever this instance is primary, until leave() is called. The work may throw when its signal is
+   * aborted. Other errors fail the term, end the membership and are thrown again. With `retry` they are logged
+   * instead, and the work runs again after a rest or on another instance.
    *
    * Without work, the instance only holds the lease for functions with primaryOnly().
    */
@@ -155,10 +148,7 @@ export class Member implements AsyncIterable<Lease> {
   primaryOnly<Args extends unknown[], Result, This = unknown>(
     job: (this: This, lease: Lease, ...args: Args) => Result,
   ): (this: This, ...args: Args) => Promise<Awaited<Result> | typeof SKIPPED | typeof STOPPED>;
-  /**
-   * Stops the work, releases the lease and ends the loop. Resolves when that is done; inside the work, at once.
-   * For the body of a `for await` loop, it waits for ten seconds at most.
-   */
+  /** Stops the work, releases the lease and ends run(). Resolves when that is done; inside the work, at once. */
   leave(): Promise<void>;
   /** The role of this instance, the primary, and why check-ins fail. Needs no network. */
   get status(): Status;

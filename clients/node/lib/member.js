@@ -39,7 +39,6 @@ const { MembershipStateMachine } = require('./state-machine.js');
  */
 
 const CHECK = 1_000; // ms; no wait is longer, because timers stop while the machine is suspended
-const LOOP_PATIENCE = 10_000; // ms for which leave() waits for the body of a loop; behind an adapter, that may be its caller
 const FIRST_RESPONSE = 10_000; // ms after the start until which anything waits for the role
 const START = 20_000; // ms after the start until which a call waits behind those that have waited for the role
 const LONG_STOP = 10_000; // ms after which a stop causes a warning
@@ -82,7 +81,6 @@ class Member {
   #queuesUntil = -Infinity;
   #eventLoop = new EventLoopWatch(this.#clock);
   #warnedOfSkips = false;
-  #usesRun = false;
   /** @type {InstanceType<typeof StateDirectory> | null} */
   #state = null;
   /** @type {{ error: unknown } | null} */
@@ -159,23 +157,6 @@ class Member {
   }
 
   /** @returns {AsyncGenerator<Lease, void, void>} */
-  [Symbol.asyncIterator]() {
-    const leases = this.#leases(), next = leases.next.bind(leases), callersLease = this.#callersLease;
-    leases.next = () => callersLease.run(null, async () => {
-      const result = await next();
-      return result.done ? result : {
-        done: /** @type {false} */ (false),
-        // The loop reads this just before its body, and in the body's context. So leave() can tell who calls it.
-        get value() {
-          callersLease.enterWith(result.value);
-          return result.value;
-        },
-      };
-    });
-    return leases;
-  }
-
-  /** @returns {AsyncGenerator<Lease, void, void>} */
   async *#leases() {
     if (this.#started) throw new Error('a member can be used only once');
     this.#started = true;
@@ -235,7 +216,6 @@ class Member {
       throw new TypeError('a member without work must not set progressDeadlineMs: nothing reports progress between calls');
     }
     this.#warnOfUnknown(options, ['retry']);
-    this.#usesRun = true;
     for await (const lease of this.#leases()) {
       try {
         await this.#callersLease.run(lease, work, lease);
@@ -359,8 +339,7 @@ class Member {
     this.#wake();
     // The work must not wait for itself.
     if (this.#running && this.#callersLease.getStore() === this.#running.lease) return Promise.resolve();
-    if (this.#usesRun) return this.#ended;
-    return Promise.race([this.#ended, sleep(LOOP_PATIENCE, undefined, { ref: false })]);
+    return this.#ended;
   }
 
   /** @returns {Status} */

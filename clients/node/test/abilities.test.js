@@ -55,13 +55,13 @@ test('a standalone instance hands its checkpoints to its next epoch', async () =
   const member = new Member('billing', 'a', { standalone: true, logger: { info() {}, warn() {} } });
   /** @type {Lease | undefined} */
   let first;
-  for await (const lease of member) {
+  await member.run(async (lease) => {
     if (first) {
       assert.deepEqual(lease.checkpoints, { values: { offset: '2' }, mayBeOld: false });
       await assert.rejects(first.writeCheckpoints({ offset: 'late' }), { reason: 'NOT_PRIMARY' });
       member.leave();
       await lease.writeCheckpoints({ offset: '3' });
-      continue;
+      return;
     }
     first = lease;
     await lease.writeCheckpoints({ offset: '1', big: 'é'.repeat(2000) });
@@ -70,7 +70,7 @@ test('a standalone instance hands its checkpoints to its next epoch', async () =
       await assert.rejects(lease.writeCheckpoints(/** @type {never} */ (values)), { name: 'CheckpointError', reason: 'INVALID' });
     }
     void lease.writeCheckpoints({ offset: '2', big: null }); // goes out before the release
-  }
+  });
 });
 
 test('an invalid lease or spread fails at once', () => {

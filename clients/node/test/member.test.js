@@ -44,12 +44,14 @@ async function start(t, { leaseMs = 100_000, role = 'ROLE_PRIMARY', then, tls } 
 
 test('the signal is aborted in time while the node is silent', async (t) => {
   const { requests, nodes } = await start(t, { leaseMs: SHORT_LEASE_MS });
-  for await (const lease of new Member('billing', 'a/b', { nodes, logger })) {
-    assert.equal(lease.epoch, 7);
-    await assert.rejects(sleep(30_000, undefined, { signal: lease.signal }), { name: 'AbortError' });
-    assert(lease.mustStop());
-    break;
-  }
+  const member = new Member('billing', 'a/b', { nodes, logger });
+  let seen;
+  await member.run(async (lease) => {
+    const error = await sleep(30_000, undefined, { signal: lease.signal }).catch((abort) => abort);
+    seen = [lease.epoch, error?.name, lease.mustStop()];
+    member.leave();
+  });
+  assert.deepEqual(seen, [7, 'AbortError', true]);
   assert.equal(requests.at(-1).path, '/v1/pools/billing/instances/a%2Fb:leave');
 });
 
@@ -112,11 +114,11 @@ test('the signal is aborted before the log is written, which may block', async (
   let signal;
   const aborted = [];
   const info = (line) => line.includes('DRAINING') && aborted.push(signal.aborted);
-  for await (const lease of new Member('billing', 'a', { nodes, logger: { ...logger, info } })) {
+  const member = new Member('billing', 'a', { nodes, logger: { ...logger, info } });
+  await member.run(async (lease) => {
     signal = lease.signal;
-    await assert.rejects(sleep(30_000, undefined, { signal }), { name: 'AbortError' });
-    break;
-  }
+    await sleep(30_000, undefined, { signal }).catch(() => member.leave());
+  });
   assert.deepEqual(aborted, [true]);
 });
 
@@ -173,10 +175,11 @@ test('TLS with a client certificate, and a token that is replaced', async (t) =>
   const tls = { cert, key: readFileSync(key), ca: cert, requestCert: true, rejectUnauthorized: true };
   const { requests, nodes: [url] } = await start(t, { tls });
   const nodes = [url.replace('https://', '')];
-  for await (const _ of new Member('billing', 'a', { nodes, logger, ca: certificate, certificate, key, tokenFile })) {
+  const member = new Member('billing', 'a', { nodes, logger, ca: certificate, certificate, key, tokenFile });
+  await member.run(async () => {
     writeFileSync(tokenFile, 'second\n');
-    break;
-  }
+    member.leave();
+  });
   assert.equal(requests[0].token, 'Bearer first');
   assert.equal(requests.at(-1).token, 'Bearer second');
 });

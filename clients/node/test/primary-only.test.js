@@ -107,21 +107,19 @@ test('a call can await leave()', async (t) => {
   await until(() => member.status.role === 'CLOSED');
 });
 
-test('leave() waits for the body of a loop, but not in it', async (t) => {
+test('leave() waits for the work, but not in it', async (t) => {
   const { member } = standalone(t);
   /** @type {string[]} */
   const events = [];
-  const loop = (async () => {
-    for await (const lease of member) {
-      events.push('began');
-      await until(() => lease.mustStop());
-      events.push(await Promise.race([member.leave().then(() => 'did not wait'), sleep(0, 'waited')]));
-    }
-  })();
+  const run = member.run(async (lease) => {
+    events.push('began');
+    await until(() => lease.mustStop());
+    events.push(await Promise.race([member.leave().then(() => 'did not wait'), sleep(0, 'waited')]));
+  });
   await until(() => events.length);
   await member.leave();
   assert.deepEqual(events, ['began', 'did not wait']);
-  await loop;
+  await run;
 });
 
 test('mistakes with primaryOnly fail at once', async (t) => {

@@ -28,10 +28,6 @@ async function sendInvoices(lease) {
 const ways = {
   run: () => member.run(sendInvoices),
 
-  async loop() {
-    for await (const lease of member) await sendInvoices(lease);
-  },
-
   async job() {
     void member.run();
     const job = member.primaryOnly(sendInvoices);

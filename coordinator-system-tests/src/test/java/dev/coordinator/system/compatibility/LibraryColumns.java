@@ -2,8 +2,6 @@ package dev.coordinator.system.compatibility;
 
 import static dev.coordinator.system.compatibility.WorkRule.CALLER_LEARNS_OF_A_SKIP;
 import static dev.coordinator.system.compatibility.WorkRule.DUE_RUN_IS_DONE_OR_REPORTED;
-import static dev.coordinator.system.compatibility.WorkRule.ERROR_TEXT_STAYS_ON_THE_HOST;
-import static dev.coordinator.system.compatibility.WorkRule.FAILED_WORK_FAILS_ITS_TERM;
 import static dev.coordinator.system.compatibility.WorkRule.FAILING_JOB_GIVES_WAY;
 import static dev.coordinator.system.compatibility.WorkRule.INTERRUPTED_JOB_IS_UNFINISHED;
 import static dev.coordinator.system.compatibility.WorkRule.KNOWN_HARM_IS_REFUSED;
@@ -29,7 +27,6 @@ final class LibraryColumns {
     private static final Source GO = new Source(ProgramLanguage.GO, "work/invoices.go");
 
     private static final String NO_INTERRUPT = "the client interrupts nothing; it only asks the job to stop";
-    private static final String HIDDEN_ERROR = "JavaScript ends a loop after an exception as it does after `break`";
 
     static final List<WorkColumn> ALL = List.of(
             work("Java: PrimaryListener", JAVA, "listener").with(failedWork("IllegalStateException"), FAILED_STOP),
@@ -46,9 +43,6 @@ final class LibraryColumns {
             job("Python: primary_only coroutine, with an executor", PYTHON, "coroutine")
                     .with(INTERRUPTED_JOB),
             work("Node.js: run", NODE, "run").with(failedWork("RangeError")),
-            work("Node.js: loop", NODE, "loop")
-                    .exempt(FAILED_WORK_FAILS_ITS_TERM, HIDDEN_ERROR)
-                    .exempt(ERROR_TEXT_STAYS_ON_THE_HOST, HIDDEN_ERROR),
             job("Node.js: primaryOnly", NODE, "job").exempt(INTERRUPTED_JOB_IS_UNFINISHED, NO_INTERRUPT),
             work("Go: Run", GO, "run").with(failedWork("errors.errorString")),
             job("Go: PrimaryOnly", GO, "job").exempt(INTERRUPTED_JOB_IS_UNFINISHED, NO_INTERRUPT));
