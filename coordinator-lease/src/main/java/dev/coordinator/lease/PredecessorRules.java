@@ -23,7 +23,10 @@ final class PredecessorRules {
         if (pool.leaseState() instanceof LeaseState.Quiet quiet) {
             pool.setLeaseState(new LeaseState.Quiet(ClusterTime.later(quiet.until(), end), quiet.trigger()));
         } else if (end.isAfter(context.now())) {
-            pool.setLeaseState(new LeaseState.Quiet(end, Trigger.of(ChangeCause.FIRST)));
+            Trigger trigger = pool.leaseState() instanceof LeaseState.Vacant vacant
+                    ? vacant.trigger()
+                    : Trigger.of(ChangeCause.FIRST);
+            pool.setLeaseState(new LeaseState.Quiet(end, trigger));
         }
     }
 
@@ -33,7 +36,8 @@ final class PredecessorRules {
         return state instanceof LeaseState.Quiet
                 || state instanceof LeaseState.Bootstrapping
                 || (state instanceof LeaseState.Vacant vacant
-                        && vacant.trigger().cause() == ChangeCause.FIRST);
+                        && (vacant.trigger().cause() == ChangeCause.FIRST
+                                || vacant.trigger().cause() == ChangeCause.RECOVERED));
     }
 
     /**

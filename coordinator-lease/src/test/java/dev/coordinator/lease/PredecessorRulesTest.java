@@ -3,6 +3,7 @@ package dev.coordinator.lease;
 import static dev.coordinator.lease.PoolScenario.OPERATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.Recovery.RecoveryResult.Recovered;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -95,6 +96,28 @@ final class PredecessorRulesTest {
     }
 
     @Test
+    void statedLeaseAlsoCountsIfItsInstanceArrivesAfterTheCap() {
+        PoolScenario pool = restoredWithPool();
+
+        pool.at(HOUR + 11 * MINUTE).b.stating(HOUR).checksIn().isStandby(RoleReason.QUIET);
+
+        pool.is("QUIET until " + 2 * HOUR);
+        assertThat(pool.view().leaseState())
+                .isInstanceOfSatisfying(
+                        LeaseState.Quiet.class,
+                        quiet -> assertThat(quiet.trigger().cause()).isEqualTo(ChangeCause.RECOVERED));
+    }
+
+    @Test
+    void instanceThatArrivesAfterTheCapAndItsStatedLeaseDoesNotWait() {
+        PoolScenario pool = restoredWithPool();
+
+        pool.at(HOUR + 11 * MINUTE).b.stating(11 * MINUTE).checksIn();
+
+        assertThat(primary(pool)).contains("b");
+    }
+
+    @Test
     void restoreWaitsForTheCapIfNoInstanceStatesMore() {
         PoolScenario pool = restored(RulesVersion.V10, false);
 
@@ -134,6 +157,16 @@ final class PredecessorRulesTest {
         new InitialPolicy(TtlCap.INITIAL_MILLIS, true).commands().forEach(before::does);
         before.at(HOUR).tick();
         Recovered recovered = (Recovered) new Recovery(WALL, 0, unsafeNow, OPERATOR).recover(lost.snapshot());
+        return new PoolScenario(LeaseStateMachine.from(recovered.snapshot()));
+    }
+
+    /** The same from a backup that contains the pool. */
+    private static PoolScenario restoredWithPool() {
+        LeaseStateMachine lost = new LeaseStateMachine(LeaseStateMachine.ClusterLimits.FIXED, RulesVersion.V10);
+        PoolScenario before = new PoolScenario(lost);
+        new InitialPolicy(TtlCap.INITIAL_MILLIS, true).commands().forEach(before::does);
+        before.at(HOUR).a.checksIn();
+        Recovered recovered = (Recovered) new Recovery(WALL, 0, false, OPERATOR).recover(lost.snapshot());
         return new PoolScenario(LeaseStateMachine.from(recovered.snapshot()));
     }
 
