@@ -101,9 +101,7 @@ spec:
                 {id: {{ $name }}-{{ $i }}, raft: "{{ $host }}:7401", api: "{{ $host }}:7400"},
                 {{- end }}
                 ]
-            {{- $service := printf "%s.$(NAMESPACE)" $name }}
-            {{- $hosts := printf "%s,%s.svc,%s.svc.%s" $service $service $service (.Values.clusterDomain | default "cluster.local") }}
-            {{- $settings := dict "insecure" true "http.hosts" $hosts }}
+            {{- $settings := dict "insecure" true }}
             {{- if $tls }}
             {{- $ca := "/etc/coordinator/tls/ca.crt" }}
             {{- $certificate := "/etc/coordinator/tls/tls.crt" }}
@@ -122,7 +120,13 @@ spec:
             {{- if $dns }}
             {{- $_ := set $settings "dns.listen" (print "0.0.0.0:" $dns) }}
             {{- end }}
-            {{- range $key, $value := mergeOverwrite $settings .Values.settings }}
+            {{- $settings = mergeOverwrite $settings .Values.settings }}
+            {{- if not $tls }}
+            {{- $service := printf "%s.$(NAMESPACE)" $name }}
+            {{- $hosts := printf "%s,%s.svc,%s.svc.%s" $service $service $service (.Values.clusterDomain | default "cluster.local") }}
+            {{- $_ := set $settings "http.hosts" (list $hosts (get $settings "http.hosts" | join ",") | compact | join ",") }}
+            {{- end }}
+            {{- range $key, $value := $settings }}
             - name: COORDINATOR_{{ $key | replace "." "_" | upper }}
               value: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }}
             {{- end }}

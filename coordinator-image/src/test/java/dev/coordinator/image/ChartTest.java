@@ -161,6 +161,20 @@ final class ChartTest {
         assertThat(configuration(objects).webhooks()).hasSize(1);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        {}                                     | ''
+        {http.hosts: []}                       | ''
+        {http.hosts: [a.example, b.example]}   | ,a.example,b.example
+        {http.hosts: "a.example, b.example"}   | ,a.example,b.example
+        """)
+    void furtherHostNamesKeepThoseOfTheService(String settings, String further, @TempDir Path folder) throws Exception {
+        List<HasMetadata> objects = render(folder, "{insecure: true, settings: " + settings + "}");
+
+        assertThat(String.join(",", configuration(objects).http().hosts()))
+                .isEqualTo("ha.prod,ha.prod.svc,ha.prod.svc.cluster.local" + further);
+    }
+
     @FullTier("runs the pod's script with bash")
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
