@@ -263,10 +263,19 @@ class ClusterTest extends ThreeNodeTestCase {
     }
 
     @Test
+    void holdUpgradeBeforeTheFirstUpgradedNodeSaysWhenToRunIt() {
+        answer(one, status("n1", NodeRole.NODE_ROLE_FOLLOWER).setNewestRulesVersion(9));
+        answer(two, status("n2", NodeRole.NODE_ROLE_LEADER).setNewestRulesVersion(9));
+
+        golden.check(5, cli.run("cluster", "hold-upgrade"));
+    }
+
+    @Test
     void holdUpgradeGoesToTheUpgradedNodeIfTheLeaderIsOlder() {
         answer(
                 one,
                 status("n1", NodeRole.NODE_ROLE_FOLLOWER)
+                        .setNewestRulesVersion(10)
                         .setUpgrade(PendingUpgrade.newBuilder().setText("the upgrade is not finalized")));
         answer(two, status("n2", NodeRole.NODE_ROLE_LEADER));
         List<Boolean> undone = new CopyOnWriteArrayList<>();

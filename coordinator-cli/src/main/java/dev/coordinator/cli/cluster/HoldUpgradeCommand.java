@@ -1,6 +1,7 @@
 package dev.coordinator.cli.cluster;
 
 import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.cli.command.OldNode;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
 import dev.coordinator.v1.HoldUpgradeRequest;
@@ -32,6 +33,12 @@ public final class HoldUpgradeCommand extends ClusterOperation {
     public Integer call() {
         ClusterAdminClient admin = new ClusterAdminClient(context);
         ClusterStatus status = admin.initialStatus();
+        if (status.nodes().stream().flatMap(node -> node.status().stream()).allMatch(OldNode::runsOldestRelease)) {
+            context.printError(
+                    "No upgraded node responds, so nothing was changed. Run this command again after you have"
+                            + " upgraded the first node. The week begins only with the last one.");
+            return ExitStatus.PRECONDITION.code();
+        }
         HoldUpgradeRequest request = HoldUpgradeRequest.newBuilder()
                 .setUndo(undo)
                 .setRequestedBy(requester.requestedBy(context))

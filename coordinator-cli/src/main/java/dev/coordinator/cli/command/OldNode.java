@@ -28,6 +28,11 @@ public final class OldNode {
                 .asRuntimeException();
     }
 
+    /** Whether this is the status of a node of {@link #OLDEST_RELEASE}. */
+    public static boolean runsOldestRelease(StatusResponse status) {
+        return status.getNewestRulesVersion() == OLDEST_RULES_VERSION;
+    }
+
     /** Throws the {@link #refusal} if this is the status of an old node. A cluster may still use older lease rules. */
     public static void refuse(StatusResponse status) {
         if (status.getNewestRulesVersion() < OLDEST_RULES_VERSION) {
