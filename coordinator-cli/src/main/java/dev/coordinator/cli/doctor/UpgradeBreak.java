@@ -37,7 +37,13 @@ enum UpgradeBreak {
             "planned moves and TERM wait for a running job",
             "give your own units and containers time to stop, or lower --wait-for-jobs"),
     FAILED_JOB(
-            "the last run of a job has failed or was interrupted, so doctor exits with 1", "repair or pause the job");
+            "the last run of a job has failed or was interrupted, so doctor exits with 1", "repair or pause the job"),
+    MISSED_RUN(
+            "a job has missed a run, after which doctor exits with 1 until the job's next run",
+            "run or pause the job, or let late runs start with --catch-up"),
+    MISSING_HOST(
+            "an installed host that doesn't check in is never forgotten",
+            "if it is gone for good, run: coordctl cordon POOL HOST --for 24h");
 
     private static final Duration CAP_OF_NEW_CLUSTERS = Duration.ofMinutes(10);
 
@@ -57,8 +63,8 @@ enum UpgradeBreak {
         return remedy;
     }
 
-    /** @param live the live instances of the pool */
-    boolean concerns(Pool pool, List<Instance> live) {
+    boolean concerns(Pool pool, List<Instance> instances) {
+        List<Instance> live = instances.stream().filter(Instance::getLive).toList();
         return switch (this) {
             case FAILBACK -> pool.getSettings().getFailback();
             case LONG_LEASE -> pool.getSettings().getLeaseTtlMs() > CAP_OF_NEW_CLUSTERS.toMillis();
@@ -77,6 +83,14 @@ enum UpgradeBreak {
                         .filter(job -> !job.getPaused())
                         .anyMatch(job -> job.getResult() == JobResult.JOB_RESULT_FAILED
                                 || job.getResult() == JobResult.JOB_RESULT_INTERRUPTED);
+            case MISSED_RUN ->
+                pool.getFindingsList().stream()
+                                .anyMatch(finding -> finding.getCheck().equals("job-missed"))
+                        && pool.getJobsList().stream().anyMatch(job -> job.getMissed() > 0 && !job.getPaused());
+            case MISSING_HOST ->
+                instances.stream()
+                        .filter(host -> host.containsLabels(GroupLabels.INSTALLED))
+                        .anyMatch(host -> !host.getLive() && !host.hasCordon() && !host.hasEviction());
         };
     }
 

@@ -4,6 +4,7 @@ import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.Multiset;
+import dev.coordinator.cli.command.OldNode;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Pool;
@@ -19,28 +20,25 @@ final class UpgradeSurvey implements Consumer<ListPoolsResponse> {
 
     private static final int MAX_NAMED = 5;
 
+    /** The cluster id of the node that the package of 1.6.0 starts. */
+    private static final String TRIAL_CLUSTER = "local";
+
     private final Multiset<UpgradeBreak> counts = EnumMultiset.create(UpgradeBreak.class);
     private final ListMultimap<UpgradeBreak, String> firstPools =
             MultimapBuilder.enumKeys(UpgradeBreak.class).arrayListValues().build();
 
     /** Whether no node has been upgraded yet. Later, the nodes and hosts report what concerns them. */
     static boolean isDue(List<StatusResponse> nodes) {
-        return !nodes.isEmpty()
-                && nodes.stream().allMatch(node -> node.getNewestRulesVersion() == NodeChecks.RULES_OF_OLDEST_RELEASE);
+        return !nodes.isEmpty() && nodes.stream().allMatch(OldNode::runsOldestRelease);
     }
 
     @Override
     public void accept(ListPoolsResponse page) {
-        Map<String, List<Instance>> live = new HashMap<>();
-        page.getInstancesList()
-                .forEach(pool -> live.put(
-                        pool.getPool(),
-                        pool.getInstancesList().stream()
-                                .filter(Instance::getLive)
-                                .toList()));
+        Map<String, List<Instance>> instances = new HashMap<>();
+        page.getInstancesList().forEach(pool -> instances.put(pool.getPool(), pool.getInstancesList()));
         for (Pool pool : page.getPoolsList()) {
             for (UpgradeBreak each : UpgradeBreak.values()) {
-                if (each.concerns(pool, live.getOrDefault(pool.getName(), List.of()))
+                if (each.concerns(pool, instances.getOrDefault(pool.getName(), List.of()))
                         && counts.add(each, 1) < MAX_NAMED) {
                     firstPools.put(each, pool.getName());
                 }
@@ -61,7 +59,12 @@ final class UpgradeSurvey implements Consumer<ListPoolsResponse> {
                 "2.0.0 finalizes its upgrade after a week, which ends the way back. It also has breaks for applications, which"
                         + " can't be seen from here",
                 "read docs/operate/upgrade-to-2.md"));
-        if (!nodes.stream().allMatch(UpgradeSurvey::hasTls)) {
+        if (nodes.stream().allMatch(node -> node.getClusterId().equals(TRIAL_CLUSTER))) {
+            findings.add(Finding.warning(
+                    Finding.CLUSTER,
+                    "this is the package's trial node. With 2.0.0, run, cron and join use it only if it is named",
+                    "set COORDCTL_ENDPOINTS=localhost:7400, also in the .env of your own units"));
+        } else if (!nodes.stream().allMatch(UpgradeSurvey::hasTls)) {
             findings.add(Finding.warning(
                     Finding.CLUSTER,
                     "with 2.0.0, a node without TLS refuses HTTP requests for a host name that has a dot",

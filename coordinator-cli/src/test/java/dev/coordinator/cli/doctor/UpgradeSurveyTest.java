@@ -15,6 +15,7 @@ import dev.coordinator.v1.ListenerCertificate;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.StatusResponse;
+import dev.coordinator.v1.Suspension;
 import dev.coordinator.v1.internal.GroupLabels;
 import java.util.List;
 import java.util.stream.Stream;
@@ -80,6 +81,39 @@ final class UpgradeSurveyTest {
     }
 
     @Test
+    void aRecentlyMissedRunIsNamedUnlessItsJobIsPaused() {
+        var recently = dev.coordinator.v1.Finding.newBuilder().setCheck("job-missed");
+        Job missed = Job.newBuilder().setMissed(1).build();
+        add(pool("recent").addJobs(missed).addFindings(recently));
+        add(pool("paused").addJobs(missed.toBuilder().setPaused(true)).addFindings(recently));
+        add(pool("long-ago").addJobs(missed));
+
+        assertThat(survey.findings(List.of(SECURED)))
+                .extracting(Finding::message)
+                .contains(message(UpgradeBreak.MISSED_RUN, "recent"));
+    }
+
+    @Test
+    void anInstalledHostThatIsGoneIsNamedUnlessItIsCordoned() {
+        add(pool("gone"), installed(), installed().setLive(false));
+        add(pool("running"), installed(), live().setLive(false));
+        add(pool("drained"), installed().setLive(false).setCordon(Suspension.getDefaultInstance()));
+
+        assertThat(survey.findings(List.of(SECURED)).stream().skip(1).map(Finding::message))
+                .containsExactly(message(UpgradeBreak.MISSING_HOST, "gone"));
+    }
+
+    @Test
+    void theTrialNodeOfThePackageIsNamed() {
+        StatusResponse trial = StatusResponse.newBuilder().setClusterId("local").build();
+
+        assertThat(survey.findings(List.of(trial)).stream().skip(1).map(Finding::remedy))
+                .singleElement()
+                .asString()
+                .contains("COORDCTL_ENDPOINTS");
+    }
+
+    @Test
     void manyPoolsAreCounted() {
         for (int number = 1; number <= 8; number++) {
             add(pool("p" + number), group("report.timer"));
@@ -125,6 +159,10 @@ final class UpgradeSurveyTest {
 
     private static Instance.Builder group(String members) {
         return live().putLabels(GroupLabels.MEMBERS, members);
+    }
+
+    private static Instance.Builder installed() {
+        return live().putLabels(GroupLabels.INSTALLED, "true");
     }
 
     private static Instance.Builder crontab(String digest) {
