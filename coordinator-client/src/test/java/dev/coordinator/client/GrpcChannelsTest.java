@@ -1,16 +1,24 @@
 package dev.coordinator.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.client.internal.GrpcChannels;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.testing.FullTier;
+import dev.coordinator.v1.CheckInRequest;
+import dev.coordinator.v1.LeaseServiceGrpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.ServerCredentials;
 import io.grpc.TlsServerCredentials;
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,8 +26,10 @@ import java.security.KeyStore;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import org.junit.jupiter.api.Test;
@@ -31,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class GrpcChannelsTest {
 
     private static final String HOST = "stack_coordinator";
+    private static final byte[] EMPTY_SETTINGS_FRAME = {0, 0, 0, 4, 0, 0, 0, 0, 0};
 
     @TempDir
     Path folder;
@@ -145,6 +156,37 @@ final class GrpcChannelsTest {
     void tlsVerifiesANameWithoutItsLastDot() {
         assertThat(authorityOf("n1.example.:7400")).isEqualTo("n1.example:7400");
         assertThat(authorityOf("node_1.example.:7400")).isEqualTo("node_1.example");
+    }
+
+    /** Without its thread, a channel that is still closing logs a panic. */
+    @Test
+    void theThreadOfAUnixSocketLastsAsLongAsItsChannel() throws IOException {
+        Path file = folder.resolve("s");
+        Set<Thread> others = unixThreads();
+        try (ServerSocketChannel agent = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            agent.bind(UnixDomainSocketAddress.of(file));
+            ManagedChannel channel = GrpcChannels.openForCheckIns(
+                    Endpoint.parse("unix:" + file), InsecureChannelCredentials.create(), Optional.empty());
+            var unused = LeaseServiceGrpc.newFutureStub(channel)
+                    .checkIn(CheckInRequest.newBuilder().setPool("last-call").build());
+            try (SocketChannel connection = agent.accept()) {
+                channel.shutdown();
+                connection.write(ByteBuffer.wrap(EMPTY_SETTINGS_FRAME));
+
+                ByteBuffer received = ByteBuffer.allocate(4096);
+                while (!new String(received.array(), StandardCharsets.ISO_8859_1).contains("last-call")) {
+                    assertThat(connection.read(received)).isPositive();
+                }
+                channel.shutdownNow();
+            }
+            await("the end of the thread").until(() -> channel.isTerminated() && others.containsAll(unixThreads()));
+        }
+    }
+
+    private static Set<Thread> unixThreads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().startsWith("coordinator-unix"))
+                .collect(Collectors.toSet());
     }
 
     private static String authorityOf(String endpoint) {

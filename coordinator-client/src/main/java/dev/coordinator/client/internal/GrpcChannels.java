@@ -56,6 +56,7 @@ public final class GrpcChannels {
     private static final int MAX_MESSAGE_BYTES = 256 * 1024;
     private static final int MAX_METADATA_BYTES = 16 * 1024;
     private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
+    private static final int TERMINATION_POLL_MILLIS = 20;
 
     private GrpcChannels() {}
 
@@ -76,10 +77,16 @@ public final class GrpcChannels {
         // The threads that channels share support only TCP.
         EventLoopGroup thread = new NioEventLoopGroup(1, new DefaultThreadFactory("coordinator-unix", true));
         ManagedChannel channel = builder.eventLoopGroup(thread).build();
-        onShutdown(channel, () -> {
-            var unused = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-        });
+        onShutdown(channel, () -> stopAfterTermination(channel, thread));
         return channel;
+    }
+
+    /** The channel needs its thread to close the connection. gRPC has no callback for the end of that. */
+    private static void stopAfterTermination(ManagedChannel channel, EventLoopGroup thread) {
+        var unused = channel.isTerminated()
+                ? thread.shutdownGracefully(0, 1, TimeUnit.SECONDS)
+                : thread.schedule(
+                        () -> stopAfterTermination(channel, thread), TERMINATION_POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static void onShutdown(ManagedChannel channel, Runnable then) {
