@@ -122,7 +122,7 @@ public final class HealthChecker {
 
     private void report(Membership membership) {
         if (health.isHealthy()) {
-            reporter.accept("The health command succeeds again; this instance is electable.");
+            reporter.accept("The health command succeeds again.");
             membership.electable();
         } else {
             reporter.accept("The health command " + latestResult + "; this instance is unelectable.");
