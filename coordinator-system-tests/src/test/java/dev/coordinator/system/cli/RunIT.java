@@ -248,6 +248,18 @@ class RunIT {
         stop(coordctl, 3);
     }
 
+    @Test
+    void theLogSaysThatTheDaemonOfAHookWasStopped() throws Exception {
+        Process coordctl = cluster.startRun(Map.of(), pool, "a", List.of("--on-primary", "setsid -f sleep 600"));
+        cluster.awaitProgram(pool, 0);
+
+        await("the message")
+                .untilAsserted(() -> assertThat(cluster.file("run-a.log"))
+                        .content()
+                        .containsOnlyOnce("The on-primary hook has left processes behind"));
+        stop(coordctl, 3);
+    }
+
     private void awaitFinding(String text) {
         await("the finding").untilAsserted(() -> {
             assertThat(cluster.run("pool", pool)).isZero();

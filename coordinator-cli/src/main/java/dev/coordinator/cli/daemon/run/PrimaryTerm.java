@@ -202,6 +202,15 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
                 keepTrying(() -> processes.runToEnd(hook, runConfig.hookTimeout()), NO_TIMEOUT);
         ended.filter(process -> process.exitStatus() != 0)
                 .ifPresent(process -> notices.hookFailed("on-primary hook exited with " + process.exitStatus()));
+        ended.filter(process -> !process.wasCutOff())
+                .ifPresent(process -> reportLeftovers("on-primary hook", hook, process));
+    }
+
+    private void reportLeftovers(String subject, ProcessSpec spec, GuardedProcess ended) {
+        if (spec.daemons() == Daemons.STOP && ended.exitStatus() == 0 && ended.wasBackgroundCutOff()) {
+            alerts.accept("The " + subject + " has left processes behind, which were stopped. A server must stay in"
+                    + " the foreground. If they should run outside the lease, declare --daemons=keep.");
+        }
     }
 
     /** Runs the program, and restarts it if configured. Returns the exit status if the incarnation is to end. */
@@ -222,10 +231,7 @@ final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.L
                 return last ? OptionalInt.of(ended.get().exitStatus()) : OptionalInt.empty();
             }
             int status = ended.orElseThrow().exitStatus();
-            if (program.daemons() == Daemons.STOP && status == 0 && ended.get().wasBackgroundCutOff()) {
-                alerts.accept("The program has left processes behind, which were stopped. A server must stay in the"
-                        + " foreground. If they should run outside the lease, declare --daemons=keep.");
-            }
+            reportLeftovers("program", program, ended.get());
             Duration ranFor = Duration.ofMillis((uptimeClock.hundredths() - started) * 10);
             Optional<Duration> delay = runConfig.restartPolicy().nextDelay(status, ranFor);
             reporter.accept("The program exited with " + status
