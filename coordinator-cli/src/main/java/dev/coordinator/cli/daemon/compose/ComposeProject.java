@@ -345,6 +345,11 @@ public final class ComposeProject implements GroupMember {
         }
     }
 
+    /** Whether a container has started outside the slice since the last call. Only a look tells whether it is the project's. */
+    public boolean takeNewContainer() {
+        return cgroupTree.filter(ungated::takeNewContainer).isPresent();
+    }
+
     @Override
     public boolean runsOutsideGate() {
         return ungated.hasProcess();

@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,6 +29,7 @@ final class UngatedContainers {
     private final String slice;
     private final Path idFile;
     private final Path root;
+    private final AtomicReference<Set<String>> scopes = new AtomicReference<>(Set.of());
 
     private volatile List<ProjectContainer> containers = List.of();
     private volatile List<Path> cgroups = List.of();
@@ -76,6 +79,12 @@ final class UngatedContainers {
         return tree.ofProcess(process)
                 .filter(cgroup -> cgroup.endsWith(scope))
                 .orElse(tree.ofService(parent.isEmpty() ? "system.slice" : parent, scope));
+    }
+
+    /** Whether any container has appeared in Docker's default slice since the last call. It never hangs. */
+    boolean takeNewContainer(CgroupTree tree) {
+        Set<String> now = tree.scopesOfDocker();
+        return !scopes.getAndSet(now).containsAll(now);
     }
 
     /** It reads only files of the kernel. */

@@ -22,6 +22,9 @@ sealed interface GroupEvent {
     /** The operator may have repaired the host. */
     record InspectionRequested() implements GroupEvent {}
 
+    /** Only an inspection tells whether it belongs to the group. */
+    record ContainerAppeared() implements GroupEvent {}
+
     record Inspected(Optional<StartObstacle> obstacle) implements GroupEvent {}
 
     /** The result of {@code PrepareStart} or {@code StartMember}. It also comes if the command was interrupted. */

@@ -13,7 +13,7 @@ interface GroupHost {
     GroupFacts facts(PoolFacts pool, Instant wallClock);
 
     /**
-     * Begins to watch what the facts and the request for an inspection depend on, apart from the pool and the health check. It never
+     * Begins to watch what the facts and the reasons for an inspection depend on, apart from the pool and the health check. It never
      * hangs.
      *
      * @param onChange runs after the next change, and may run without one. It is the same in each call
@@ -32,6 +32,11 @@ interface GroupHost {
 
     /** Whether {@code install} has asked for an inspection since the last call. It never hangs. */
     default boolean takeInspectionRequest() {
+        return false;
+    }
+
+    /** Whether a container has started since the last call that may belong to a project, outside its gate. It never hangs. */
+    default boolean takeNewContainer() {
         return false;
     }
 

@@ -16,6 +16,7 @@ import dev.coordinator.cli.daemon.group.GroupEffect.StartMember;
 import dev.coordinator.cli.daemon.group.GroupEffect.StopStrayWork;
 import dev.coordinator.cli.daemon.group.GroupEffect.WatchLiveness;
 import dev.coordinator.cli.daemon.group.GroupEvent.BackstopEnded;
+import dev.coordinator.cli.daemon.group.GroupEvent.ContainerAppeared;
 import dev.coordinator.cli.daemon.group.GroupEvent.GuardStarts;
 import dev.coordinator.cli.daemon.group.GroupEvent.GuardStops;
 import dev.coordinator.cli.daemon.group.GroupEvent.Inspected;
@@ -178,6 +179,9 @@ public final class GroupRunner implements SupervisedWork {
                 boolean isWatched = machine.restsUntil().isPresent()
                         && Elapsed.atLeast(INTERVAL, changedAt, now())
                         && host.watch(this::noteChange);
+                if (host.takeNewContainer()) {
+                    results.add(new ContainerAppeared());
+                }
                 step(host.takeInspectionRequest() ? new InspectionRequested() : new LookDue());
                 onLook.run();
                 time.waitOn(this, pause(isWatched));

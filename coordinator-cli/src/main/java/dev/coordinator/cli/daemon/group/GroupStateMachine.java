@@ -7,6 +7,7 @@ import dev.coordinator.cli.daemon.group.GroupEffect.LogAlert;
 import dev.coordinator.cli.daemon.group.GroupEffect.PublishReport;
 import dev.coordinator.cli.daemon.group.GroupEffect.StopStrayWork;
 import dev.coordinator.cli.daemon.group.GroupEvent.BackstopEnded;
+import dev.coordinator.cli.daemon.group.GroupEvent.ContainerAppeared;
 import dev.coordinator.cli.daemon.group.GroupEvent.GuardStarts;
 import dev.coordinator.cli.daemon.group.GroupEvent.GuardStops;
 import dev.coordinator.cli.daemon.group.GroupEvent.Inspected;
@@ -37,6 +38,9 @@ final class GroupStateMachine {
 
     /** While an obstacle stands, and for containers: only an inspection finds one that runs outside its gate. */
     private static final Duration INSPECTION_INTERVAL = Duration.ofSeconds(20);
+
+    /** Before an inspection for a new container, because other containers of the host may start all the time. */
+    private static final Duration INSPECTION_PAUSE = Duration.ofSeconds(3);
 
     /** Each start has its own inspection. */
     private static final Duration IDLE_INSPECTION_INTERVAL = Duration.ofMinutes(1);
@@ -90,7 +94,9 @@ final class GroupStateMachine {
     private Optional<Duration> inspectingSince = Optional.empty();
     private Duration nextInspection = Duration.ZERO;
     private Duration routineEnd = Duration.ZERO;
+    private Duration inspectedAt = Duration.ZERO;
     private boolean isInspectionRequested;
+    private boolean hasNewContainer;
     private Optional<StartObstacle> obstacle = Optional.empty();
 
     private Optional<PublishReport> published = Optional.empty();
@@ -120,7 +126,7 @@ final class GroupStateMachine {
                     .update(now, facts.pool(), facts.handicaps(), failedTerm.isPresent())
                     .ifPresent(this::alert);
         }
-        if (inspectingSince.isEmpty() && (isInspectionRequested || now.compareTo(nextInspection) >= 0)) {
+        if (inspectingSince.isEmpty() && (isInspectionRequested || now.compareTo(inspectionDue()) >= 0)) {
             beginInspection(now);
         }
         publish(report(now, facts));
@@ -146,7 +152,7 @@ final class GroupStateMachine {
             return Optional.empty();
         }
         return switch (phase) {
-            case STANDBY -> Optional.of(nextInspection).filter(any -> populatedSince.isEmpty());
+            case STANDBY -> Optional.of(inspectionDue()).filter(any -> populatedSince.isEmpty());
             case RUNNING -> start.restsUntil(now, facts).map(question -> Comparators.min(question, nextInspection));
             case FORCED, CLEARING, PREPARING, STARTING, STOPPING -> Optional.empty();
         };
@@ -161,6 +167,8 @@ final class GroupStateMachine {
             endTerm(end.failure());
         } else if (event instanceof InspectionRequested) {
             isInspectionRequested = true;
+        } else if (event instanceof ContainerAppeared) {
+            hasNewContainer = true;
         } else if (event instanceof Inspected result) {
             noteInspection(now, result.obstacle());
         } else if (event instanceof StartCommandReturned result) {
@@ -231,12 +239,17 @@ final class GroupStateMachine {
         becomeStandby();
     }
 
+    private Duration inspectionDue() {
+        return hasNewContainer && phase == GroupPhase.STANDBY ? inspectedAt.plus(INSPECTION_PAUSE) : nextInspection;
+    }
+
     private void beginInspection(Duration now) {
         boolean isRoutine = !isInspectionRequested && !needsCloseInspection() && now.compareTo(routineEnd) < 0;
         if (!isRoutine) {
             routineEnd = now.plus(LONGEST_ROUTINE);
         }
         isInspectionRequested = false;
+        hasNewContainer = false;
         inspectingSince = Optional.of(now);
         effects.add(new InspectGroup(isRoutine));
     }
@@ -252,6 +265,7 @@ final class GroupStateMachine {
         }
         obstacle = found;
         inspectingSince = Optional.empty();
+        inspectedAt = now;
         nextInspection = now.plus(needsCloseInspection() ? INSPECTION_INTERVAL : IDLE_INSPECTION_INTERVAL);
     }
 

@@ -1,6 +1,7 @@
 package dev.coordinator.cli.daemon.group;
 
 import dev.coordinator.cli.command.Risk;
+import dev.coordinator.cli.daemon.compose.ComposeProject;
 import dev.coordinator.cli.daemon.group.GroupFacts.HandicapKind;
 import dev.coordinator.cli.daemon.group.GroupFacts.HostHandicap;
 import dev.coordinator.cli.daemon.group.GroupFacts.MemberFacts;
@@ -170,6 +171,12 @@ final class SystemdGroupHost implements GroupHost {
     @Override
     public boolean takeInspectionRequest() {
         return guarded.service().inspectionRequest().toFile().delete();
+    }
+
+    /** The unit of a project is in the same slice as such a container, so the watch covers it. */
+    @Override
+    public boolean takeNewContainer() {
+        return guarded.service().members(ComposeProject.class).stream().anyMatch(ComposeProject::takeNewContainer);
     }
 
     @Override

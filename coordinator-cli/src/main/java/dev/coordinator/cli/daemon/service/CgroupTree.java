@@ -4,7 +4,9 @@ import com.google.common.base.Splitter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -75,6 +77,12 @@ public final class CgroupTree {
 
     public Path ofService(String slice, String unit) {
         return ofSlice(slice).resolve(escaped(unit));
+    }
+
+    /** The containers that Docker runs without {@code --cgroup-parent}, unless it has another default. */
+    public Set<String> scopesOfDocker() {
+        String[] names = ofSlice("system.slice").toFile().list((folder, name) -> name.startsWith("docker-"));
+        return names == null ? Set.of() : Set.copyOf(List.of(names));
     }
 
     /** Returns the cgroup that systemd shows for a unit, if it has one. */

@@ -180,6 +180,19 @@ final class ComposeProjectTest {
         assertThat(project.runsOutsideGate()).isEqualTo(belongs);
     }
 
+    @Test
+    void onlyANewContainerOutsideTheSliceIsAReasonToLook() throws IOException {
+        ComposeProject project = docker.inspected();
+        host.populate("coordinator.slice/coordinator-shop.slice/docker-web.scope");
+        host.populate("system.slice/cron.service");
+        assertThat(project.takeNewContainer()).isFalse();
+
+        host.populate("system.slice/docker-mailer.scope");
+
+        assertThat(project.takeNewContainer()).isTrue();
+        assertThat(project.takeNewContainer()).isFalse();
+    }
+
     /** Compose ignores the override file if it is given {@code -f}, as in many lines of a crontab. */
     @ParameterizedTest
     @CsvSource({

@@ -51,6 +51,7 @@ final class GroupRunnerTest {
     private final AtomicInteger preparations = new AtomicInteger();
     private final AtomicInteger inspections = new AtomicInteger();
     private final AtomicBoolean isInspectionRequested = new AtomicBoolean();
+    private final AtomicBoolean hasNewContainer = new AtomicBoolean();
 
     private volatile boolean isGateOpen;
     private volatile boolean canWatch;
@@ -126,6 +127,26 @@ final class GroupRunnerTest {
 
     @Test
     void aStandbyRestsUntilTheKernelReportsAChange() throws IOException {
+        joinAndRest();
+
+        isInspectionRequested.set(true);
+        onChange.run();
+
+        await().until(() -> inspections.get() == 2);
+    }
+
+    @Test
+    void aRestingStandbyInspectsANewContainerAtOnce() throws IOException {
+        joinAndRest();
+        time.advance(Duration.ofSeconds(5));
+
+        hasNewContainer.set(true);
+        onChange.run();
+
+        await().until(() -> inspections.get() == 2);
+    }
+
+    private void joinAndRest() throws IOException {
         canWatch = true;
         mount.complete(null);
         GroupRunner unused = join(HangDetector.allOf(List.of()));
@@ -133,11 +154,6 @@ final class GroupRunnerTest {
             time.advance(Duration.ofMillis(100));
             return time.timers().stream().anyMatch(timer -> timer.compareTo(Duration.ofSeconds(10)) > 0);
         });
-
-        isInspectionRequested.set(true);
-        onChange.run();
-
-        await().until(() -> inspections.get() == 2);
     }
 
     private GroupRunner join(HangDetector liveness) throws IOException {
@@ -189,6 +205,11 @@ final class GroupRunnerTest {
         @Override
         public boolean takeInspectionRequest() {
             return isInspectionRequested.getAndSet(false);
+        }
+
+        @Override
+        public boolean takeNewContainer() {
+            return hasNewContainer.getAndSet(false);
         }
 
         @Override
