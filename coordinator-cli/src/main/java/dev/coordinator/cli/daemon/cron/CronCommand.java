@@ -10,6 +10,8 @@ import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.cli.daemon.cron.CrontabParser.Dialect;
 import dev.coordinator.cli.daemon.guard.DaemonsOption;
+import dev.coordinator.cli.daemon.guard.StopTimeBudget;
+import dev.coordinator.cli.daemon.notify.SurroundingUnit;
 import dev.coordinator.cli.daemon.run.FailedUnit;
 import dev.coordinator.cli.daemon.run.JobHost;
 import dev.coordinator.cli.daemon.run.RunLog;
@@ -17,6 +19,7 @@ import dev.coordinator.cli.daemon.run.RunSettings;
 import dev.coordinator.cli.daemon.run.UnitCommand;
 import dev.coordinator.cli.daemon.run.UnitLabels;
 import dev.coordinator.cli.daemon.run.WaitForJobsOption;
+import dev.coordinator.cli.daemon.service.SystemCommands;
 import dev.coordinator.cli.daemon.state.StateOptions;
 import dev.coordinator.cli.join.MemberOptions;
 import dev.coordinator.cli.text.SanitizedText;
@@ -308,8 +311,11 @@ public final class CronCommand extends CliCommand implements UnitCommand {
             }
             crontabs = CrontabSet.ofFile(file, specs, log, context.time());
         }
-        CronDaemon.DaemonOptions options = new CronDaemon.DaemonOptions(
-                dialect, toolNames, Optional.ofNullable(stopTimeout), waitForJobs.patience());
+        Optional<Duration> stopTime = Optional.ofNullable(stopTimeout);
+        Duration patience = SurroundingUnit.ofThisProcess(
+                        context::environmentVariable, new SystemCommands(context.time()))
+                .limitWaitAtStop(waitForJobs.patience(), stopTime.orElse(StopTimeBudget.DEFAULT));
+        CronDaemon.DaemonOptions options = new CronDaemon.DaemonOptions(dialect, toolNames, stopTime, patience);
         // Only in the pool of the hosts, so that a missing host is one finding, and the pool of a removed job ends.
         Member host = FailedUnit.isShippedUnit(context) ? UnitLabels.addTo(specs.host(), context) : specs.host();
         return new CronDaemon(context, log, crontabs, host, options).run(stateRoot);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** The systemd unit in which {@code coordctl run} runs. It decides whether coordctl or its program notifies systemd. */
+/** The systemd unit in which coordctl runs. It decides whether coordctl or its program notifies systemd, and limits a stop. */
 public final class SurroundingUnit {
 
     private static final String[] PROPERTIES = {"Type", "NotifyAccess", "MainPID", "TimeoutStartUSec", "TimeoutStopUSec"
@@ -55,12 +55,14 @@ public final class SurroundingUnit {
     }
 
     /**
-     * Shortens a wait at the beginning of a stop, so that the rest of the stop ends before systemd kills the unit.
+     * Shortens a wait at the beginning of a stop, so that the rest of the stop ends before systemd kills the unit. That would
+     * end a job without a request to stop, and leave the lease to expire. Only the main process of a unit shortens it.
      *
      * @param afterWait the time for the program and its hook
      */
     public Duration limitWaitAtStop(Duration wanted, Duration afterWait) {
         return properties()
+                .filter(unit -> isMainProcess(Optional.of(unit)))
                 .flatMap(unit -> unit.time("TimeoutStopUSec"))
                 .map(limit ->
                         Comparators.max(Duration.ZERO, limit.minus(afterWait).minus(TIME_TO_LEAVE)))

@@ -389,10 +389,9 @@ public final class RunCommand extends CliCommand implements UnitCommand {
                         jobPatience(job.isPresent() || service.isPresent())));
     }
 
-    /** A unit that an earlier release has written leaves no time for this wait. systemd would kill the job, without a request to stop. */
     private Duration jobPatience(boolean mayHaveJob) {
         Duration wanted = waitForJobs.patience();
-        if (!mayHaveJob || !FailedUnit.isShippedUnit(context)) {
+        if (!mayHaveJob) {
             return wanted;
         }
         Duration afterWait =

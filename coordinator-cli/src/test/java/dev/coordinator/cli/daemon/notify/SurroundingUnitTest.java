@@ -92,9 +92,10 @@ class SurroundingUnitTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"10min 30s, 600", "infinity, 600", "2min, 90", "30s, 0", "20s, 0"})
-    void aWaitForAJobLeavesTheTimeToStopIt(String limit, int seconds) throws IOException {
-        shown = Optional.of("TimeoutStopUSec=" + limit);
+    @CsvSource({"10min 30s, 42, 600", "infinity, 42, 600", "2min, 42, 90", "30s, 42, 0", "20s, 42, 0", "20s, 7, 600"})
+    void theMainProcessLeavesTheTimeToStopAJobAfterItsWait(String limit, long mainProcess, int seconds)
+            throws IOException {
+        shown = Optional.of("TimeoutStopUSec=" + limit + "\nMainPID=" + mainProcess);
 
         assertThat(unitIn(SYSTEM_UNIT).limitWaitAtStop(Duration.ofMinutes(10), Duration.ofSeconds(20)))
                 .hasSeconds(seconds);
