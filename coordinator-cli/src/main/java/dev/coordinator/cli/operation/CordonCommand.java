@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
         name = "cordon",
         description = {
             "Prevent an instance from being primary.",
-            "If it is the primary now, it is asked to stop, and its lease is no longer renewed.",
+            "If it is the primary now, it is asked to stop. A running job finishes first.",
         },
         footer = {
             "",
@@ -56,8 +56,7 @@ public final class CordonCommand extends PoolOperation {
         String until = outlook.hasWithinMs() ? " for " + DurationText.exact(outlook.getWithinMs()) : "";
         return instance + " is cordoned" + until + " and can't be primary."
                 + (outlook.getPrimary().equals(instance)
-                        ? " It is the primary now, so it is asked to stop, and its lease is no longer renewed. "
-                                + successor(before)
+                        ? " It is the primary now, so it is asked to stop. " + successor(before)
                         : "");
     }
 }

@@ -30,7 +30,7 @@ export const RESULTS = {
   cordon: (outlook, pool, instance, successor) =>
     `${instance} is cordoned${within(outlook)} and can’t be primary.` +
     (outlook.primary === instance
-      ? ` It is the primary now, so it is asked to stop, and its lease is no longer renewed. ${successorText(successor)}`
+      ? ` It is the primary now, so it is asked to stop. ${successorText(successor)}`
       : ''),
   uncordon: (outlook, pool, instance) =>
     `${instance} is no longer cordoned. ${primary(outlook)}`,

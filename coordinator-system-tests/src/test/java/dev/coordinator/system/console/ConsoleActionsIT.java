@@ -595,9 +595,7 @@ final class ConsoleActionsIT {
         browser.type("dialog input[name=reason]", "disk swap");
         browser.click("dialog button.primary");
 
-        browser.awaitText(
-                ".notice",
-                "It is the primary now, so it is asked to stop, and its lease is no longer renewed. Then b takes over.");
+        browser.awaitText(".notice", "It is the primary now, so it is asked to stop. Then b takes over.");
         browser.awaitText(
                 ".instances [data-key=a]", "cordoned by the console from 127.0.0.1: disk swap; without an end time");
         browser.click("[data-action='uncordon a']");
