@@ -11,8 +11,9 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -56,19 +57,19 @@ final class ApplicationExecutors implements BeanPostProcessor, PriorityOrdered {
     /** Empty for an executor that only passes its tasks on. */
     private Optional<LongPredicate> watch(Executor executor) {
         if (executor instanceof ThreadPoolTaskExecutor pool) {
-            // A subclass may need the tasks as they are, for example to order them.
-            LongPredicate isActive = pool.getClass() == ThreadPoolTaskExecutor.class
-                    ? watchTasks(pool, pool::setTaskDecorator)
-                    : mark -> pool.getActiveCount() > 0;
-            return Optional.of(isActive.or(mark -> pool.getQueueSize() > 0));
+            // No decorator: the queue and the handler of rejections must get the tasks as they are.
+            return Optional.of(
+                    countTasks(() -> taskCount(pool), () -> pool.getActiveCount() > 0 || pool.getQueueSize() > 0));
         } else if (executor instanceof SimpleAsyncTaskExecutor threads) {
-            return Optional.of(watchTasks(threads, threads::setTaskDecorator));
+            return Optional.of(watchTasks(threads));
         } else if (executor instanceof ThreadPoolTaskScheduler pool) {
             return Optional.of(mark -> pool.getActiveCount() > 0);
         } else if (executor instanceof ThreadPoolExecutor pool) {
-            CountedPool watch = new CountedPool(pool);
-            pools.add(watch);
-            return Optional.of(watch::isBusySince);
+            boolean queuesDueTasks = !(pool instanceof ScheduledThreadPoolExecutor);
+            return Optional.of(countTasks(
+                    pool::getTaskCount,
+                    () -> pool.getActiveCount() > 0
+                            || (queuesDueTasks && !pool.getQueue().isEmpty())));
         } else if (executor instanceof ForkJoinPool pool) {
             return Optional.of(mark -> !pool.isQuiescent());
         } else if (executor instanceof ExecutorService service) {
@@ -77,8 +78,22 @@ final class ApplicationExecutors implements BeanPostProcessor, PriorityOrdered {
         return Optional.empty();
     }
 
-    /** Spring's executors show neither their tasks nor the decorator that they have. */
-    private LongPredicate watchTasks(Executor executor, Consumer<TaskDecorator> setDecorator) {
+    private LongPredicate countTasks(LongSupplier taskCount, BooleanSupplier hasTasks) {
+        CountedPool pool = new CountedPool(taskCount, hasTasks);
+        pools.add(pool);
+        return pool::isBusySince;
+    }
+
+    private static long taskCount(ThreadPoolTaskExecutor pool) {
+        try {
+            return pool.getThreadPoolExecutor().getTaskCount();
+        } catch (IllegalStateException notInitialized) {
+            return 0;
+        }
+    }
+
+    /** This executor shows neither its tasks nor the decorator that it has. */
+    private LongPredicate watchTasks(SimpleAsyncTaskExecutor executor) {
         DirectFieldAccessor fields = new DirectFieldAccessor(executor);
         if (!fields.isReadableProperty(DECORATOR_FIELD)) {
             return mark -> true;
@@ -86,7 +101,7 @@ final class ApplicationExecutors implements BeanPostProcessor, PriorityOrdered {
         TaskDecorator earlier =
                 fields.getPropertyValue(DECORATOR_FIELD) instanceof TaskDecorator own ? own : task -> task;
         Map<Object, Long> running = new ConcurrentHashMap<>();
-        setDecorator.accept(task -> {
+        executor.setTaskDecorator(task -> {
             Runnable decorated = earlier.decorate(task);
             long received = marks.get();
             return () -> {
@@ -102,19 +117,21 @@ final class ApplicationExecutors implements BeanPostProcessor, PriorityOrdered {
         return mark -> running.values().stream().anyMatch(received -> received >= mark);
     }
 
-    /** Pool of the JDK, which only counts its tasks. */
+    /** Thread pool, which only counts its tasks. */
     private static final class CountedPool {
 
-        private final ThreadPoolExecutor pool;
+        private final LongSupplier taskCount;
+        private final BooleanSupplier hasTasks;
         private long tasks = -1;
         private long unchangedSince;
 
-        CountedPool(ThreadPoolExecutor pool) {
-            this.pool = pool;
+        CountedPool(LongSupplier taskCount, BooleanSupplier hasTasks) {
+            this.taskCount = taskCount;
+            this.hasTasks = hasTasks;
         }
 
         synchronized void count(long mark) {
-            long now = pool.getTaskCount();
+            long now = taskCount.getAsLong();
             if (now != tasks) {
                 tasks = now;
                 unchangedSince = mark;
@@ -122,9 +139,7 @@ final class ApplicationExecutors implements BeanPostProcessor, PriorityOrdered {
         }
 
         synchronized boolean isBusySince(long mark) {
-            boolean hasQueue = !(pool instanceof ScheduledThreadPoolExecutor)
-                    && !pool.getQueue().isEmpty();
-            return (hasQueue || pool.getActiveCount() > 0) && (pool.getTaskCount() != tasks || unchangedSince > mark);
+            return hasTasks.getAsBoolean() && (taskCount.getAsLong() != tasks || unchangedSince > mark);
         }
     }
 

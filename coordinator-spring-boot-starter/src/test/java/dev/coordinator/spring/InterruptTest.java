@@ -231,6 +231,26 @@ final class InterruptTest {
     }
 
     @Test
+    void queueAndRejectionHandlerOfAnExecutorGetItsTasksAsTheyAre() {
+        List<Runnable> rejected = new CopyOnWriteArrayList<>();
+        ThreadPoolTaskExecutor executor = new ThreadPoolTaskExecutor();
+        executor.setMaxPoolSize(1);
+        executor.setQueueCapacity(1);
+        executor.setRejectedExecutionHandler((task, pool) -> rejected.add(task));
+        application.withBean(ThreadPoolTaskExecutor.class, () -> executor).run(context -> {
+            Runnable task = mayEnd::join;
+
+            executor.execute(task);
+            executor.execute(task);
+            executor.execute(task);
+
+            assertThat(rejected).containsExactly(task);
+            assertThat(executor.getThreadPoolExecutor().remove(task)).isTrue();
+            mayEnd.complete(null);
+        });
+    }
+
+    @Test
     void busyExecutorDelaysNoShutdownWithoutAnInterrupt() {
         application.withBean(SimpleAsyncTaskExecutor.class).run(context -> {
             context.getBean(SimpleAsyncTaskExecutor.class).execute(mayEnd::join);
