@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.asm.ClassReader;
@@ -54,7 +55,15 @@ final class SelfCalls {
             for (Method method : each.getDeclaredMethods()) {
                 methods.putIfAbsent(method.getName() + Type.getMethodDescriptor(method), method);
             }
-            read(each);
+            read(each, key -> true);
+        }
+        // Nothing may call the other default methods, such as Consumer.andThen.
+        for (Method method : type.getMethods()) {
+            if (method.isDefault() && isCalledBySpring(method)) {
+                String key = method.getName() + Type.getMethodDescriptor(method);
+                methods.putIfAbsent(key, method);
+                read(method.getDeclaringClass(), key::equals);
+            }
         }
     }
 
@@ -82,12 +91,15 @@ final class SelfCalls {
         if (method.isSynthetic() || isGuarded(key) || isCalledOnPrimary(method)) {
             return false;
         }
+        return isCalledBySpring(method) || (!Modifier.isPrivate(method.getModifiers()) && !isHelper(key));
+    }
+
+    private static boolean isCalledBySpring(Method method) {
         MergedAnnotations annotations = MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY);
         return annotations.isPresent(Scheduled.class)
                 || annotations.isPresent(EventListener.class)
                 || annotations.isPresent("jakarta.annotation.PostConstruct")
-                || WebRequests.areHandledBy(method)
-                || (!Modifier.isPrivate(method.getModifiers()) && !isHelper(key));
+                || WebRequests.areHandledBy(method);
     }
 
     private boolean isHelper(String key) {
@@ -121,10 +133,10 @@ final class SelfCalls {
     }
 
     /** Skips the methods that a subclass has overridden. */
-    private void read(Class<?> declaring) {
+    private void read(Class<?> declaring, Predicate<String> isWanted) {
         visitMethods(declaring, key -> {
             Set<String> called = new LinkedHashSet<>();
-            return callees.putIfAbsent(key, called) == null
+            return isWanted.test(key) && callees.putIfAbsent(key, called) == null
                     ? new CallsOnThis(false, called::add, created -> readInner(declaring, created, called))
                     : null;
         });

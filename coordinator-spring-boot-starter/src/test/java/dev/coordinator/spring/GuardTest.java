@@ -113,6 +113,7 @@ final class GuardTest {
         "CallsItselfWithArithmetic, order()",
         "CallsItselfInAnInnerClass, start()",
         "CallsItselfInALambda, start()",
+        "CallsItselfInADefaultMethod, tick()",
         "CallsItselfThroughAHelper, order()"
     })
     void classThatBypassesItsOwnGuardIsRejected(String bean, String caller) throws ClassNotFoundException {
@@ -129,6 +130,7 @@ final class GuardTest {
     void classMayCallItsGuardedMethodWithinARunOrThroughItsWrapper() {
         application
                 .withBean(CallsItselfSafely.class)
+                .withBean(InheritsAnUnusedDefaultMethod.class)
                 .run(context -> assertThat(context).hasNotFailed());
     }
 
@@ -191,6 +193,33 @@ final class GuardTest {
             executor.execute(() -> send("a", 1));
         }
     }
+
+    interface Ticking {
+        @Scheduled(fixedDelay = 1000)
+        default void tick() {
+            send("a", 1);
+        }
+
+        void send(String text, long number);
+    }
+
+    static class PublicSender {
+        @PrimaryOnly
+        public void send(String text, long number) {}
+    }
+
+    static class CallsItselfInADefaultMethod extends PublicSender implements Ticking {}
+
+    interface Repeating {
+        default void sendTwice() {
+            send("a", 1);
+            send("a", 2);
+        }
+
+        void send(String text, long number);
+    }
+
+    static class InheritsAnUnusedDefaultMethod extends PublicSender implements Repeating {}
 
     static class CallsItselfThroughAHelper extends Sender {
         @PrimaryOnly
