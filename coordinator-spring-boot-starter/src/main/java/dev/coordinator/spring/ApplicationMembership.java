@@ -235,9 +235,9 @@ final class ApplicationMembership implements PrimaryListener, NamedWork {
                 .isPresent();
     }
 
-    /** Whether this instance holds the lease, also while it is asked to stop. */
-    boolean holdsLease() {
-        return joined().filter(Membership::isPrimary).isPresent();
+    /** Whether this instance is primary, and will begin runs once its beans have started. */
+    boolean isStartingBeans() {
+        return !runs.isClosed() && isBefore(ApplicationTerm.Stage.ADMITTED);
     }
 
     private boolean isPrimary() {

@@ -82,6 +82,13 @@ final class ApplicationStart {
         }
     }
 
+    /** Delays a call while the primary starts its beans, also in a later term. A bean may wait for the caller's thread. */
+    void awaitBeansOf(ApplicationMembership pool) {
+        if (pool.isStartingBeans()) {
+            awaitWhile(StartQueue.LIMIT, pool::isStartingBeans);
+        }
+    }
+
     /** Whether the caller is a step of the start that precedes the beans, and so can't wait for them. */
     boolean isCallerBeforeBeans() {
         return !haveListenersReturned && thread.equals(Thread.currentThread());

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.config.FixedDelayTask;
 import org.springframework.scheduling.config.ScheduledTask;
@@ -46,6 +47,13 @@ final class JobRegistrar extends ScheduledTaskRegistrar {
     public void afterPropertiesSet() {
         Optional.ofNullable(getScheduler()).map(TickScheduler::new).ifPresent(this::setTaskScheduler);
         super.afterPropertiesSet();
+    }
+
+    /** Returns the application's scheduler as it is. Other instances may lack a task that the caller passes to it. */
+    @Override
+    public @Nullable TaskScheduler getScheduler() {
+        TaskScheduler scheduler = super.getScheduler();
+        return scheduler instanceof TickScheduler ticks ? ticks.target() : scheduler;
     }
 
     @Override

@@ -74,6 +74,12 @@ final class MethodGuard {
                                         : ApplicationTerm.Stage.ADMITTED,
                                 pool));
             }
+            if (!isNested
+                    && method.isAsync()
+                    && !origins.isTick(method)
+                    && call.getMethod().getReturnType() == void.class) {
+                start.awaitBeansOf(pool); // Its caller has returned, and can't learn of a refusal.
+            }
             boolean isPartOfRun = pool.runs().currentEpoch().isPresent();
             Optional<JobCall> run = pool.runs().begin(method.name(), start.isCallerBeforeBeans());
             if (run.isEmpty()) {
@@ -101,17 +107,23 @@ final class MethodGuard {
     Object invokeAsync(MethodInvocation call) throws Throwable {
         MethodSettings method = settingsOf(call);
         ApplicationMembership pool = pools.get(method.pool());
+        ApplicationStart start = pools.latestStart();
         boolean isOwnTick = method.isScheduled() && CallOrigins.isTick();
-        boolean mayWaitForRole = pools.latestStart().delays(() -> false);
-        if (isOwnTick || mayWaitForRole || pool.holdsLease()) {
+        // Each instance gets such a call, so its caller needn't learn the role.
+        boolean isEverywhere = CallOrigins.isTick() || origins.isEvent(method) || start.isCallerBeforeBeans();
+        if (isOwnTick || (isEverywhere && start.delays(() -> false))) {
             return call.proceed();
         }
         try {
-            skip(call, method, pool, CallOrigins.isTick());
-            return null;
+            start.awaitTurn(call.getMethod(), false, () -> false).ifPresent(StartQueue.Place::close);
+            if (!pool.isStartingBeans() && !pool.runs().admits()) {
+                skip(call, method, pool, CallOrigins.isTick());
+                return null;
+            }
         } catch (NotPrimaryException e) {
             throw forCaller(e, call, method.handlesRequests());
         }
+        return call.proceed();
     }
 
     private static RuntimeException forCaller(NotPrimaryException refusal, MethodInvocation call, boolean isRequest) {

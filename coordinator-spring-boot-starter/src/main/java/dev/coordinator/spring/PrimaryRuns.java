@@ -120,6 +120,11 @@ final class PrimaryRuns implements CurrentEpoch {
         admitted = epoch;
     }
 
+    /** Whether a run would begin now. */
+    boolean admits() {
+        return !isClosed() && admitted.filter(isHeld).isPresent();
+    }
+
     Instant admittedAt() {
         return admittedAt;
     }

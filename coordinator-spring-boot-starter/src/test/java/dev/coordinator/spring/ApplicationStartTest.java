@@ -13,9 +13,11 @@ import dev.coordinator.client.internal.StartQueue;
 import dev.coordinator.testing.FreePorts;
 import dev.coordinator.testing.ManualTime;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -35,6 +37,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.task.TaskExecutor;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -161,6 +164,67 @@ final class ApplicationStartTest {
                 .run(context -> await().until(() -> done.contains("sent")));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void asyncCallOfAnotherThreadWaitsForTheRoleAndThrowsOnAStandby(boolean becomesPrimary) {
+        ApplicationContextRunner mailing = quiet.withPropertyValues(
+                        missingCluster(), "coordinator.enabled=" + !becomesPrimary)
+                .withBean(Mailer.class)
+                .withInitializer(context -> context.getBeanFactory().registerSingleton("early", new Component(0, () -> {
+                    Mailer mailer = context.getBean(Mailer.class);
+                    awaitWaiting(() -> {
+                        try {
+                            mailer.send(done);
+                        } catch (NotPrimaryException e) {
+                            done.add("refused");
+                        }
+                    });
+                    done.add("waiting");
+                })));
+        CompletableFuture<Void> run = CompletableFuture.runAsync(
+                () -> mailing.run(context -> await().until(() -> done.size() == 2)), task -> new Thread(task).start());
+        await().until(() -> run.isDone() || done.contains("waiting"));
+
+        ManualApplications.advanceUntil(time, run::isDone);
+
+        assertThat(run).isCompleted();
+        assertThat(done).contains(becomesPrimary ? "sent" : "refused");
+    }
+
+    @Test
+    void asyncCallWaitsForTheBeansOfALaterTerm() {
+        AtomicReference<Runnable> onStart = new AtomicReference<>(() -> {});
+        CompletableFuture<Thread> executor = new CompletableFuture<>();
+        quiet.withBean(Coordinator.class, () -> ClientTime.standalone(time))
+                .withBean(Mailer.class)
+                .withBean("taskExecutor", TaskExecutor.class, () -> task -> {
+                    Thread thread = new Thread(task);
+                    thread.start();
+                    executor.complete(thread);
+                })
+                .withBean(
+                        PrimaryLifecycle.class,
+                        () -> bean(() -> Objects.requireNonNull(onStart.get()).run()))
+                .run(context -> {
+                    Membership membership = context.getBean(Membership.class);
+                    membership.unelectable("for a moment");
+                    ManualApplications.advanceUntil(time, () -> !membership.isPrimary());
+                    onStart.set(beanStarted::join);
+                    time.advance(StartQueue.LIMIT);
+                    membership.electable();
+                    ManualApplications.advanceUntil(
+                            time, context.getBean(ApplicationMembership.class)::isStartingBeans);
+
+                    context.getBean(Mailer.class).send(done);
+                    await().until(() -> isWaiting(executor.join()));
+                    assertThat(done).isEmpty();
+                    beanStarted.complete(null);
+
+                    await().until(() -> done.contains("sent"));
+                    ManualApplications.close(context, time);
+                });
+    }
+
     @Test
     void asyncCallThrowsToItsCallerAfterAStartWithoutACluster() {
         CompletableFuture<Void> run = CompletableFuture.runAsync(
@@ -232,8 +296,12 @@ final class ApplicationStartTest {
     private static void awaitWaiting(Runnable call) {
         Thread thread = new Thread(call);
         thread.start();
-        await().until(() -> Stream.of(thread.getStackTrace())
-                .anyMatch(frame -> frame.getMethodName().equals("waitOn")));
+        await().until(() -> isWaiting(thread));
+    }
+
+    private static boolean isWaiting(Thread thread) {
+        return Stream.of(thread.getStackTrace())
+                .anyMatch(frame -> frame.getMethodName().equals("waitOn"));
     }
 
     private ApplicationContextInitializer<ConfigurableApplicationContext> atPhaseZero(Consumer<Jobs> action) {

@@ -42,6 +42,7 @@ import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.config.FixedDelayTask;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 
 /** A standby skips only a call that each instance gets. And the listeners of the lease run while it is held. */
 @Timeout(180)
@@ -118,6 +119,19 @@ final class CallOriginsTest {
                 });
     }
 
+    @Test
+    void registrarReturnsTheSchedulerOfTheApplicationAsItIs() {
+        ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+        CompletableFuture<ScheduledTaskRegistrar> registrar = new CompletableFuture<>();
+        application
+                .withBean(Scheduling.class)
+                .withBean(SchedulingConfigurer.class, () -> tasks -> {
+                    tasks.setScheduler(scheduler);
+                    registrar.complete(tasks);
+                })
+                .run(context -> assertThat(registrar.join().getScheduler()).isSameAs(scheduler));
+    }
+
     @EnableAsync
     static class Mailer {
         @Async
@@ -147,6 +161,17 @@ final class CallOriginsTest {
                     CallOrigins.runAsTick(() -> mailer.send(sent));
                     ManualApplications.close(context, time);
                 });
+    }
+
+    @Test
+    void asyncMethodThrowsToItsCallerWhileThePrimaryStops() {
+        application.withBean(Mailer.class).run(context -> {
+            onStandby(context);
+            assertThat(context.getBean(Membership.class).isPrimary()).isTrue();
+
+            assertThatThrownBy(() -> context.getBean(Mailer.class).send(new CompletableFuture<>()))
+                    .isInstanceOf(NotPrimaryException.class);
+        });
     }
 
     @Test
