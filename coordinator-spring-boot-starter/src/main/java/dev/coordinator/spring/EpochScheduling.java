@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -67,6 +68,9 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
         /** Spring knows the tasks of a bean by its wrapper, but destroys the bare bean. */
         private final Map<Object, Object> wrappers = Collections.synchronizedMap(new IdentityHashMap<>());
 
+        /** Wrappers of the scoped beans that have been destroyed and not yet created again, by name. */
+        private final Map<String, Object> awaitingSuccessor = new ConcurrentHashMap<>();
+
         private Optional<BeanFactory> factory = Optional.empty();
         private StringValueResolver resolver = text -> text;
 
@@ -98,9 +102,30 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
             return super.requiresDestruction(wrappers.getOrDefault(bean, bean));
         }
 
+        /**
+         * A scope such as that of {@code @RefreshScope} creates its bean again only at the next call, which may never come.
+         * So the tasks of a wrapped bean continue until then. Spring itself would never end them.
+         */
         @Override
         public void postProcessBeforeDestruction(Object bean, String name) {
-            super.postProcessBeforeDestruction(Objects.requireNonNullElse(wrappers.remove(bean), bean), name);
+            Object wrapper = Objects.requireNonNullElse(wrappers.remove(bean), bean);
+            if (AopUtils.isAopProxy(wrapper) && ScopedProxyUtils.isScopedTarget(name)) {
+                endTasks(awaitingSuccessor.put(name, wrapper), name);
+            } else {
+                endTasks(wrapper, name);
+            }
+        }
+
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String name) {
+            endTasks(awaitingSuccessor.remove(name), name);
+            return super.postProcessAfterInitialization(bean, name);
+        }
+
+        private void endTasks(@Nullable Object wrapper, String name) {
+            if (wrapper != null) {
+                super.postProcessBeforeDestruction(wrapper, name);
+            }
         }
 
         @Override
@@ -166,7 +191,7 @@ final class EpochScheduling implements BeanDefinitionRegistryPostProcessor {
             return task;
         }
 
-        /** Returns the jobs whose beans have not been destroyed. */
+        /** Returns the jobs whose tasks have not ended with their beans. */
         List<RecordedJob> liveJobs() {
             Set<ScheduledTask> live = getScheduledTasks();
             return recordedJobs.values().stream()

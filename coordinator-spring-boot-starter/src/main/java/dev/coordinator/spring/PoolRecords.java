@@ -15,6 +15,7 @@ import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +34,11 @@ final class PoolRecords {
 
     /** Each job asks every second, and one check is enough for all. */
     private static final Duration ANNOUNCEMENT_INTERVAL = Duration.ofMillis(500);
+
+    private static final String RECORD_PREFIX = "job/";
+
+    /** Checkpoint of the methods that have none of their own. */
+    private static final String SHARED_RECORDS = "job-times";
 
     private final Supplier<List<RecordedJob>> jobs;
     private final Time time;
@@ -154,9 +160,19 @@ final class PoolRecords {
         return unnamed.filter(any -> term.equals(Optional.of(epoch))).flatMap(records -> records.membershipFor(job));
     }
 
-    /** The first write of a record clears {@link Checkpoints#mayBeOld}, which the application must still see. */
+    /**
+     * Hides the records that the application has not asked for, because it may take each checkpoint for its own. The first
+     * write of a record also clears {@link Checkpoints#mayBeOld}, which the application must still see.
+     */
     Checkpoints asSeenByApplication(Checkpoints checkpoints) {
-        return wasRestored ? new Checkpoints(checkpoints.values(), true) : checkpoints;
+        Map<String, String> values = new HashMap<>(checkpoints.values());
+        values.keySet().removeIf(PoolRecords::isUnnamedRecord);
+        return new Checkpoints(values, wasRestored || checkpoints.mayBeOld());
+    }
+
+    private static boolean isUnnamedRecord(String checkpoint) {
+        return checkpoint.equals(SHARED_RECORDS)
+                || (checkpoint.startsWith(RECORD_PREFIX) && checkpoint.contains(UnnamedJobs.SEPARATOR));
     }
 
     void applicationWrote() {

@@ -11,6 +11,7 @@ import dev.coordinator.client.internal.ClientTime;
 import dev.coordinator.testing.ManualTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +33,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.context.support.SimpleThreadScope;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.config.CronTask;
@@ -214,6 +216,49 @@ final class CronMethodsTest {
         });
     }
 
+    @Test
+    void applicationSeesItsOwnCheckpointsAndNamedJobsButNoOtherRecords() {
+        withJobs(20).run(context -> {
+            assertThat(awaitRecords(context)).containsKeys("job/Invoices::send", "job-times");
+
+            write(context, Map.of("orders::offset", "17", "job/backup", "{\"next\":1}"));
+
+            assertThat(checkpoints(context.getBean(Membership.class))).containsOnlyKeys("orders::offset", "job/backup");
+            ManualApplications.close(context, time);
+        });
+    }
+
+    /** A refresh of Spring Cloud destroys such a bean, and only the next call creates it again. */
+    @Test
+    void methodOfADestroyedScopedBeanRunsUntilItsSuccessorExists() {
+        String name = "scopedTarget.invoices";
+        List<Instant> successorRuns = new CopyOnWriteArrayList<>();
+        Iterator<Invoices> instances =
+                List.of(new Invoices(runs), new Invoices(successorRuns)).iterator();
+        application
+                .withInitializer(context -> context.getBeanFactory().registerScope("refresh", new SimpleThreadScope()))
+                .withBean(name, Invoices.class, instances::next, bean -> bean.setScope("refresh"))
+                .run(context -> {
+                    context.getBean(name);
+                    failOver(context, () -> {});
+                    awaitRecords(context);
+
+                    context.getBeanFactory().destroyScopedBean(name);
+                    jumpTo(FIRST_DUE);
+                    advanceUntil(time, () -> checkpoints(context).toString().contains("\"ok\""));
+
+                    context.getBean(name);
+                    Instant tomorrow = FIRST_DUE.plus(Duration.ofDays(1));
+                    jumpTo(tomorrow);
+                    advanceUntil(time, () -> !successorRuns.isEmpty());
+                    passTicks();
+
+                    assertThat(runs).containsExactly(FIRST_DUE);
+                    assertThat(successorRuns).containsExactly(tomorrow);
+                    ManualApplications.close(context, time);
+                });
+    }
+
     static class LockedInvoices extends Invoices {
         LockedInvoices(List<Instant> runs) {
             super(runs);
@@ -318,7 +363,10 @@ final class CronMethodsTest {
     }
 
     private static Map<String, String> checkpoints(ApplicationContext context) {
-        Membership membership = context.getBean(Membership.class);
+        return checkpoints(context.getBean(ApplicationMembership.class).joined().orElseThrow());
+    }
+
+    private static Map<String, String> checkpoints(Membership membership) {
         return membership.checkpoints(membership.lease().orElseThrow().epoch()).values();
     }
 }
