@@ -215,10 +215,15 @@ final class ApplicationStartTest {
                     ManualApplications.advanceUntil(
                             time, context.getBean(ApplicationMembership.class)::isStartingBeans);
 
-                    context.getBean(Mailer.class).send(done);
-                    await().until(() -> isWaiting(executor.join()));
-                    assertThat(done).isEmpty();
-                    beanStarted.complete(null);
+                    try {
+                        context.getBean(Mailer.class).send(done);
+                        Thread thread = executor.join();
+                        await().until(() -> isWaiting(thread) || !thread.isAlive());
+                        assertThat(thread.isAlive()).isTrue();
+                        assertThat(done).isEmpty();
+                    } finally {
+                        beanStarted.complete(null);
+                    }
 
                     await().until(() -> done.contains("sent"));
                     ManualApplications.close(context, time);
