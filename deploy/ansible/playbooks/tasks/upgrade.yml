@@ -21,6 +21,15 @@
       ansible.builtin.fail:
         msg: "The package was not installed on {{ inventory_hostname }}: {{ ansible_failed_result.msg }}"
 
+# The package starts no node that is disabled, as one is that the package coordctl has replaced.
+- name: Start the node
+  ansible.builtin.systemd:
+    name: coordinator-server
+    enabled: true
+    state: started
+    no_block: true
+  when: inventory_hostname in _coordinator_site.nodes and _coordinator_survey.node_id is not none and not ansible_check_mode
+
 - name: Wait until all nodes are healthy
   coordinator.cluster.await_cluster:
     all_nodes: true
