@@ -59,7 +59,7 @@ final class ApplicationExecutors implements BeanPostProcessor, PriorityOrdered {
         if (executor instanceof ThreadPoolTaskExecutor pool) {
             // No decorator: the queue and the handler of rejections must get the tasks as they are.
             return Optional.of(
-                    countTasks(() -> taskCount(pool), () -> pool.getActiveCount() > 0 || pool.getQueueSize() > 0));
+                    countTasks(() -> taskCount(pool), () -> pool.getActiveCount() > 0, () -> pool.getQueueSize() > 0));
         } else if (executor instanceof SimpleAsyncTaskExecutor threads) {
             return Optional.of(watchTasks(threads));
         } else if (executor instanceof ThreadPoolTaskScheduler pool) {
@@ -68,8 +68,8 @@ final class ApplicationExecutors implements BeanPostProcessor, PriorityOrdered {
             boolean queuesDueTasks = !(pool instanceof ScheduledThreadPoolExecutor);
             return Optional.of(countTasks(
                     pool::getTaskCount,
-                    () -> pool.getActiveCount() > 0
-                            || (queuesDueTasks && !pool.getQueue().isEmpty())));
+                    () -> pool.getActiveCount() > 0,
+                    () -> queuesDueTasks && !pool.getQueue().isEmpty()));
         } else if (executor instanceof ForkJoinPool pool) {
             return Optional.of(mark -> !pool.isQuiescent());
         } else if (executor instanceof ExecutorService service) {
@@ -78,8 +78,8 @@ final class ApplicationExecutors implements BeanPostProcessor, PriorityOrdered {
         return Optional.empty();
     }
 
-    private LongPredicate countTasks(LongSupplier taskCount, BooleanSupplier hasTasks) {
-        CountedPool pool = new CountedPool(taskCount, hasTasks);
+    private LongPredicate countTasks(LongSupplier taskCount, BooleanSupplier isActive, BooleanSupplier hasQueue) {
+        CountedPool pool = new CountedPool(taskCount, isActive, hasQueue);
         pools.add(pool);
         return pool::isBusySince;
     }
@@ -120,18 +120,24 @@ final class ApplicationExecutors implements BeanPostProcessor, PriorityOrdered {
     /** Thread pool, which only counts its tasks. */
     private static final class CountedPool {
 
+        private static final long UNKNOWN = -1;
+
         private final LongSupplier taskCount;
-        private final BooleanSupplier hasTasks;
-        private long tasks = -1;
+        private final BooleanSupplier isActive;
+        private final BooleanSupplier hasQueue;
+        private long tasks = UNKNOWN;
         private long unchangedSince;
 
-        CountedPool(LongSupplier taskCount, BooleanSupplier hasTasks) {
+        CountedPool(LongSupplier taskCount, BooleanSupplier isActive, BooleanSupplier hasQueue) {
             this.taskCount = taskCount;
-            this.hasTasks = hasTasks;
+            this.isActive = isActive;
+            this.hasQueue = hasQueue;
         }
 
+        /** With a queue, the count proves nothing: a new task may replace one that is removed or discarded. */
         synchronized void count(long mark) {
-            long now = taskCount.getAsLong();
+            long count = taskCount.getAsLong();
+            long now = hasQueue.getAsBoolean() ? UNKNOWN : count;
             if (now != tasks) {
                 tasks = now;
                 unchangedSince = mark;
@@ -139,7 +145,8 @@ final class ApplicationExecutors implements BeanPostProcessor, PriorityOrdered {
         }
 
         synchronized boolean isBusySince(long mark) {
-            return hasTasks.getAsBoolean() && (taskCount.getAsLong() != tasks || unchangedSince > mark);
+            return (hasQueue.getAsBoolean() || isActive.getAsBoolean())
+                    && (taskCount.getAsLong() != tasks || unchangedSince > mark);
         }
     }
 

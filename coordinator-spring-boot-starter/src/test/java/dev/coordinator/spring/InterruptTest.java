@@ -24,6 +24,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -247,6 +248,25 @@ final class InterruptTest {
             assertThat(rejected).containsExactly(task);
             assertThat(executor.getThreadPoolExecutor().remove(task)).isTrue();
             mayEnd.complete(null);
+        });
+    }
+
+    @Test
+    void shutdownHoldsTheLeaseForATaskThatHasReplacedAnOlderOne() {
+        ThreadPoolTaskExecutor executor = new ThreadPoolTaskExecutor();
+        executor.setMaxPoolSize(1);
+        executor.setQueueCapacity(1);
+        executor.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardOldestPolicy());
+        application.withBean(ThreadPoolTaskExecutor.class, () -> executor).run(context -> {
+            executor.execute(mayEnd::join);
+            executor.execute(() -> {});
+
+            try {
+                assertLeaseIsHeldUntil(context, () -> executor.execute(() -> {}), this::endWork);
+            } finally {
+                endWork();
+                ManualApplications.close(context, time);
+            }
         });
     }
 
