@@ -11,6 +11,7 @@ import dev.coordinator.client.StandbyReason;
 import dev.coordinator.client.internal.ClientTime;
 import dev.coordinator.client.internal.NamedWork;
 import dev.coordinator.client.internal.SimulatedClient.MaybeSimulated;
+import dev.coordinator.client.internal.StartQueue;
 import dev.coordinator.client.internal.job.FailingJob;
 import dev.coordinator.time.Time;
 import java.time.Duration;
@@ -235,9 +236,15 @@ final class ApplicationMembership implements PrimaryListener, NamedWork {
                 .isPresent();
     }
 
-    /** Whether this instance is primary, and will begin runs once its beans have started. */
+    /**
+     * Whether this instance is primary, and will soon begin runs. The limit is one for all calls, because a bean may wait
+     * for a task that is queued behind them.
+     */
     boolean isStartingBeans() {
-        return !runs.isClosed() && isBefore(ApplicationTerm.Stage.ADMITTED);
+        return !runs.isClosed()
+                && isBefore(ApplicationTerm.Stage.ADMITTED)
+                && term.filter(latest -> latest.age().compareTo(StartQueue.LIMIT) >= 0)
+                        .isEmpty();
     }
 
     private boolean isPrimary() {

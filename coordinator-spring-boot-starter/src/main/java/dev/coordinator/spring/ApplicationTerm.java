@@ -48,6 +48,7 @@ final class ApplicationTerm {
     private final TermParts parts;
     private final ApplicationStart application;
     private final Time time;
+    private final long beginNanos;
 
     /** Beans whose start has returned, the last one first. */
     private final Deque<PrimaryLifecycle> started = new ConcurrentLinkedDeque<>();
@@ -71,10 +72,15 @@ final class ApplicationTerm {
         this.parts = parts;
         this.application = application;
         this.time = time;
+        this.beginNanos = time.nanoTime();
     }
 
     Epoch epoch() {
         return epoch;
+    }
+
+    Duration age() {
+        return time.since(beginNanos);
     }
 
     boolean hasReached(Stage wanted) {

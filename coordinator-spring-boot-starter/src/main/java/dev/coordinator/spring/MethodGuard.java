@@ -116,7 +116,10 @@ final class MethodGuard {
         }
         try {
             start.awaitTurn(call.getMethod(), false, () -> false).ifPresent(StartQueue.Place::close);
-            if (!pool.isStartingBeans() && !pool.runs().admits()) {
+            // A call that waits takes a thread, which a bean may need. So in a later term, only the beans' own calls
+            // wait.
+            boolean mayWait = pool.runs().currentEpoch().isPresent() || start.delays(() -> true);
+            if (!(mayWait && pool.isStartingBeans()) && !pool.runs().admits()) {
                 skip(call, method, pool, CallOrigins.isTick());
                 return null;
             }
@@ -141,7 +144,9 @@ final class MethodGuard {
         String text = method.name() + " was not run: "
                 + pool.runs()
                         .currentEpoch()
-                        .map(epoch -> "the lease of epoch " + epoch + " has ended")
+                        .map(epoch -> pool.runs().holds(epoch)
+                                ? "the primary of epoch " + epoch + " is stopping, and begins no @Async call"
+                                : "the lease of epoch " + epoch + " has ended")
                         .orElse("this instance doesn't work as the primary of " + pool.name());
         if (!JobCalls.ofThisThread().isEmpty()) {
             throw new NotPrimaryException(text);

@@ -50,6 +50,7 @@ final class ApplicationStartTest {
 
     private final ManualTime time = new ManualTime();
     private final List<String> done = new CopyOnWriteArrayList<>();
+    private final List<Thread> asyncThreads = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> beanStarted = new CompletableFuture<>();
     private final ApplicationContextRunner quiet = ManualApplications.application(time)
             .withPropertyValues("spring.application.name=billing")
@@ -192,15 +193,48 @@ final class ApplicationStartTest {
     }
 
     @Test
-    void asyncCallWaitsForTheBeansOfALaterTerm() {
+    void asyncCallOfABeanWaitsForTheBeansOfALaterTerm() {
+        whileBeansOfALaterTermStart(mailer -> mailer.send(done), context -> {
+            await().until(() -> asyncThreads.size() == 1 && isWaiting(asyncThreads.get(0)));
+            assertThat(done).isEmpty();
+
+            beanStarted.complete(null);
+
+            await().until(() -> done.contains("sent"));
+        });
+    }
+
+    @Test
+    void asyncCallOfAnotherThreadThrowsWhileTheBeansOfALaterTermStart() {
+        whileBeansOfALaterTermStart(mailer -> {}, context -> {
+            assertThatThrownBy(() -> context.getBean(Mailer.class).send(done)).isInstanceOf(NotPrimaryException.class);
+
+            assertThat(asyncThreads).isEmpty();
+        });
+    }
+
+    @Test
+    void queuedAsyncCallsShareOneLimitForTheBeans() {
+        whileBeansOfALaterTermStart(mailer -> {}, context -> {
+            ApplicationMembership pool = context.getBean(ApplicationMembership.class);
+            assertThat(pool.isStartingBeans()).isTrue();
+
+            time.advance(StartQueue.LIMIT);
+
+            assertThat(pool.isBefore(ApplicationTerm.Stage.ADMITTED)).isTrue();
+            assertThat(pool.isStartingBeans()).isFalse();
+        });
+    }
+
+    private void whileBeansOfALaterTermStart(Consumer<Mailer> bean, Consumer<ConfigurableApplicationContext> check) {
         AtomicReference<Runnable> onStart = new AtomicReference<>(() -> {});
-        CompletableFuture<Thread> executor = new CompletableFuture<>();
+        CompletableFuture<Void> isStarting = new CompletableFuture<>();
         quiet.withBean(Coordinator.class, () -> ClientTime.standalone(time))
                 .withBean(Mailer.class)
                 .withBean("taskExecutor", TaskExecutor.class, () -> task -> {
                     Thread thread = new Thread(task);
                     thread.start();
-                    executor.complete(thread);
+                    asyncThreads.add(thread);
                 })
                 .withBean(
                         PrimaryLifecycle.class,
@@ -209,24 +243,20 @@ final class ApplicationStartTest {
                     Membership membership = context.getBean(Membership.class);
                     membership.unelectable("for a moment");
                     ManualApplications.advanceUntil(time, () -> !membership.isPrimary());
-                    onStart.set(beanStarted::join);
+                    onStart.set(() -> {
+                        bean.accept(context.getBean(Mailer.class));
+                        isStarting.complete(null);
+                        beanStarted.join();
+                    });
                     time.advance(StartQueue.LIMIT);
                     membership.electable();
-                    ManualApplications.advanceUntil(
-                            time, context.getBean(ApplicationMembership.class)::isStartingBeans);
-
                     try {
-                        context.getBean(Mailer.class).send(done);
-                        Thread thread = executor.join();
-                        await().until(() -> isWaiting(thread) || !thread.isAlive());
-                        assertThat(thread.isAlive()).isTrue();
-                        assertThat(done).isEmpty();
+                        ManualApplications.advanceUntil(time, isStarting::isDone);
+                        check.accept(context);
                     } finally {
                         beanStarted.complete(null);
+                        ManualApplications.close(context, time);
                     }
-
-                    await().until(() -> done.contains("sent"));
-                    ManualApplications.close(context, time);
                 });
     }
 
