@@ -118,6 +118,29 @@ final class PredecessorRulesTest {
     }
 
     @Test
+    void laterCheckInsDoNotProlongTheWaitForAStatedLease() {
+        PoolScenario pool = restoredWithPool();
+        for (int minute = 11; minute < 60; minute++) {
+            pool.at(HOUR + minute * MINUTE).b.stating(HOUR).checksIn().isStandby(RoleReason.QUIET);
+        }
+
+        pool.at(2 * HOUR + 1).b.stating(HOUR).checksIn();
+
+        assertThat(primary(pool)).contains("b");
+    }
+
+    @Test
+    void longerStatedLeaseAfterTheFirstGrantCausesNoWait() {
+        PoolScenario pool = restoredWithPool();
+        pool.at(HOUR + 11 * MINUTE).b.checksIn();
+        assertThat(primary(pool)).contains("b");
+
+        pool.at(HOUR + 30 * MINUTE).c.stating(HOUR).checksIn();
+
+        assertThat(primary(pool)).contains("c");
+    }
+
+    @Test
     void restoreWaitsForTheCapIfNoInstanceStatesMore() {
         PoolScenario pool = restored(RulesVersion.V10, false);
 
