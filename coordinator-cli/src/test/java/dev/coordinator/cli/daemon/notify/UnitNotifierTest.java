@@ -97,6 +97,7 @@ class UnitNotifierTest {
     void onlyTheStatusOfTheProgramReachesSystemd() throws IOException {
         try (UnitNotifier unit = open(Map.of("NOTIFY_SOCKET", address)).orElseThrow()) {
             unit.start(() -> "Primary");
+            awaitLastMessage("READY=1"); // It follows the first status, whichever that is.
             Registration watch = unit.programWatchdog().watch(new Epoch(1), () -> {}, hangs::add);
             String ofProgram = Objects.requireNonNull(unit.programEnvironment().get("NOTIFY_SOCKET"));
 
