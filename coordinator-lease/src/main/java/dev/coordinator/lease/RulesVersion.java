@@ -67,7 +67,7 @@ public enum RulesVersion {
      * goes to either. A primary with a part that keeps failing gives way. An operator's command can have a {@link
      * Precondition}. A planned move lets a running job finish, and a cordoned primary is renewed meanwhile. A pool
      * doesn't forget an installed host. The cap of the TTL can be raised, a new cluster can count its epochs from the
-     * clock, and a pool outwaits a lease of a lost cluster by its own TTL. Not released yet.
+     * clock, and a pool outwaits a lease of a lost cluster by its own TTL.
      */
     V10(10);
 
