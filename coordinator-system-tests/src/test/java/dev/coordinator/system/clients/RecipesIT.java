@@ -224,6 +224,12 @@ final class RecipesIT {
     }
 
     @Test
+    void pythonClientHoldsTheLeaseForThreadsOfFastApi() throws Exception {
+        InstalledTools.require("uvicorn");
+        assertPasses("python", "/usr/bin/python3", "-m", "unittest", "tests.fastapi_threads");
+    }
+
+    @Test
     void pm2HandsOverWhenItReloadsAndLeavesWhenItStops() throws Exception {
         Path pm2 = InstalledTools.requireNpmPackage("pm2").resolve(".bin/pm2");
         InstalledTools.require("python3");

@@ -1,0 +1,86 @@
+"""The lease is held for what a coroutine runs in a thread of AnyIO. This needs FastAPI, so only RecipesIT runs it."""
+import asyncio
+import threading
+from typing import List
+
+import anyio
+from fastapi.concurrency import run_in_threadpool
+
+from coordinator import Lease, Member
+from tests.test_abilities import PATIENCE, LoggedTest, until
+
+
+class FastApiThreadsTest(LoggedTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.member = Member("billing", "a", standalone=True)
+        self.addCleanup(self.member.close)
+        self.began, self.may_end = threading.Event(), threading.Event()
+        self.addCleanup(self.may_end.set)
+
+    def become_primary(self) -> None:
+        self.member.start()
+        until(self.member.primary_only(lambda _: True))
+
+    def block(self) -> None:
+        self.began.set()
+        self.may_end.wait(PATIENCE)
+
+    def hand_over(self) -> None:
+        self.member.unelectable("disk full")
+        until(lambda: self.member.status.role == "UNELECTABLE")
+
+    def test_thread_keeps_the_lease_after_a_handover_has_cancelled_its_work(self) -> None:
+        async def main() -> None:
+            cancelled = asyncio.Event()
+
+            async def work(_: int) -> None:
+                try:
+                    await run_in_threadpool(self.block)
+                finally:
+                    cancelled.set()
+
+            run = asyncio.ensure_future(self.member.run(work))
+            await asyncio.to_thread(self.began.wait, PATIENCE)
+            self.member.unelectable("disk full")
+            await asyncio.wait_for(cancelled.wait(), PATIENCE)
+            await asyncio.sleep(0.5)
+            role = self.member.status.role
+            self.may_end.set()
+            await asyncio.to_thread(self.hand_over)
+            run.cancel()
+            self.assertEqual(role, "DRAINING")
+
+        asyncio.run(main())
+
+    def test_thread_of_a_request_and_one_that_never_began_hold_nothing(self) -> None:
+        self.become_primary()
+        ran: List[bool] = []
+
+        @self.member.primary_only
+        async def job(_: Lease) -> None:
+            with anyio.move_on_after(0.01):
+                await run_in_threadpool(ran.append, True)
+
+        async def main() -> None:
+            anyio.to_thread.current_default_thread_limiter().total_tokens = 1
+            request = asyncio.ensure_future(run_in_threadpool(self.block))
+            await asyncio.to_thread(self.began.wait, PATIENCE)
+            await job()
+            self.hand_over()
+            self.may_end.set()
+            await request
+
+        asyncio.run(main())
+        self.assertEqual(ran, [])
+
+    def test_arguments_result_and_exception_pass_through(self) -> None:
+        self.become_primary()
+
+        @self.member.primary_only
+        async def job(_: Lease, digits: str) -> int:
+            return int(await run_in_threadpool(int, digits, base=2))
+
+        self.assertEqual(asyncio.run(job("101")), 5)
+        self.assertRaises(ValueError, asyncio.run, job("102"))
+        self.hand_over()
