@@ -9,6 +9,7 @@
 
 static const char LEASE[] = "lease";
 static const char NEXT_LEASE[] = ".lease";
+static const char VARIABLES[] = ".variables";
 static const char KILL_TIME[] = ".kill-time";
 
 /* A container reads the lease as any user. */
@@ -25,9 +26,9 @@ static struct path path_of(const char *folder, const char *name) {
     return path;
 }
 
-bool gate_open(const char *folder, const struct texts *variables) {
+static bool write_variables(const char *folder, const char *name, const struct texts *variables) {
     struct path next = path_of(folder, NEXT_LEASE);
-    struct path lease = path_of(folder, LEASE);
+    struct path target = path_of(folder, name);
     int file = open(next.text, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, READABLE_BY_ALL);
     if (file < 0) {
         return false;
@@ -36,7 +37,11 @@ bool gate_open(const char *folder, const struct texts *variables) {
     for (size_t i = 0; is_written && i < variables->count; i++) {
         is_written = dprintf(file, "%s\n", variables->items[i]) > 0;
     }
-    return close(file) == 0 && is_written && rename(next.text, lease.text) == 0;
+    return close(file) == 0 && is_written && rename(next.text, target.text) == 0;
+}
+
+bool gate_open(const char *folder, const struct texts *variables) {
+    return write_variables(folder, VARIABLES, variables) && write_variables(folder, LEASE, variables);
 }
 
 bool gate_shut(const char *folder) {

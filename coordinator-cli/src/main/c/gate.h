@@ -6,7 +6,7 @@
 
 #include "request.h"
 
-/* Writes the variables into the file. It appears complete, or not at all. */
+/* Writes the variables into the file. It appears complete, or not at all. A copy stays when the gate shuts. */
 bool gate_open(const char *folder, const struct texts *variables);
 
 /* Returns whether the file is gone. */

@@ -100,7 +100,7 @@ public final class ForceStartCommand extends CliCommand {
         HostPlan host = new HostPlan(context.root(), commands);
         String variables = variables(host.read(unit.settingsFile()).orElse(""), commands);
         if (!group.gate().isOpen()) {
-            host.add("Open the gate", () -> open(host.path(group.gate().lease()), variables));
+            host.add("Open the gate", () -> open(host, group.gate(), variables));
         }
         host.add("Start " + group.subject(), plan::start);
         execution.carryOut(host.steps());
@@ -178,8 +178,9 @@ public final class ForceStartCommand extends CliCommand {
     }
 
     /** It fails if a guard has just opened the gate. */
-    private static void open(Path gate, String variables) throws IOException {
-        Files.writeString(gate, variables, StandardOpenOption.CREATE_NEW);
-        Files.setPosixFilePermissions(gate, PosixFilePermissions.fromString(HostPlan.READABLE_BY_ALL));
+    private static void open(HostPlan host, ServiceGate gate, String variables) throws IOException {
+        Path lease = Files.writeString(host.path(gate.lease()), variables, StandardOpenOption.CREATE_NEW);
+        Files.setPosixFilePermissions(lease, PosixFilePermissions.fromString(HostPlan.READABLE_BY_ALL));
+        Files.writeString(host.path(gate.variables()), variables);
     }
 }

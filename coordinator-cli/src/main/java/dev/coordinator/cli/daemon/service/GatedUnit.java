@@ -82,9 +82,10 @@ public record GatedUnit(
                 # Newer versions of systemd skip conditions at an automatic restart. The + leaves the sandbox of the service.
                 # The status is a rare one, because SuccessExitStatus= would open the gate for a usual one.
                 ExecCondition=+/bin/sh -c "test -e %1$s || exit 173"
-                # Without the -, systemd would skip ExecStop= once the file is gone.
+                # The first file has the last lease, for ExecStop=. Without the -, systemd would skip that once the second is gone.
+                EnvironmentFile=-%2$s
                 EnvironmentFile=-%1$s
-                """.formatted(gate.lease());
+                """.formatted(gate.lease(), gate.variables());
     }
 
     /** @throws UnsafeServiceException unless systemd has loaded the rule */

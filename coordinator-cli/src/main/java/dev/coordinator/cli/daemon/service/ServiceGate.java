@@ -25,6 +25,14 @@ public record ServiceGate(String name) {
         return folder() + "/lease";
     }
 
+    /**
+     * A copy of that file, which stays when the gate shuts. systemd reads the variables for each command, so also for a stop, and
+     * for a start that has just passed the gate.
+     */
+    public String variables() {
+        return folder() + "/.variables";
+    }
+
     /** The file in which the guard records when it will kill. */
     public String killTime() {
         return folder() + "/.kill-time";

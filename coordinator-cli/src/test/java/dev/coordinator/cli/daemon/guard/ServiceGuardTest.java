@@ -79,7 +79,8 @@ final class ServiceGuardTest {
         }
         assertThat(folder.resolve("stops")).hasContent("shut\nshut");
         assertThat(cgroup.resolve("cgroup.kill")).isEmptyFile();
-        assertThat(folder.resolve("gate")).isEmptyDirectory();
+        assertThat(folder.resolve("gate").toFile().list()).containsExactly(".variables");
+        assertThat(folder.resolve("gate/.variables")).hasContent("COORDINATOR_EPOCH=7");
     }
 
     @Test
