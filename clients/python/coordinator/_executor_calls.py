@@ -79,7 +79,7 @@ class _RunInExecutor:
 
 
 def _reported(func: Callable[..., Any], args: Tuple[Any, ...]) -> Tuple[Callable[[], Any], "Future[None]"]:
-    """Returns what the thread must run, and its end, which the watchers have received. Cancel that if it will never begin."""
+    """Returns what the thread must run, and its end, which the watchers have received. Cancel that if it never begins."""
     end: "Future[None]" = Future()
 
     def run() -> Any:
