@@ -1,35 +1,16 @@
 """The lease is held for what a coroutine runs in a thread of AnyIO. This needs FastAPI, so only RecipesIT runs it."""
 import asyncio
-import threading
 from typing import List
 
 import anyio
 from fastapi.concurrency import run_in_threadpool
 
-from coordinator import Lease, Member
-from tests.test_abilities import PATIENCE, LoggedTest, until
+from coordinator import Lease
+from tests.test_abilities import PATIENCE
+from tests.test_executor_calls import BlockingCallTest
 
 
-class FastApiThreadsTest(LoggedTest):
-    def setUp(self) -> None:
-        super().setUp()
-        self.member = Member("billing", "a", standalone=True)
-        self.addCleanup(self.member.close)
-        self.began, self.may_end = threading.Event(), threading.Event()
-        self.addCleanup(self.may_end.set)
-
-    def become_primary(self) -> None:
-        self.member.start()
-        until(self.member.primary_only(lambda _: True))
-
-    def block(self) -> None:
-        self.began.set()
-        self.may_end.wait(PATIENCE)
-
-    def hand_over(self) -> None:
-        self.member.unelectable("disk full")
-        until(lambda: self.member.status.role == "UNELECTABLE")
-
+class FastApiThreadsTest(BlockingCallTest):
     def test_thread_keeps_the_lease_after_a_handover_has_cancelled_its_work(self) -> None:
         async def main() -> None:
             cancelled = asyncio.Event()

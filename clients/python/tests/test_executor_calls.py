@@ -9,13 +9,18 @@ from coordinator import Lease, Member
 from tests.test_abilities import PATIENCE, LoggedTest, until
 
 
-class ExecutorCallsTest(LoggedTest):
+class BlockingCallTest(LoggedTest):
+    """A member that has yet to start, and a function that blocks its thread."""
+
     def setUp(self) -> None:
         super().setUp()
-        self.member = Member("billing", "a", standalone=True).start()
+        self.member = Member("billing", "a", standalone=True)
         self.addCleanup(self.member.close)
         self.began, self.may_end = threading.Event(), threading.Event()
         self.addCleanup(self.may_end.set)
+
+    def become_primary(self) -> None:
+        self.member.start()
         until(self.member.primary_only(lambda _: True))
 
     def block(self) -> None:
@@ -25,6 +30,12 @@ class ExecutorCallsTest(LoggedTest):
     def hand_over(self) -> None:
         self.member.unelectable("disk full")
         until(lambda: self.member.status.role == "UNELECTABLE")
+
+
+class ExecutorCallsTest(BlockingCallTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.become_primary()
 
     def test_function_keeps_the_lease_after_its_job_was_cancelled(self) -> None:
         @self.member.primary_only
