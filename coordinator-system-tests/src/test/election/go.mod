@@ -2,6 +2,6 @@ module election
 
 go 1.19
 
-require coordinator v1.6.0
+require coordinator v0.0.0
 
 replace coordinator => ../../../../clients/go
