@@ -6,7 +6,7 @@
 
   <groupId>dev.coordinator</groupId>
   <artifactId>coordinator-parent</artifactId>
-  <version>1.6.0</version>
+  <version>2.0.0</version>
   <packaging>pom</packaging>
 
   <name>Coordinator</name>

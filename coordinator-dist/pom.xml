@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.coordinator</groupId>
     <artifactId>coordinator-parent</artifactId>
-    <version>1.6.0</version>
+    <version>2.0.0</version>
   </parent>
 
   <artifactId>coordinator-dist</artifactId>

@@ -1,6 +1,6 @@
 namespace: coordinator
 name: cluster
-version: 1.6.0
+version: 2.0.0
 description: Installs, changes and upgrades a cluster of Coordinator and the hosts of its applications
 readme: README.md
 authors:

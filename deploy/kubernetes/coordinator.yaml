@@ -8,7 +8,7 @@ metadata:
   labels:
     app.kubernetes.io/name: coordinator
     app.kubernetes.io/instance: coordinator
-    app.kubernetes.io/version: 1.6.0
+    app.kubernetes.io/version: 2.0.0
     app.kubernetes.io/managed-by: Helm
 spec:
   podSelector:
@@ -37,7 +37,7 @@ metadata:
   labels:
     app.kubernetes.io/name: coordinator
     app.kubernetes.io/instance: coordinator
-    app.kubernetes.io/version: 1.6.0
+    app.kubernetes.io/version: 2.0.0
     app.kubernetes.io/managed-by: Helm
 spec:
   maxUnavailable: 1
@@ -55,7 +55,7 @@ metadata:
   labels:
     app.kubernetes.io/name: coordinator
     app.kubernetes.io/instance: coordinator
-    app.kubernetes.io/version: 1.6.0
+    app.kubernetes.io/version: 2.0.0
     app.kubernetes.io/managed-by: Helm
     coordinator.dev/service: nodes
 spec:
@@ -78,7 +78,7 @@ metadata:
   labels:
     app.kubernetes.io/name: coordinator
     app.kubernetes.io/instance: coordinator
-    app.kubernetes.io/version: 1.6.0
+    app.kubernetes.io/version: 2.0.0
     app.kubernetes.io/managed-by: Helm
 spec:
   selector:
@@ -96,7 +96,7 @@ metadata:
   labels:
     app.kubernetes.io/name: coordinator
     app.kubernetes.io/instance: coordinator
-    app.kubernetes.io/version: 1.6.0
+    app.kubernetes.io/version: 2.0.0
     app.kubernetes.io/managed-by: Helm
 spec:
   serviceName: coordinator-nodes
@@ -114,7 +114,7 @@ spec:
       labels:
         app.kubernetes.io/name: coordinator
         app.kubernetes.io/instance: coordinator
-        app.kubernetes.io/version: 1.6.0
+        app.kubernetes.io/version: 2.0.0
         app.kubernetes.io/managed-by: Helm
     spec:
       affinity:
@@ -148,7 +148,7 @@ spec:
         whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: node
-          image: "coordinator:1.6.0"
+          image: "coordinator:2.0.0"
           command: [bash, -p, -c]
           args:
             - |

@@ -2,5 +2,5 @@ apiVersion: v2
 name: coordinator
 description: Keeps exactly one primary among the instances of an application
 type: application
-version: 1.6.0
-appVersion: 1.6.0
+version: 2.0.0
+appVersion: 2.0.0
