@@ -614,15 +614,6 @@
                 <exclude>dev.coordinator.*.shaded</exclude>
                 <!-- Java makes it public, but its interface is package-private. -->
                 <exclude>dev.coordinator.client.MembershipRequest$LeaveMessage</exclude>
-                <!-- The breaks against 1.6.0. Each has an upgrade step in the changelog. Delete them after the next release. -->
-                <exclude>dev.coordinator.client.CheckpointException$Reason#NODE_TOO_OLD</exclude>
-                <exclude>dev.coordinator.client.Incarnation#MOST_SUPERSEDED</exclude>
-                <exclude>dev.coordinator.client.Membership#isSeated()</exclude>
-                <exclude>dev.coordinator.client.Membership#signFor(java.lang.String)</exclude>
-                <exclude>dev.coordinator.client.tls.TlsTrouble</exclude>
-                <!-- These two have become abstract. -->
-                <exclude>dev.coordinator.client.Membership#isRegistered()</exclude>
-                <exclude>dev.coordinator.client.Membership#requestSignedTokens(java.lang.String)</exclude>
               </excludes>
               <!-- The released jars refer to internal classes that may have other names now. -->
               <ignoreMissingClassesByRegularExpressions>
