@@ -21,7 +21,7 @@ public final class InstalledTools {
     public static Path require(String program) {
         // Not every user has /usr/sbin in PATH, where Debian installs HAProxy and nginx.
         return Stream.concat(Stream.of(System.getenv("PATH").split(":")), Stream.of("/usr/sbin"))
-                .map(folder -> Path.of(folder, program))
+                .map(folder -> Path.of(folder).resolve(program))
                 .filter(Files::isExecutable)
                 .findFirst()
                 .orElseGet(() -> missing(program));

@@ -226,7 +226,7 @@ final class RecipesIT {
     @Test
     void pythonClientHoldsTheLeaseForThreadsOfFastApi() throws Exception {
         InstalledTools.require("uvicorn");
-        assertPasses("python", "env", "/usr/bin/python3", "-m", "unittest", "tests.fastapi_threads");
+        assertPasses("python", "/usr/bin/python3", "-m", "unittest", "tests.fastapi_threads");
     }
 
     @Test
