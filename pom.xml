@@ -21,8 +21,10 @@
   <modules>
     <module>coordinator-time</module>
     <module>coordinator-test-support</module>
+    <module>coordinator-text</module>
     <module>coordinator-proto</module>
     <module>coordinator-lease</module>
+    <module>coordinator-jobs</module>
     <module>coordinator-common</module>
     <module>coordinator-client</module>
     <module>coordinator-client-shaded</module>
@@ -31,6 +33,8 @@
     <module>coordinator-server</module>
     <module>coordinator-test</module>
     <module>coordinator-spring-boot-example</module>
+    <module>coordinator-command</module>
+    <module>coordinator-host</module>
     <module>coordinator-cli</module>
     <module>coordinator-system-tests</module>
     <module>coordinator-dist</module>
@@ -39,8 +43,7 @@
 
   <!-- All versions of dependencies and plugins. Modules name only the artifacts. -->
   <properties>
-    <!-- The build needs JDK 25. Its results also run on 17: see docs/decisions/0150-versions-of-java.md. -->
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, for reproducible builds. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -52,8 +55,8 @@
     <!-- Raft. -->
     <jraft.version>1.4.1</jraft.version>
     <netty.version>4.2.22.Final</netty.version>
-    <rocksdb.version>10.10.1.1</rocksdb.version>
-    <disruptor.version>3.4.4</disruptor.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <disruptor.version>4.0.0</disruptor.version>
     <!-- Newer than JRaft requires. Tested with elections, commits and snapshots. -->
     <jctools.version>4.0.7</jctools.version>
     <jna.version>5.19.1</jna.version>
@@ -62,21 +65,13 @@
     <!-- gRPC and Protocol Buffers. -->
     <protobuf.version>4.37.1</protobuf.version>
     <grpc.version>1.86.0</grpc.version>
-    <!-- coordinator-client and coordinator-proto bring this into applications, and are built and tested with it. This
-         gRPC is the last that runs with both Netty 4.1 and 4.2: see docs/decisions/0032-grpc-client.md. -->
-    <client.grpc.version>1.82.4</client.grpc.version>
-    <!-- The messages are generated and compiled with it. They then run with 3.25 and with 4, but those of a later one need 4. -->
-    <protoc.version>3.25.9</protoc.version>
-    <!-- Generated code must not be newer than its gRPC. The generator isn't published for every patch. -->
-    <protoc-gen-grpc-java.version>1.82.2</protoc-gen-grpc-java.version>
-    <!-- Its later versions need Protocol Buffers 4. -->
-    <google-common-protos.version>2.64.1</google-common-protos.version>
+    <google-common-protos.version>2.85.0</google-common-protos.version>
 
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <prometheus.version>1.10.0</prometheus.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
+    <nimbus-jose-jwt.version>11.0</nimbus-jose-jwt.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.7.1</jline.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -208,7 +203,7 @@
     <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
     <maven-deploy-plugin.version>3.2.0</maven-deploy-plugin.version>
     <maven-enforcer-plugin.version>3.8.0</maven-enforcer-plugin.version>
-    <extra-enforcer-rules.version>1.14.0</extra-enforcer-rules.version>
+    <extra-enforcer-rules.version>1.15.0</extra-enforcer-rules.version>
     <maven-install-plugin.version>3.2.0</maven-install-plugin.version>
     <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
     <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
@@ -237,7 +232,17 @@
       </dependency>
       <dependency>
         <groupId>dev.coordinator</groupId>
+        <artifactId>coordinator-text</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.coordinator</groupId>
         <artifactId>coordinator-proto</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.coordinator</groupId>
+        <artifactId>coordinator-jobs</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -272,6 +277,16 @@
       </dependency>
       <dependency>
         <groupId>dev.coordinator</groupId>
+        <artifactId>coordinator-command</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.coordinator</groupId>
+        <artifactId>coordinator-host</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.coordinator</groupId>
         <artifactId>coordinator-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -284,6 +299,18 @@
       <dependency>
         <groupId>dev.coordinator</groupId>
         <artifactId>coordinator-server</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.coordinator</groupId>
+        <artifactId>coordinator-command</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.coordinator</groupId>
+        <artifactId>coordinator-host</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>
@@ -819,6 +846,13 @@
                       <artifactId>coordinator-client</artifactId>
                       <ignoreClasses>
                         <ignoreClass>dev.coordinator.client.*</ignoreClass>
+                      </ignoreClasses>
+                    </dependency>
+                    <dependency>
+                      <groupId>dev.coordinator</groupId>
+                      <artifactId>coordinator-jobs</artifactId>
+                      <ignoreClasses>
+                        <ignoreClass>dev.coordinator.job.*</ignoreClass>
                       </ignoreClasses>
                     </dependency>
                     <dependency>

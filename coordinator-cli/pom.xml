@@ -12,52 +12,20 @@
 
   <artifactId>coordinator-cli</artifactId>
   <name>Coordinator: command line</name>
-  <description>coordctl, the command line for operators and scripts.</description>
+  <description>The commands of coordctl for operators and scripts, and the jar that contains all of coordctl.</description>
 
   <properties>
     <test.forks>${busy.forks}</test.forks>
-    <!-- Whether to compile the guards of a release, for x86-64 and arm64, which needs zig. -->
-    <guards.release>false</guards.release>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>dev.coordinator</groupId>
-      <artifactId>coordinator-client</artifactId>
+      <artifactId>coordinator-command</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.coordinator</groupId>
-      <artifactId>coordinator-common</artifactId>
-    </dependency>
-    <!-- For "coordctl agent", which accepts requests like a node. -->
-    <dependency>
-      <groupId>dev.coordinator</groupId>
-      <artifactId>coordinator-gateway</artifactId>
-    </dependency>
-    <!-- For "coordctl agent", which asks the kernel about processes. -->
-    <dependency>
-      <groupId>net.java.dev.jna</groupId>
-      <artifactId>jna</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.guava</groupId>
-      <artifactId>guava</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-inprocess</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java-util</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.jline</groupId>
-      <artifactId>jline-terminal</artifactId>
+      <artifactId>coordinator-host</artifactId>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
@@ -75,6 +43,12 @@
     <dependency>
       <groupId>dev.coordinator</groupId>
       <artifactId>coordinator-test-support</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-command</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
@@ -110,22 +84,6 @@
         <directory>${maven.multiModuleProjectDirectory}/deploy/licences</directory>
         <targetPath>META-INF/licences</targetPath>
       </resource>
-      <resource>
-        <directory>${maven.multiModuleProjectDirectory}/deploy/network</directory>
-        <targetPath>dev/coordinator/cli/guard</targetPath>
-      </resource>
-      <!-- For `coordctl install` on a host without the package. -->
-      <resource>
-        <directory>${maven.multiModuleProjectDirectory}/deploy/systemd</directory>
-        <targetPath>dev/coordinator/cli/daemon/install</targetPath>
-        <includes>
-          <include>coordctl-*</include>
-        </includes>
-      </resource>
-      <resource>
-        <directory>${maven.multiModuleProjectDirectory}/deploy/needrestart</directory>
-        <targetPath>dev/coordinator/cli/daemon/install</targetPath>
-      </resource>
     </resources>
     <plugins>
       <plugin>
@@ -143,6 +101,33 @@
                 <root>${project.basedir}/src/main/java</root>
                 <root>${project.basedir}/src/build/java</root>
               </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- coordctl looks for its guard beside its jar: target/guard-MACHINE -->
+            <id>guards</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <delete includeemptydirs="true">
+                  <fileset dir="target" includes="guard-*/**"/>
+                </delete>
+                <copy todir="target">
+                  <fileset dir="../coordinator-host/target" includes="guard-*/**"/>
+                </copy>
+                <setpermissions mode="755" nonPosixMode="pass">
+                  <dirset dir="target" includes="guard-*"/>
+                  <fileset dir="target" includes="guard-*/*"/>
+                </setpermissions>
+              </target>
             </configuration>
           </execution>
         </executions>
@@ -285,24 +270,6 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The guard of `coordctl run` and `cron`. Without a C compiler, they use its shell stand-in. -->
-            <id>guard</id>
-            <phase>process-resources</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <skip>${guard.skip}</skip>
-              <executable>sh</executable>
-              <arguments>
-                <argument>${project.basedir}/src/main/c/build</argument>
-                <argument>${project.build.outputDirectory}/dev/coordinator/cli/guard</argument>
-                <argument>${guards.release}</argument>
-                <argument>${project.build.directory}</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <execution>
             <!-- Class data sharing archive, which halves the time of a start: target/coordctl-*.jsa -->
             <id>archive</id>
             <phase>package</phase>
@@ -361,12 +328,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <id>release</id>
-      <properties>
-        <guards.release>true</guards.release>
-      </properties>
-    </profile>
     <!-- -Dgolden=write: processes would overwrite each other's files. -->
     <profile>
       <id>write-golden-files</id>

@@ -124,10 +124,6 @@
                   <shadedPattern>${shaded}.v1</shadedPattern>
                 </relocation>
                 <relocation>
-                  <pattern>dev.coordinator.job</pattern>
-                  <shadedPattern>${shaded}.job</shadedPattern>
-                </relocation>
-                <relocation>
                   <pattern>dev.coordinator.text</pattern>
                   <shadedPattern>${shaded}.text</shadedPattern>
                 </relocation>
@@ -169,6 +165,12 @@
                 </filter>
                 <filter>
                   <artifact>dev.coordinator:coordinator-time</artifact>
+                  <includes>
+                    <include>**</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>dev.coordinator:coordinator-jobs</artifact>
                   <includes>
                     <include>**</include>
                   </includes>

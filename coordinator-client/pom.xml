@@ -20,29 +20,6 @@
     <test.forks>${busy.forks}</test.forks>
   </properties>
 
-  <!-- The versions for applications: see client.grpc.version in the parent. -->
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-api</artifactId>
-        <version>${grpc.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.google.protobuf</groupId>
-        <artifactId>protobuf-java</artifactId>
-        <version>${protobuf.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-bom</artifactId>
-        <version>${client.grpc.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
-
   <dependencies>
     <dependency>
       <groupId>dev.coordinator</groupId>
@@ -50,7 +27,15 @@
     </dependency>
     <dependency>
       <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-text</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.coordinator</groupId>
       <artifactId>coordinator-proto</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-jobs</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.guava</groupId>

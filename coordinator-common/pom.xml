@@ -12,7 +12,7 @@
 
   <artifactId>coordinator-common</artifactId>
   <name>Coordinator: common</name>
-  <description>What nodes and coordctl share: files, listeners and their limits, text formats.</description>
+  <description>What nodes and coordctl share: files, listeners and their limits, text formats, and the plans of moves.</description>
 
   <dependencies>
     <dependency>
@@ -21,7 +21,15 @@
     </dependency>
     <dependency>
       <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-text</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.coordinator</groupId>
       <artifactId>coordinator-proto</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

@@ -12,35 +12,12 @@
 
   <artifactId>coordinator-proto</artifactId>
   <name>Coordinator: wire</name>
-  <description>Protocol buffers of the public API and of the private log format, and the format of jobs.</description>
+  <description>Protocol buffers of the public API and of the private log format.</description>
 
   <properties>
     <maven.source.skip>false</maven.source.skip>
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
-
-  <!-- The versions for applications: see client.grpc.version in the parent. -->
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-api</artifactId>
-        <version>${grpc.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.google.protobuf</groupId>
-        <artifactId>protobuf-java</artifactId>
-        <version>${protoc.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-bom</artifactId>
-        <version>${client.grpc.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -51,7 +28,6 @@
       <groupId>com.google.api.grpc</groupId>
       <artifactId>proto-google-common-protos</artifactId>
     </dependency>
-    <!-- Listed, so that an application gets this version, and not the older one that the other modules need. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-api</artifactId>
@@ -63,17 +39,6 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
-    </dependency>
-    <dependency>
-      <!-- This and the next are only for the format of jobs. The client and the server declare them themselves. -->
-      <groupId>com.google.code.gson</groupId>
-      <artifactId>gson</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-      <optional>true</optional>
     </dependency>
   </dependencies>
 
@@ -109,7 +74,7 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protoc>${protoc.version}</protoc>
+          <protoc>${protobuf.version}</protoc>
           <embedSourcesInClassOutputs>false</embedSourcesInClassOutputs>
         </configuration>
         <executions>
@@ -123,7 +88,7 @@
                 <plugin kind="binary-maven">
                   <groupId>io.grpc</groupId>
                   <artifactId>protoc-gen-grpc-java</artifactId>
-                  <version>${protoc-gen-grpc-java.version}</version>
+                  <version>${grpc.version}</version>
                   <options>@generated=omit</options>
                 </plugin>
               </plugins>

@@ -31,6 +31,10 @@
     </dependency>
     <dependency>
       <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-jobs</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.coordinator</groupId>
       <artifactId>coordinator-common</artifactId>
     </dependency>
     <dependency>

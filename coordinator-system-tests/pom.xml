@@ -52,6 +52,18 @@
     </dependency>
     <dependency>
       <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-command</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.coordinator</groupId>
+      <artifactId>coordinator-host</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.coordinator</groupId>
       <artifactId>coordinator-test-support</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

@@ -128,8 +128,6 @@
                     <exclude>META-INF/**</exclude>
                     <exclude>dev/coordinator/protos.binpb</exclude>
                     <exclude>dev/coordinator/v1/*Grpc*</exclude>
-                    <exclude>dev/coordinator/job/**</exclude>
-                    <exclude>dev/coordinator/text/**</exclude>
                   </excludes>
                 </filter>
                 <filter>

@@ -31,7 +31,9 @@
         <exclude>annotations-*.jar</exclude>
         <exclude>coordinator-common-*.jar</exclude>
         <exclude>coordinator-gateway-*.jar</exclude>
+        <exclude>coordinator-jobs-*.jar</exclude>
         <exclude>coordinator-proto-*.jar</exclude>
+        <exclude>coordinator-text-*.jar</exclude>
         <exclude>coordinator-time-*.jar</exclude>
         <exclude>error_prone_annotations-*.jar</exclude>
         <exclude>failureaccess-*.jar</exclude>

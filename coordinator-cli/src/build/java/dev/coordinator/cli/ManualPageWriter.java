@@ -1,6 +1,6 @@
 package dev.coordinator.cli;
 
-import dev.coordinator.cli.text.TextWidth;
+import dev.coordinator.command.text.TextWidth;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

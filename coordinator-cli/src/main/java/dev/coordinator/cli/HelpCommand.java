@@ -1,8 +1,8 @@
 package dev.coordinator.cli;
 
 import dev.coordinator.cli.Coordctl.ParseErrorMessages;
-import dev.coordinator.cli.command.Environment;
-import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.command.Environment;
+import dev.coordinator.command.UsageException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;

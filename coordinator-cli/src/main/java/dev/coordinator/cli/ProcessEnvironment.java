@@ -1,10 +1,10 @@
 package dev.coordinator.cli;
 
 import com.google.common.base.Suppliers;
-import dev.coordinator.cli.command.Environment;
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.command.TzVariable;
-import dev.coordinator.cli.text.TextLayout;
+import dev.coordinator.command.Environment;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.TzVariable;
+import dev.coordinator.command.text.TextLayout;
 import dev.coordinator.common.io.OperatingSystem;
 import dev.coordinator.time.Time;
 import java.io.BufferedReader;

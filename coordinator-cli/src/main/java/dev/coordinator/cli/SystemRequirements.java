@@ -1,7 +1,7 @@
 package dev.coordinator.cli;
 
-import dev.coordinator.cli.command.PrivateFiles;
-import dev.coordinator.cli.command.UnsupportedSystemException;
+import dev.coordinator.command.PrivateFiles;
+import dev.coordinator.command.UnsupportedSystemException;
 import dev.coordinator.common.io.OperatingSystem;
 import java.util.Set;
 import picocli.CommandLine;

@@ -4,7 +4,7 @@
  * <p>Standard output carries the result, as text or JSON; standard error carries everything else; the exit status says
  * which kind of failure occurred. The server makes every decision that it can make.
  *
- * <p>Package {@code daemon} has the commands that keep running on an application's host. The rest is the operator's tool.
+ * <p>The packages below this one are the operator's tool. {@code coordinator-host} has the commands that supervise work.
  *
  * <p><b>May import</b> every other package of this program; none of them imports this one.
  */

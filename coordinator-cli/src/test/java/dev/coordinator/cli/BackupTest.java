@@ -8,6 +8,7 @@ import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
 import dev.coordinator.cli.certs.AccessTokens;
 import dev.coordinator.client.ConnectionFile;
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.testing.FullTier;
 import dev.coordinator.testing.Timeouts;
 import dev.coordinator.v1.BackupEnd;

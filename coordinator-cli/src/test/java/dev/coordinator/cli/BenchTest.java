@@ -2,6 +2,7 @@ package dev.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.v1.DeletePoolRequest;
 import dev.coordinator.v1.DeletePoolResponse;
 import dev.coordinator.v1.ListPoolsResponse;

@@ -3,6 +3,7 @@ package dev.coordinator.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.command.FakeNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

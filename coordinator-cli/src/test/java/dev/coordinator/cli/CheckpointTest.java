@@ -3,6 +3,7 @@ package dev.coordinator.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.rpc.Code;
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.v1.CheckpointServiceGrpc;
 import dev.coordinator.v1.Checkpoints;
 import dev.coordinator.v1.GetCheckpointsResponse;

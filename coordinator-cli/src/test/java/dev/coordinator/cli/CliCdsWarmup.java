@@ -9,7 +9,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.coordinator.cli.Coordctl.SilentLogging;
-import dev.coordinator.cli.daemon.group.GroupRunner;
+import dev.coordinator.host.group.GroupRunner;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;

@@ -1,7 +1,8 @@
 package dev.coordinator.cli;
 
-import dev.coordinator.cli.command.Environment;
-import dev.coordinator.cli.text.TextLayout;
+import dev.coordinator.command.Environment;
+import dev.coordinator.command.FakeNode;
+import dev.coordinator.command.text.TextLayout;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.time.Time;
 import java.io.ByteArrayInputStream;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.testing.Timeouts;
 import dev.coordinator.v1.AddNodeRequest;
 import dev.coordinator.v1.AddNodeResponse;

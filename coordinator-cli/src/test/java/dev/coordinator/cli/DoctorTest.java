@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.coordinator.cli.CliRunner.Result;
 import dev.coordinator.cli.doctor.DoctorCommand;
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.Consistency;

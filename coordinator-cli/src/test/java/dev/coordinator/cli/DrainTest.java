@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
-import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.FakeNode;
+import dev.coordinator.common.work.GroupLabels;
 import dev.coordinator.v1.CordonRequest;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.HostProblemKind;
 import dev.coordinator.v1.Job;
 import dev.coordinator.v1.JobResult;
 import dev.coordinator.v1.ListInstancesRequest;
-import dev.coordinator.v1.internal.GroupLabels;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;

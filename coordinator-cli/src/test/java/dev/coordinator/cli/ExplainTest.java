@@ -2,7 +2,8 @@ package dev.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.v1.CandidateVerdict;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;

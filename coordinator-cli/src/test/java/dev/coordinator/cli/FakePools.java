@@ -1,6 +1,8 @@
 package dev.coordinator.cli;
 
 import com.google.rpc.Code;
+import dev.coordinator.command.FakeNode;
+import dev.coordinator.common.move.DrainPlan;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
@@ -33,7 +35,6 @@ import dev.coordinator.v1.StatusResponse;
 import dev.coordinator.v1.Suspension;
 import dev.coordinator.v1.SwitchOverResponse;
 import dev.coordinator.v1.UncordonResponse;
-import dev.coordinator.v1.internal.DrainPlan;
 import io.grpc.MethodDescriptor;
 import java.util.HashMap;
 import java.util.List;

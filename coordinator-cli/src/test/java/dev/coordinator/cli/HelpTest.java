@@ -6,7 +6,8 @@ import static dev.coordinator.cli.CliRunner.words;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.CliRunner.Result;
-import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.FakeNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Timestamp;
 import dev.coordinator.cli.CliRunner.Result;
-import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.CandidateVerdict;
 import dev.coordinator.v1.Change;

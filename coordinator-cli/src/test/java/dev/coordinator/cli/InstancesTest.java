@@ -2,6 +2,7 @@ package dev.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.v1.Dispute;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.ListInstancesResponse;

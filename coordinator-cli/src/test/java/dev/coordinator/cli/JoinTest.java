@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonParser;
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.testing.Timeouts;
 import dev.coordinator.time.Time;

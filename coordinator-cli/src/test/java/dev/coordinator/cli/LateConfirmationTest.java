@@ -7,6 +7,7 @@ import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.Status;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.v1.CheckpointServiceGrpc;
 import dev.coordinator.v1.Checkpoints;
 import dev.coordinator.v1.CordonRequest;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.v1.CallOffHandoverResponse;
 import dev.coordinator.v1.CordonRequest;
 import dev.coordinator.v1.CordonResponse;

@@ -3,6 +3,7 @@ package dev.coordinator.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.GetPoolResponse;
 import dev.coordinator.v1.Pool;

@@ -3,6 +3,7 @@ package dev.coordinator.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Timestamp;
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.CancelSwitchOverRequest;
 import dev.coordinator.v1.CancelSwitchOverResponse;

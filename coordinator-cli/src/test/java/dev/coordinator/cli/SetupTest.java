@@ -8,6 +8,7 @@ import com.google.gson.JsonParser;
 import dev.coordinator.cli.CliRunner.Result;
 import dev.coordinator.cli.certs.AccessTokens;
 import dev.coordinator.client.ConnectionFile;
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.common.io.ProcessUser;
 import dev.coordinator.common.text.NodeFile;
 import dev.coordinator.common.text.RevisionHistory;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.v1.ClearSitePreferencesResponse;
 import dev.coordinator.v1.Job;
 import dev.coordinator.v1.JobResult;

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeRole;

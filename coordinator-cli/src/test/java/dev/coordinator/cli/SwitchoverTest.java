@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.command.FakeNode;
+import dev.coordinator.common.work.GroupLabels;
 import dev.coordinator.testing.Timeouts;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeCause;
@@ -26,7 +28,6 @@ import dev.coordinator.v1.SwitchOverResponse;
 import dev.coordinator.v1.Synced;
 import dev.coordinator.v1.WatchRequest;
 import dev.coordinator.v1.WatchResponse;
-import dev.coordinator.v1.internal.GroupLabels;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.coordinator.cli;
 
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.LogWrites;
 import dev.coordinator.v1.Node;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ObjectArrays;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.Finding;

@@ -1,5 +1,6 @@
 package dev.coordinator.cli;
 
+import dev.coordinator.command.FakeNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 

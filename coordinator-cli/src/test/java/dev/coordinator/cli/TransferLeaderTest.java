@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.NodeRole;

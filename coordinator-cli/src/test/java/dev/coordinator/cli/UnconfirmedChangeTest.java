@@ -7,6 +7,7 @@ import com.google.protobuf.util.Durations;
 import com.google.rpc.Code;
 import com.google.rpc.RetryInfo;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.v1.AddNodeRequest;
 import dev.coordinator.v1.AddNodeResponse;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;

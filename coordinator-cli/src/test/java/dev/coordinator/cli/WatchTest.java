@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.rpc.Code;
 import dev.coordinator.cli.CliRunner.Result;
+import dev.coordinator.command.FakeNode;
 import dev.coordinator.testing.Timeouts;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeCause;

@@ -42,6 +42,7 @@ final class ArchitectureTest {
     private static final String SERVER = "dev.coordinator.server";
     private static final String CLIENT = "dev.coordinator.client";
     private static final String LEASE = "dev.coordinator.lease..";
+    private static final String JOBS = "dev.coordinator.job..";
 
     /** Packages of the server that each of them may import. */
     private static final Map<String, Set<String>> MAY_IMPORT = Map.ofEntries(
@@ -95,22 +96,25 @@ final class ArchitectureTest {
             "text",
             "jobstatus");
 
-    /** Packages of coordctl: the daemons, and then the operator's tool. Each may import only those after it. */
-    private static final List<String> CLI_ORDER = List.of(
-            "daemon.install",
-            "daemon.cron",
-            "daemon.run",
-            "daemon.group",
-            "daemon.notify",
-            "daemon.liveness",
-            "daemon.startcheck",
-            "daemon.guard",
-            "daemon.state",
-            "daemon.compose",
-            "daemon.service",
-            "daemon.agent",
-            "daemon.cycle",
-            "daemon.linux",
+    /** Packages of {@code coordinator-host}. Each may import only those after it. */
+    private static final List<String> HOST_ORDER = List.of(
+            "install",
+            "cron",
+            "run",
+            "group",
+            "notify",
+            "liveness",
+            "startcheck",
+            "guard",
+            "state",
+            "compose",
+            "service",
+            "agent",
+            "cycle",
+            "linux");
+
+    /** Packages of the operator's tool. Each may import only those after it. */
+    private static final List<String> TOOL_ORDER = List.of(
             "join",
             "bench",
             "setup",
@@ -126,10 +130,7 @@ final class ArchitectureTest {
             "watch",
             "instance",
             "pool",
-            "job",
-            "command",
-            "connection",
-            "text");
+            "job");
 
     /** Libraries and generated code that only one package of the server may use. */
     private static final Map<String, String> USED_ONLY_BY = Map.ofEntries(
@@ -147,7 +148,7 @@ final class ArchitectureTest {
     private static final JavaClasses PRODUCT = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .withImportOption(location -> !location.contains("-tests.jar") && !location.contains("/test-classes/"))
-            .importPackages(SERVER, CLIENT, "dev.coordinator.lease");
+            .importPackages(SERVER, CLIENT, "dev.coordinator.lease", "dev.coordinator.job");
 
     @Test
     void everyClassIsInAKnownPackage() {
@@ -184,29 +185,24 @@ final class ArchitectureTest {
         requireOrder(SERVER + ".api", API_ORDER);
     }
 
-    /** Reads the source, because coordctl is built after the server. */
     @Test
     void importsPointDownWithinCoordctl() throws IOException {
-        Path root = Path.of("../coordinator-cli/src/main/java/dev/coordinator/cli");
-        Pattern reference = Pattern.compile("dev\\.coordinator\\.cli\\.((?:[a-z]+\\.)*)[A-Z]");
-        List<Path> sources;
-        try (Stream<Path> files = Files.walk(root)) {
-            sources = files.filter(file -> file.toString().endsWith(".java") && !file.endsWith("package-info.java"))
-                    .filter(file -> !root.equals(file.getParent()))
-                    .toList();
+        requireOrderInSource("cli", TOOL_ORDER);
+        requireOrderInSource("host", HOST_ORDER);
+        requireOrderInSource("command", List.of("connection", "text"));
+    }
+
+    /** Only the package of the main class puts both together. */
+    @Test
+    void operatorsToolDoesNotUseTheHost() throws IOException {
+        for (Path source : sourcesInSubpackages("cli")) {
+            assertThat(source).content().doesNotContain("dev.coordinator.host");
         }
-        assertThat(sources).isNotEmpty();
-        for (Path source : sources) {
-            String importer = root.relativize(source.getParent()).toString().replace('/', '.');
-            assertThat(CLI_ORDER).contains(importer);
-            List<String> allowed = CLI_ORDER.subList(CLI_ORDER.indexOf(importer), CLI_ORDER.size());
-            assertThat(reference
-                            .matcher(Files.readString(source))
-                            .results()
-                            .map(match -> match.group(1).replaceFirst("\\.$", "")))
-                    .as("packages that %s uses", source)
-                    .isSubsetOf(allowed);
-        }
+    }
+
+    @Test
+    void protocolHasNoHandwrittenCode() {
+        assertThat(Path.of("../coordinator-proto/src/main/java")).doesNotExist();
     }
 
     @Test
@@ -247,10 +243,10 @@ final class ArchitectureTest {
     }
 
     @Test
-    void leaseUsesNoFilesNetworkOrThreads() {
+    void rulesUseNoFilesNetworkOrThreads() {
         check(noClasses()
                 .that()
-                .resideInAPackage(LEASE)
+                .resideInAnyPackage(LEASE, JOBS)
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(
                                 "java.io..",
@@ -271,10 +267,10 @@ final class ArchitectureTest {
     }
 
     @Test
-    void leaseUsesNoClockAndNoRandomNumbers() {
+    void rulesUseNoClockAndNoRandomNumbers() {
         check(noClasses()
                 .that()
-                .resideInAPackage(LEASE)
+                .resideInAnyPackage(LEASE, JOBS)
                 .should()
                 .accessTargetWhere(target("java.lang.System", "currentTimeMillis")
                         .or(target("java.lang.System", "nanoTime"))
@@ -341,6 +337,33 @@ final class ArchitectureTest {
                     .should()
                     .dependOnClassesThat(resideInAnyPackage(above.toArray(String[]::new))));
             above.add(importer);
+        }
+    }
+
+    /** The same for a module of coordctl. Reads the source, because coordctl is built after the server. */
+    private static void requireOrderInSource(String module, List<String> order) throws IOException {
+        Pattern reference = Pattern.compile("dev\\.coordinator\\." + module + "\\.((?:[a-z]+\\.)*)[A-Z]");
+        for (Path source : sourcesInSubpackages(module)) {
+            String importer = source.getName(source.getNameCount() - 2).toString();
+            assertThat(order).contains(importer);
+            assertThat(reference
+                            .matcher(Files.readString(source))
+                            .results()
+                            .map(match -> match.group(1).replaceFirst("\\.$", "")))
+                    .as("packages that %s uses", source)
+                    .isSubsetOf(order.subList(order.indexOf(importer), order.size()));
+        }
+    }
+
+    private static List<Path> sourcesInSubpackages(String module) throws IOException {
+        Path root = Path.of("../coordinator-" + module, "src/main/java/dev/coordinator", module);
+        try (Stream<Path> files = Files.walk(root)) {
+            List<Path> sources = files.filter(
+                            file -> file.toString().endsWith(".java") && !file.endsWith("package-info.java"))
+                    .filter(file -> !root.equals(file.getParent()))
+                    .toList();
+            assertThat(sources).isNotEmpty();
+            return sources;
         }
     }
 

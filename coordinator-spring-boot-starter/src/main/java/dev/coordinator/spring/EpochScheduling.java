@@ -1,7 +1,7 @@
 package dev.coordinator.spring;
 
 import dev.coordinator.client.Epoch;
-import dev.coordinator.client.internal.job.JobDefinition;
+import dev.coordinator.job.internal.JobDefinition;
 import dev.coordinator.spring.MethodSettings.Recording;
 import dev.coordinator.time.Time;
 import java.lang.reflect.Method;

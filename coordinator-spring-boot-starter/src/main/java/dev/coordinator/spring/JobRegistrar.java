@@ -1,6 +1,6 @@
 package dev.coordinator.spring;
 
-import dev.coordinator.client.internal.job.JobSchedule;
+import dev.coordinator.job.internal.JobSchedule;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.time.LocalDateTime;

@@ -2,8 +2,8 @@ package dev.coordinator.spring;
 
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Member;
-import dev.coordinator.client.internal.job.JobDefinition;
 import dev.coordinator.client.internal.job.UnnamedJobs;
+import dev.coordinator.job.internal.JobDefinition;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.Instant;

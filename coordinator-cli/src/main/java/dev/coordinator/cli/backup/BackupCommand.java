@@ -1,10 +1,10 @@
 package dev.coordinator.cli.backup;
 
-import dev.coordinator.cli.command.CommandContext;
-import dev.coordinator.cli.command.CommandGroup;
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.internal.TextFiles;
+import dev.coordinator.command.CommandContext;
+import dev.coordinator.command.CommandGroup;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.text.SanitizedText;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.coordinator.cli.backup;
 
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.ExitStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

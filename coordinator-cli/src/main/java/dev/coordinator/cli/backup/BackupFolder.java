@@ -1,7 +1,7 @@
 package dev.coordinator.cli.backup;
 
 import com.google.common.collect.Lists;
-import dev.coordinator.cli.text.Formats;
+import dev.coordinator.command.text.Formats;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;

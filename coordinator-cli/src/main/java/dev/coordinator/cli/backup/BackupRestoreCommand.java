@@ -1,8 +1,8 @@
 package dev.coordinator.cli.backup;
 
-import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Style;
+import dev.coordinator.command.text.Formats;
+import dev.coordinator.command.text.SanitizedText;
+import dev.coordinator.command.text.Style;
 import dev.coordinator.v1.BackupHeader;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,6 +1,6 @@
 package dev.coordinator.cli.backup;
 
-import dev.coordinator.cli.text.SanitizedText;
+import dev.coordinator.command.text.SanitizedText;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;

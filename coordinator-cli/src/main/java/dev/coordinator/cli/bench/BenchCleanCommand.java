@@ -1,9 +1,9 @@
 package dev.coordinator.cli.bench;
 
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.command.ProgressBar;
-import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.ProgressBar;
+import dev.coordinator.command.connection.ClusterClient;
 import picocli.CommandLine.Command;
 
 @Command(

@@ -1,10 +1,10 @@
 package dev.coordinator.cli.bench;
 
-import dev.coordinator.cli.connection.CallResult;
-import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.FailedAttempt;
-import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.command.connection.CallResult;
+import dev.coordinator.command.connection.ClusterClient;
+import dev.coordinator.command.connection.FailedAttempt;
+import dev.coordinator.command.connection.PoolQueries;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.DeletePoolRequest;
 import dev.coordinator.v1.DeletePoolResponse;

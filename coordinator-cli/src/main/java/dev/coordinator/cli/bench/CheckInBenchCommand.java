@@ -2,12 +2,12 @@ package dev.coordinator.cli.bench;
 
 import dev.coordinator.cli.bench.BenchEnvironment.BenchException;
 import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.CommonOptions;
-import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.text.Formats;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.TcpEndpoint;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.CommonOptions;
+import dev.coordinator.command.UsageException;
+import dev.coordinator.command.text.Formats;
 import dev.coordinator.common.text.DurationText;
 import java.time.Duration;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.coordinator.cli.bench;
 
 import dev.coordinator.cli.cluster.ClusterStatus;
 import dev.coordinator.cli.cluster.QuorumStatus;
-import dev.coordinator.cli.command.CommonOptions;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.command.CommonOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +63,7 @@ final class LoadOptions {
             description = "Run even if the cluster has other pools. Their instances are affected by the load.")
     boolean amongOthers;
 
-    /** @throws dev.coordinator.cli.command.UsageException when an option is out of range */
+    /** @throws dev.coordinator.command.UsageException when an option is out of range */
     void check() {
         CommonOptions.requireRange("--pools", pools, 1, MAX_POOLS);
         CommonOptions.requireRange("--instances", instances, 1, MAX_INSTANCES);

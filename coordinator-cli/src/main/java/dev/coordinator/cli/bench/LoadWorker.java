@@ -1,7 +1,7 @@
 package dev.coordinator.cli.bench;
 
 import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
-import dev.coordinator.cli.connection.EventLoopTimer;
+import dev.coordinator.command.connection.EventLoopTimer;
 import dev.coordinator.time.Time;
 import io.netty.channel.EventLoop;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.coordinator.cli.bench;
 
 import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.text.Formats;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.text.Formats;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -2,11 +2,11 @@ package dev.coordinator.cli.bench;
 
 import dev.coordinator.cli.bench.BenchEnvironment.BenchException;
 import dev.coordinator.cli.bench.LoadGenerator.LoadPhase;
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.CommonOptions;
-import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.text.Formats;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.CommonOptions;
+import dev.coordinator.command.connection.ClusterClient;
+import dev.coordinator.command.text.Formats;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;

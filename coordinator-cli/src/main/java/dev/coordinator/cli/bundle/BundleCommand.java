@@ -1,18 +1,18 @@
 package dev.coordinator.cli.bundle;
 
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.ConnectionAdvice;
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.command.OutputTarget;
-import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.doctor.ClusterInspector;
 import dev.coordinator.cli.doctor.DoctorCommand;
 import dev.coordinator.cli.doctor.InspectionData;
-import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.JsonObjectBuilder;
-import dev.coordinator.cli.text.SanitizedText;
 import dev.coordinator.client.internal.TextFiles;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.ConnectionAdvice;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.OutputTarget;
+import dev.coordinator.command.UsageException;
+import dev.coordinator.command.connection.ClusterClient;
+import dev.coordinator.command.text.Formats;
+import dev.coordinator.command.text.JsonObjectBuilder;
+import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.common.io.ShortCommand;
 import dev.coordinator.common.io.ShortCommand.CommandOutcome;
 import dev.coordinator.time.Time;

@@ -1,10 +1,10 @@
 package dev.coordinator.cli.certs;
 
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.CommandContext;
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.command.OutputTarget;
-import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.CommandContext;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.OutputTarget;
+import dev.coordinator.command.UsageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

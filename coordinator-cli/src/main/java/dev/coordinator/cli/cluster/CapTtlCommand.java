@@ -1,9 +1,9 @@
 package dev.coordinator.cli.cluster;
 
-import dev.coordinator.cli.command.Confirmation;
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.command.Confirmation;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.UsageException;
+import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.CapLeaseTtlRequest;
 import dev.coordinator.v1.GetPolicyRequest;

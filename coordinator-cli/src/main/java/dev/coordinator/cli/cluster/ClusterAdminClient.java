@@ -1,11 +1,11 @@
 package dev.coordinator.cli.cluster;
 
-import dev.coordinator.cli.command.CommandContext;
-import dev.coordinator.cli.connection.CallResult;
-import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.internal.ErrorDetails;
+import dev.coordinator.command.CommandContext;
+import dev.coordinator.command.connection.CallResult;
+import dev.coordinator.command.connection.ClusterClient;
+import dev.coordinator.command.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.StatusRequest;
 import dev.coordinator.v1.StatusResponse;

@@ -1,6 +1,6 @@
 package dev.coordinator.cli.cluster;
 
-import dev.coordinator.cli.command.CommandGroup;
+import dev.coordinator.command.CommandGroup;
 import picocli.CommandLine.Command;
 
 @Command(

@@ -1,9 +1,9 @@
 package dev.coordinator.cli.cluster;
 
 import dev.coordinator.cli.cluster.OperationWatcher.Progress;
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.RequesterOptions;
-import dev.coordinator.cli.text.Formats;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.RequesterOptions;
+import dev.coordinator.command.text.Formats;
 import dev.coordinator.v1.AddNodeRequest;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.Node;

@@ -1,16 +1,16 @@
 package dev.coordinator.cli.cluster;
 
 import com.google.protobuf.Struct;
-import dev.coordinator.cli.connection.CallResult;
-import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
-import dev.coordinator.cli.connection.FailedAttempt;
-import dev.coordinator.cli.connection.FailureReason;
-import dev.coordinator.cli.connection.FailureReason.ReasonKind;
-import dev.coordinator.cli.text.JsonObjectBuilder;
-import dev.coordinator.cli.text.MessageJson;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.UnixEndpoint;
+import dev.coordinator.command.connection.CallResult;
+import dev.coordinator.command.connection.ClusterClient;
+import dev.coordinator.command.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.command.connection.FailedAttempt;
+import dev.coordinator.command.connection.FailureReason;
+import dev.coordinator.command.connection.FailureReason.ReasonKind;
+import dev.coordinator.command.text.JsonObjectBuilder;
+import dev.coordinator.command.text.MessageJson;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.ListPoolsRequest;

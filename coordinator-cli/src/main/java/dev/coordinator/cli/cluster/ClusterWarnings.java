@@ -1,8 +1,8 @@
 package dev.coordinator.cli.cluster;
 
-import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.TextLayout;
+import dev.coordinator.command.text.SanitizedText;
+import dev.coordinator.command.text.Style;
+import dev.coordinator.command.text.TextLayout;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Severity;

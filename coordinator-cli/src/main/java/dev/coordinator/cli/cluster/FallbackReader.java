@@ -1,9 +1,9 @@
 package dev.coordinator.cli.cluster;
 
-import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.FailedAttempt;
-import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.command.connection.ClusterClient;
+import dev.coordinator.command.connection.FailedAttempt;
+import dev.coordinator.command.connection.PoolQueries;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.ListPoolsRequest;

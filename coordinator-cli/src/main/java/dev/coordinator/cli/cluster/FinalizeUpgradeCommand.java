@@ -1,7 +1,7 @@
 package dev.coordinator.cli.cluster;
 
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.text.SanitizedText;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
 import dev.coordinator.v1.FinalizeUpgradeRequest;
 import dev.coordinator.v1.FinalizeUpgradeResponse;

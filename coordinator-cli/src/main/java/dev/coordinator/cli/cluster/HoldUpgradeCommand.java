@@ -1,8 +1,8 @@
 package dev.coordinator.cli.cluster;
 
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.command.OldNode;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.OldNode;
 import dev.coordinator.v1.ClusterUpgradeServiceGrpc;
 import dev.coordinator.v1.HoldUpgradeRequest;
 import dev.coordinator.v1.HoldUpgradeResponse;

@@ -1,10 +1,10 @@
 package dev.coordinator.cli.cluster;
 
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.Table;
-import dev.coordinator.cli.text.Table.Cell;
-import dev.coordinator.cli.text.Table.Columns;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.text.Style;
+import dev.coordinator.command.text.Table;
+import dev.coordinator.command.text.Table.Cell;
+import dev.coordinator.command.text.Table.Columns;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.JsonWebKey;
 import dev.coordinator.v1.JsonWebKeySet;

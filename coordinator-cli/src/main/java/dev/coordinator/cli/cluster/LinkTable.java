@@ -1,10 +1,10 @@
 package dev.coordinator.cli.cluster;
 
-import dev.coordinator.cli.connection.FailureReason.ReasonKind;
-import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.Table;
-import dev.coordinator.cli.text.Table.Cell;
-import dev.coordinator.cli.text.Table.Columns;
+import dev.coordinator.command.connection.FailureReason.ReasonKind;
+import dev.coordinator.command.text.Style;
+import dev.coordinator.command.text.Table;
+import dev.coordinator.command.text.Table.Cell;
+import dev.coordinator.command.text.Table.Columns;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeLink;

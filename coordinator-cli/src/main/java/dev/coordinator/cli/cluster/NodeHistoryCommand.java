@@ -1,16 +1,16 @@
 package dev.coordinator.cli.cluster;
 
 import com.google.protobuf.util.Timestamps;
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.connection.CallResult;
-import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
-import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.Table;
-import dev.coordinator.cli.text.Table.Cell;
-import dev.coordinator.cli.text.Table.Columns;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.connection.CallResult;
+import dev.coordinator.command.connection.ClusterClient;
+import dev.coordinator.command.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.command.text.Formats;
+import dev.coordinator.command.text.Style;
+import dev.coordinator.command.text.Table;
+import dev.coordinator.command.text.Table.Cell;
+import dev.coordinator.command.text.Table.Columns;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.ListNodeChangesRequest;
 import dev.coordinator.v1.ListNodeChangesResponse;

@@ -1,7 +1,7 @@
 package dev.coordinator.cli.cluster;
 
-import dev.coordinator.cli.connection.FailureReason;
-import dev.coordinator.cli.connection.FailureReason.ReasonKind;
+import dev.coordinator.command.connection.FailureReason;
+import dev.coordinator.command.connection.FailureReason.ReasonKind;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeRole;

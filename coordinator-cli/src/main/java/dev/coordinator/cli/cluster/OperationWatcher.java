@@ -1,10 +1,10 @@
 package dev.coordinator.cli.cluster;
 
-import dev.coordinator.cli.command.CancellationSignal;
-import dev.coordinator.cli.command.CommandContext;
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
-import dev.coordinator.cli.text.SanitizedText;
+import dev.coordinator.command.CancellationSignal;
+import dev.coordinator.command.CommandContext;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.command.text.SanitizedText;
 import io.grpc.Context;
 import java.time.Duration;
 import java.util.Optional;

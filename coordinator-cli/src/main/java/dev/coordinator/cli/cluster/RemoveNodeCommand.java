@@ -2,7 +2,7 @@ package dev.coordinator.cli.cluster;
 
 import static dev.coordinator.cli.cluster.ClusterOperation.leaving;
 
-import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.command.ExitStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;

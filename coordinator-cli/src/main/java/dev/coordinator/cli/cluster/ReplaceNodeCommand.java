@@ -1,7 +1,7 @@
 package dev.coordinator.cli.cluster;
 
 import dev.coordinator.cli.cluster.OperationWatcher.Progress;
-import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.command.ExitStatus;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeStanding;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.coordinator.cli.cluster;
 
-import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.command.ExitStatus;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.RotateSigningKeysRequest;
 import dev.coordinator.v1.RotateSigningKeysResponse;

@@ -1,12 +1,12 @@
 package dev.coordinator.cli.cluster;
 
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.CommandContext;
-import dev.coordinator.cli.command.ErrorReporter;
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
-import dev.coordinator.cli.connection.FailedAttempt;
-import dev.coordinator.cli.text.SanitizedText;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.CommandContext;
+import dev.coordinator.command.ErrorReporter;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.command.connection.FailedAttempt;
+import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.v1.NodeRole;
 import dev.coordinator.v1.StatusResponse;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.coordinator.cli.cluster;
 
 import com.google.protobuf.Struct;
 import dev.coordinator.cli.cluster.OperationWatcher.Progress;
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.text.JsonObjectBuilder;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.text.JsonObjectBuilder;
 import dev.coordinator.v1.ClusterOperationsServiceGrpc;
 import dev.coordinator.v1.StatusResponse;
 import dev.coordinator.v1.TransferLeadershipRequest;

@@ -1,6 +1,6 @@
 package dev.coordinator.cli.completion;
 
-import dev.coordinator.cli.text.TextWidth;
+import dev.coordinator.command.text.TextWidth;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.coordinator.cli.completion;
 
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.CommandContext;
-import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.completion.CommandLineCompletion.NameSource;
-import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.CommandContext;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.connection.ClusterClient;
+import dev.coordinator.command.connection.ClusterClient.ClusterUnavailableException;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.ListInstancesRequest;

@@ -1,6 +1,6 @@
 package dev.coordinator.cli.doctor;
 
-import dev.coordinator.cli.text.SanitizedText;
+import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.v1.StatusResponse;
 import java.util.stream.Stream;
 

@@ -1,9 +1,9 @@
 package dev.coordinator.cli.doctor;
 
-import dev.coordinator.cli.connection.CallResult;
-import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.doctor.ClockRateProbe.ClockRateMeasurement;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.command.connection.CallResult;
+import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.ListPoolsRequest;

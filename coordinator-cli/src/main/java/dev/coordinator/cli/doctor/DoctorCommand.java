@@ -1,12 +1,12 @@
 package dev.coordinator.cli.doctor;
 
 import dev.coordinator.cli.cluster.QuorumStatus;
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.CommonOptions;
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.doctor.ProblemNotifier.Diagnosis;
 import dev.coordinator.client.internal.Secrets;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.CommonOptions;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,11 +2,11 @@ package dev.coordinator.cli.doctor;
 
 import com.google.protobuf.Struct;
 import dev.coordinator.cli.doctor.Finding.Severity;
-import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.JsonObjectBuilder;
-import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.TextLayout;
-import dev.coordinator.cli.text.TextWidth;
+import dev.coordinator.command.text.Formats;
+import dev.coordinator.command.text.JsonObjectBuilder;
+import dev.coordinator.command.text.SanitizedText;
+import dev.coordinator.command.text.TextLayout;
+import dev.coordinator.command.text.TextWidth;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

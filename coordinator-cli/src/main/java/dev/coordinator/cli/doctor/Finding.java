@@ -1,6 +1,6 @@
 package dev.coordinator.cli.doctor;
 
-import dev.coordinator.cli.text.Style;
+import dev.coordinator.command.text.Style;
 import dev.coordinator.v1.Pool;
 import java.util.Locale;
 import java.util.Optional;

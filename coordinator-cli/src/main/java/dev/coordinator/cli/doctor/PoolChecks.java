@@ -3,7 +3,7 @@ package dev.coordinator.cli.doctor;
 import dev.coordinator.cli.cluster.NodeView;
 import dev.coordinator.cli.doctor.DoctorReport.CheckFinding;
 import dev.coordinator.cli.doctor.InspectionData.PoolReadResult;
-import dev.coordinator.cli.text.Formats;
+import dev.coordinator.command.text.Formats;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolState;
 import dev.coordinator.v1.Severity;

@@ -1,7 +1,7 @@
 package dev.coordinator.cli.doctor;
 
 import com.google.common.base.Ascii;
-import dev.coordinator.cli.text.TextLayout;
+import dev.coordinator.command.text.TextLayout;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.time.Time;
 import java.io.IOException;

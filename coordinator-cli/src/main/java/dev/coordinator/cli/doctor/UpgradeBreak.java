@@ -1,11 +1,11 @@
 package dev.coordinator.cli.doctor;
 
+import dev.coordinator.common.work.GroupLabels;
 import dev.coordinator.job.internal.JobLabels;
 import dev.coordinator.v1.HostProblemKind;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.JobResult;
 import dev.coordinator.v1.Pool;
-import dev.coordinator.v1.internal.GroupLabels;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;

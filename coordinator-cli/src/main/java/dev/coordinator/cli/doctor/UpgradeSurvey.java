@@ -4,7 +4,7 @@ import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.Multiset;
-import dev.coordinator.cli.command.OldNode;
+import dev.coordinator.command.OldNode;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Pool;

@@ -1,6 +1,6 @@
 package dev.coordinator.cli.fleet;
 
-import dev.coordinator.cli.text.Formats;
+import dev.coordinator.command.text.Formats;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolSettings;
 import java.util.ArrayList;

@@ -1,8 +1,9 @@
 package dev.coordinator.cli.fleet;
 
-import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.fleet.PoolStep.StepResult;
-import dev.coordinator.cli.text.Formats;
+import dev.coordinator.command.UsageException;
+import dev.coordinator.command.text.Formats;
+import dev.coordinator.common.move.MovePlanner;
 import dev.coordinator.v1.CordonRequest;
 import dev.coordinator.v1.DrainStep;
 import dev.coordinator.v1.DrainStepKind;
@@ -10,7 +11,6 @@ import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.PoolOperationsServiceGrpc;
 import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.UncordonRequest;
-import dev.coordinator.v1.internal.MovePlanner;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -1,11 +1,11 @@
 package dev.coordinator.cli.fleet;
 
 import com.google.protobuf.Struct;
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.OldNode;
-import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.JsonObjectBuilder;
-import dev.coordinator.cli.text.MessageJson;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.OldNode;
+import dev.coordinator.command.text.Formats;
+import dev.coordinator.command.text.JsonObjectBuilder;
+import dev.coordinator.command.text.MessageJson;
 import dev.coordinator.common.io.BoundedTextFile;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolSettings;

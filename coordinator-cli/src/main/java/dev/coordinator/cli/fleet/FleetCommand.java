@@ -1,12 +1,12 @@
 package dev.coordinator.cli.fleet;
 
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.CommonOptions;
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.command.RequesterOptions;
-import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.fleet.PoolStep.StepResult;
-import dev.coordinator.cli.text.Formats;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.CommonOptions;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.RequesterOptions;
+import dev.coordinator.command.UsageException;
+import dev.coordinator.command.text.Formats;
 import dev.coordinator.common.text.SiteName;
 import dev.coordinator.common.text.SpellingSuggestion;
 import dev.coordinator.v1.Instance;

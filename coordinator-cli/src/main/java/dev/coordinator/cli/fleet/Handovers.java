@@ -1,7 +1,9 @@
 package dev.coordinator.cli.fleet;
 
 import com.google.common.collect.Comparators;
-import dev.coordinator.cli.operation.StartVerdict;
+import dev.coordinator.command.StartVerdict;
+import dev.coordinator.common.move.MovePlanner;
+import dev.coordinator.common.work.ReportedWork;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
 import dev.coordinator.v1.GetHistoryRequest;
@@ -11,8 +13,6 @@ import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.Primary;
 import dev.coordinator.v1.SwitchOverRequest;
-import dev.coordinator.v1.internal.MovePlanner;
-import dev.coordinator.v1.internal.ReportedWork;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.coordinator.cli.fleet;
 
-import dev.coordinator.cli.command.OldNode;
 import dev.coordinator.cli.fleet.PoolStep.StepResult;
+import dev.coordinator.command.OldNode;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.DrainStep;
 import dev.coordinator.v1.DrainStepKind;

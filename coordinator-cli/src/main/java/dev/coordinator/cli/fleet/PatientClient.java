@@ -1,14 +1,14 @@
 package dev.coordinator.cli.fleet;
 
 import com.google.common.collect.Comparators;
-import dev.coordinator.cli.command.CancellationSignal;
-import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
-import dev.coordinator.cli.connection.ClusterClient.OutcomeUnknownException;
-import dev.coordinator.cli.connection.PoolQueries;
-import dev.coordinator.cli.operation.ServiceStartWait;
-import dev.coordinator.cli.operation.StartVerdict;
 import dev.coordinator.client.internal.ErrorDetails;
+import dev.coordinator.command.CancellationSignal;
+import dev.coordinator.command.ServiceStartWait;
+import dev.coordinator.command.StartVerdict;
+import dev.coordinator.command.connection.ClusterClient;
+import dev.coordinator.command.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.command.connection.ClusterClient.OutcomeUnknownException;
+import dev.coordinator.command.connection.PoolQueries;
 import dev.coordinator.v1.ListInstancesRequest;
 import dev.coordinator.v1.ListPoolsRequest;
 import dev.coordinator.v1.ListPoolsResponse;

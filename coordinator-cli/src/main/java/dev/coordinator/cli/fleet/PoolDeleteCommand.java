@@ -1,12 +1,12 @@
 package dev.coordinator.cli.fleet;
 
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.command.RequesterOptions;
-import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.PoolQueries;
-import dev.coordinator.cli.text.Formats;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.RequesterOptions;
+import dev.coordinator.command.UsageException;
+import dev.coordinator.command.connection.ClusterClient;
+import dev.coordinator.command.connection.PoolQueries;
+import dev.coordinator.command.text.Formats;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.DeletePoolRequest;
 import dev.coordinator.v1.DeletePoolResponse;

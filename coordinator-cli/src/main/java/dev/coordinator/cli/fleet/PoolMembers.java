@@ -1,9 +1,9 @@
 package dev.coordinator.cli.fleet;
 
+import dev.coordinator.common.move.JobTiming;
+import dev.coordinator.common.move.MovePlanner;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.Pool;
-import dev.coordinator.v1.internal.JobTiming;
-import dev.coordinator.v1.internal.MovePlanner;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;

@@ -2,7 +2,7 @@ package dev.coordinator.cli.fleet;
 
 import com.google.protobuf.Struct;
 import com.google.protobuf.util.Values;
-import dev.coordinator.cli.text.JsonObjectBuilder;
+import dev.coordinator.command.text.JsonObjectBuilder;
 import dev.coordinator.v1.Instance;
 import java.util.List;
 

@@ -2,11 +2,11 @@ package dev.coordinator.cli.fleet;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
-import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.fleet.EvenAssignment.HostChoice;
 import dev.coordinator.cli.fleet.PoolStep.StepResult;
+import dev.coordinator.command.UsageException;
+import dev.coordinator.common.move.MovePlanner;
 import dev.coordinator.v1.Instance;
-import dev.coordinator.v1.internal.MovePlanner;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

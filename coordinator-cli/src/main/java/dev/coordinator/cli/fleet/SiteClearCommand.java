@@ -1,9 +1,9 @@
 package dev.coordinator.cli.fleet;
 
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.command.RequesterOptions;
-import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.RequesterOptions;
+import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.v1.ClearSitePreferencesRequest;
 import dev.coordinator.v1.ClearSitePreferencesResponse;
 import dev.coordinator.v1.GetPolicyRequest;

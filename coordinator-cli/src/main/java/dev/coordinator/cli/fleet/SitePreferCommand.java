@@ -1,7 +1,7 @@
 package dev.coordinator.cli.fleet;
 
-import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.fleet.PoolStep.StepResult;
+import dev.coordinator.command.UsageException;
 import dev.coordinator.common.text.QuotedText;
 import dev.coordinator.common.text.SiteName;
 import dev.coordinator.v1.DrainStep;

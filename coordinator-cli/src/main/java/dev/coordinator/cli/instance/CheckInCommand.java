@@ -1,12 +1,12 @@
 package dev.coordinator.cli.instance;
 
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.command.UnsignedLongConverter;
-import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.KeyValueList;
-import dev.coordinator.cli.text.Style;
 import dev.coordinator.client.internal.OwnSite;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.UnsignedLongConverter;
+import dev.coordinator.command.text.Formats;
+import dev.coordinator.command.text.KeyValueList;
+import dev.coordinator.command.text.Style;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.CheckInRequest;
 import dev.coordinator.v1.CheckInResponse;

@@ -1,12 +1,12 @@
 package dev.coordinator.cli.instance;
 
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.ListOptions;
-import dev.coordinator.cli.command.ReadOptions;
-import dev.coordinator.cli.connection.PoolQueries;
 import dev.coordinator.cli.pool.PoolText;
-import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.SanitizedText;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.ListOptions;
+import dev.coordinator.command.ReadOptions;
+import dev.coordinator.command.connection.PoolQueries;
+import dev.coordinator.command.text.Formats;
+import dev.coordinator.command.text.SanitizedText;
 import dev.coordinator.v1.Dispute;
 import dev.coordinator.v1.Instance;
 import dev.coordinator.v1.ListInstancesRequest;

@@ -1,7 +1,7 @@
 package dev.coordinator.cli.instance;
 
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.UnsignedLongConverter;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.UnsignedLongConverter;
 import dev.coordinator.v1.LeaseServiceGrpc;
 import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.LeaveResponse;

@@ -1,8 +1,8 @@
 package dev.coordinator.cli.job;
 
-import dev.coordinator.cli.command.RequesterOptions;
-import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.command.RequesterOptions;
+import dev.coordinator.command.UsageException;
+import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.Job;
 import picocli.CommandLine.Mixin;

@@ -1,6 +1,6 @@
 package dev.coordinator.cli.job;
 
-import dev.coordinator.cli.command.ExitStatus;
+import dev.coordinator.command.ExitStatus;
 import dev.coordinator.v1.Job;
 import dev.coordinator.v1.JobResult;
 import dev.coordinator.v1.JobServiceGrpc;

@@ -1,7 +1,7 @@
 package dev.coordinator.cli.job;
 
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.command.ReadOptions;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.ReadOptions;
 import dev.coordinator.v1.GetJobRequest;
 import dev.coordinator.v1.GetJobResponse;
 import dev.coordinator.v1.Job;

@@ -1,9 +1,9 @@
 package dev.coordinator.cli.job;
 
 import com.google.protobuf.Timestamp;
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.text.Formats;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.UsageException;
+import dev.coordinator.command.text.Formats;
 import dev.coordinator.v1.Job;
 import dev.coordinator.v1.JobServiceGrpc;
 import dev.coordinator.v1.StopJobRequest;

@@ -1,12 +1,12 @@
 package dev.coordinator.cli.job;
 
-import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.KeyValueList;
-import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.Table;
-import dev.coordinator.cli.text.Table.Cell;
-import dev.coordinator.cli.text.Table.Columns;
+import dev.coordinator.command.text.Formats;
+import dev.coordinator.command.text.KeyValueList;
+import dev.coordinator.command.text.SanitizedText;
+import dev.coordinator.command.text.Style;
+import dev.coordinator.command.text.Table;
+import dev.coordinator.command.text.Table.Cell;
+import dev.coordinator.command.text.Table.Columns;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.BackgroundRuns;
 import dev.coordinator.v1.Finding;

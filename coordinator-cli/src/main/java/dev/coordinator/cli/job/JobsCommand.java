@@ -1,12 +1,12 @@
 package dev.coordinator.cli.job;
 
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.command.ListOptions;
-import dev.coordinator.cli.command.ReadOptions;
-import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.PoolQueries;
-import dev.coordinator.cli.text.Formats;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.ListOptions;
+import dev.coordinator.command.ReadOptions;
+import dev.coordinator.command.connection.ClusterClient;
+import dev.coordinator.command.connection.PoolQueries;
+import dev.coordinator.command.text.Formats;
 import dev.coordinator.v1.JobServiceGrpc;
 import dev.coordinator.v1.ListJobsRequest;
 import dev.coordinator.v1.ListJobsResponse;

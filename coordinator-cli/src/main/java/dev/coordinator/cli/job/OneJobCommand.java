@@ -1,8 +1,8 @@
 package dev.coordinator.cli.job;
 
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.UsageException;
+import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.GetPoolRequest;
 import dev.coordinator.v1.Job;

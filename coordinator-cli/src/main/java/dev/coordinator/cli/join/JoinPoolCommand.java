@@ -1,13 +1,14 @@
 package dev.coordinator.cli.join;
 
-import dev.coordinator.cli.command.CancellationSignal;
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.client.Coordinator;
 import dev.coordinator.client.CoordinatorBuilder;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.MemberRole;
 import dev.coordinator.client.Membership;
+import dev.coordinator.command.CancellationSignal;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.MemberOptions;
 import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.function.Consumer;

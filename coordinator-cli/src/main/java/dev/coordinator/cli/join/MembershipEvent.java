@@ -1,16 +1,16 @@
 package dev.coordinator.cli.join;
 
 import com.google.protobuf.Struct;
-import dev.coordinator.cli.text.JsonObjectBuilder;
-import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.TextLayout;
-import dev.coordinator.cli.text.TextWidth;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.KnownPrimary;
 import dev.coordinator.client.Member;
 import dev.coordinator.client.StandbyReason;
 import dev.coordinator.client.Successor;
+import dev.coordinator.command.text.JsonObjectBuilder;
+import dev.coordinator.command.text.SanitizedText;
+import dev.coordinator.command.text.Style;
+import dev.coordinator.command.text.TextLayout;
+import dev.coordinator.command.text.TextWidth;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;

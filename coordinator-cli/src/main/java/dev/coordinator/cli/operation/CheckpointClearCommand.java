@@ -1,7 +1,7 @@
 package dev.coordinator.cli.operation;
 
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.v1.CheckpointServiceGrpc;
 import dev.coordinator.v1.Checkpoints;
 import dev.coordinator.v1.GetCheckpointsRequest;

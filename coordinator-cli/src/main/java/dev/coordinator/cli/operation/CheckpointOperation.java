@@ -1,9 +1,9 @@
 package dev.coordinator.cli.operation;
 
-import dev.coordinator.cli.command.Confirmation;
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.PoolQueries;
+import dev.coordinator.command.Confirmation;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.connection.ClusterClient;
+import dev.coordinator.command.connection.PoolQueries;
 import dev.coordinator.v1.CheckpointServiceGrpc;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.UpdateCheckpointsRequest;

@@ -1,6 +1,6 @@
 package dev.coordinator.cli.operation;
 
-import dev.coordinator.cli.command.UsageException;
+import dev.coordinator.command.UsageException;
 import dev.coordinator.v1.UpdateCheckpointsRequest;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.coordinator.cli.operation;
 
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Table;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.text.Formats;
+import dev.coordinator.command.text.SanitizedText;
+import dev.coordinator.command.text.Table;
 import dev.coordinator.v1.CheckpointServiceGrpc;
 import dev.coordinator.v1.Checkpoints;
 import dev.coordinator.v1.GetCheckpointsRequest;

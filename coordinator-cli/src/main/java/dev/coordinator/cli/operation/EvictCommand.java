@@ -1,9 +1,9 @@
 package dev.coordinator.cli.operation;
 
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.command.UnsignedLongConverter;
-import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.PoolQueries;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.UnsignedLongConverter;
+import dev.coordinator.command.connection.ClusterClient;
+import dev.coordinator.command.connection.PoolQueries;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.EvictRequest;
 import dev.coordinator.v1.EvictResponse;

@@ -1,8 +1,8 @@
 package dev.coordinator.cli.operation;
 
-import dev.coordinator.cli.command.ExitStatus;
-import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.operation.PrimaryMove.MoveOptions;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.FailOverRequest;
 import dev.coordinator.v1.FailOverResponse;

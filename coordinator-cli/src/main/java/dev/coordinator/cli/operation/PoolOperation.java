@@ -1,9 +1,9 @@
 package dev.coordinator.cli.operation;
 
 import com.google.protobuf.MessageOrBuilder;
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.RequesterOptions;
-import dev.coordinator.cli.connection.PoolQueries;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.RequesterOptions;
+import dev.coordinator.command.connection.PoolQueries;
 import dev.coordinator.v1.Outlook;
 import dev.coordinator.v1.Pool;
 import io.grpc.MethodDescriptor;

@@ -2,12 +2,12 @@ package dev.coordinator.cli.pool;
 
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Timestamps;
-import dev.coordinator.cli.command.CommandContext;
-import dev.coordinator.cli.command.CommonOptions;
-import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Style;
+import dev.coordinator.command.CommandContext;
+import dev.coordinator.command.CommonOptions;
+import dev.coordinator.command.UsageException;
+import dev.coordinator.command.text.Formats;
+import dev.coordinator.command.text.SanitizedText;
+import dev.coordinator.command.text.Style;
 import dev.coordinator.v1.Consistency;
 import dev.coordinator.v1.EventCause;
 import dev.coordinator.v1.EventGroup;

@@ -1,13 +1,13 @@
 package dev.coordinator.cli.pool;
 
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.OldNode;
-import dev.coordinator.cli.command.ReadOptions;
-import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.Table;
-import dev.coordinator.cli.text.Table.Cell;
-import dev.coordinator.cli.text.Table.Columns;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.OldNode;
+import dev.coordinator.command.ReadOptions;
+import dev.coordinator.command.text.Formats;
+import dev.coordinator.command.text.Style;
+import dev.coordinator.command.text.Table;
+import dev.coordinator.command.text.Table.Cell;
+import dev.coordinator.command.text.Table.Columns;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Candidate;
 import dev.coordinator.v1.ChangeKind;

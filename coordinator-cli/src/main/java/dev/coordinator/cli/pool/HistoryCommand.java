@@ -1,12 +1,12 @@
 package dev.coordinator.cli.pool;
 
 import com.google.protobuf.util.Timestamps;
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.CommonOptions;
-import dev.coordinator.cli.command.ReadOptions;
-import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.ParsedTime;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.CommonOptions;
+import dev.coordinator.command.ReadOptions;
+import dev.coordinator.command.UsageException;
+import dev.coordinator.command.text.Formats;
+import dev.coordinator.command.text.ParsedTime;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
 import dev.coordinator.v1.GetHistoryRequest;

@@ -1,12 +1,12 @@
 package dev.coordinator.cli.pool;
 
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.ReadOptions;
-import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.job.JobText;
-import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.KeyValueList;
-import dev.coordinator.cli.text.Style;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.ReadOptions;
+import dev.coordinator.command.UsageException;
+import dev.coordinator.command.text.Formats;
+import dev.coordinator.command.text.KeyValueList;
+import dev.coordinator.command.text.Style;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.Finding;
 import dev.coordinator.v1.GetPoolRequest;

@@ -1,14 +1,14 @@
 package dev.coordinator.cli.pool;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import dev.coordinator.cli.command.OldNode;
-import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.KeyValueList;
-import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.Table.Cell;
-import dev.coordinator.cli.text.TextLayout;
-import dev.coordinator.cli.text.TextWidth;
+import dev.coordinator.command.OldNode;
+import dev.coordinator.command.text.Formats;
+import dev.coordinator.command.text.KeyValueList;
+import dev.coordinator.command.text.SanitizedText;
+import dev.coordinator.command.text.Style;
+import dev.coordinator.command.text.Table.Cell;
+import dev.coordinator.command.text.TextLayout;
+import dev.coordinator.command.text.TextWidth;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.v1.Alarm;
 import dev.coordinator.v1.CandidateVerdict;

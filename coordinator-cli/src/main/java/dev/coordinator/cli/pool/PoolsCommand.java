@@ -1,13 +1,13 @@
 package dev.coordinator.cli.pool;
 
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.ListOptions;
-import dev.coordinator.cli.command.ReadOptions;
-import dev.coordinator.cli.connection.PoolQueries;
-import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.Table;
-import dev.coordinator.cli.text.Table.Cell;
-import dev.coordinator.cli.text.Table.Columns;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.ListOptions;
+import dev.coordinator.command.ReadOptions;
+import dev.coordinator.command.connection.PoolQueries;
+import dev.coordinator.command.text.Formats;
+import dev.coordinator.command.text.Table;
+import dev.coordinator.command.text.Table.Cell;
+import dev.coordinator.command.text.Table.Columns;
 import dev.coordinator.v1.ListPoolsResponse;
 import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolServiceGrpc;

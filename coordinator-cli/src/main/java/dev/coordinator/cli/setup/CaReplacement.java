@@ -4,8 +4,8 @@ import static dev.coordinator.cli.certs.CertificateDirectory.AUTHORITY;
 
 import dev.coordinator.cli.certs.CertificateAuthority;
 import dev.coordinator.cli.certs.CertificateDirectory;
-import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.client.internal.TextFiles;
+import dev.coordinator.command.UsageException;
 import dev.coordinator.common.io.DurableFiles;
 import dev.coordinator.text.internal.PemBlock;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package dev.coordinator.cli.setup;
 
 import dev.coordinator.cli.certs.CertificateAuthority;
-import dev.coordinator.cli.command.CommonOptions;
-import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.setup.CaReplacement.CaStep;
+import dev.coordinator.command.CommonOptions;
+import dev.coordinator.command.UsageException;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;

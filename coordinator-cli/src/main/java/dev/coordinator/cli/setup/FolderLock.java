@@ -1,6 +1,6 @@
 package dev.coordinator.cli.setup;
 
-import dev.coordinator.cli.connection.ClusterClient;
+import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.time.Time;
 import java.io.Closeable;

@@ -2,10 +2,10 @@ package dev.coordinator.cli.setup;
 
 import com.google.common.base.Splitter;
 import dev.coordinator.cli.certs.AccessTokens;
-import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.setup.Inventory.CallerKind;
 import dev.coordinator.cli.setup.Inventory.InventoryCaller;
 import dev.coordinator.cli.setup.Inventory.InventoryNode;
+import dev.coordinator.command.UsageException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -4,10 +4,10 @@ import static dev.coordinator.cli.setup.InventoryOptions.split;
 
 import com.google.common.net.InetAddresses;
 import dev.coordinator.cli.certs.CertificateAuthority.CertificateSubject;
-import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.setup.Inventory.InventoryNode;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.TcpEndpoint;
+import dev.coordinator.command.UsageException;
 import dev.coordinator.common.text.SiteName;
 import java.util.ArrayList;
 import java.util.Collection;

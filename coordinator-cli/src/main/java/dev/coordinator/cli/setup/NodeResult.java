@@ -1,6 +1,6 @@
 package dev.coordinator.cli.setup;
 
-import dev.coordinator.cli.command.OldNode;
+import dev.coordinator.command.OldNode;
 import dev.coordinator.v1.PushRevisionResponse;
 
 /**

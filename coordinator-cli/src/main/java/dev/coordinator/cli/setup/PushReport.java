@@ -2,12 +2,12 @@ package dev.coordinator.cli.setup;
 
 import com.google.protobuf.Struct;
 import com.google.protobuf.util.Values;
-import dev.coordinator.cli.command.CommandContext;
-import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.setup.NodeResult.PushVerdict;
-import dev.coordinator.cli.text.JsonObjectBuilder;
-import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Style;
+import dev.coordinator.command.CommandContext;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.text.JsonObjectBuilder;
+import dev.coordinator.command.text.SanitizedText;
+import dev.coordinator.command.text.Style;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

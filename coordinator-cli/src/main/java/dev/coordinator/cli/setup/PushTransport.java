@@ -1,11 +1,11 @@
 package dev.coordinator.cli.setup;
 
-import dev.coordinator.cli.command.CommandContext;
-import dev.coordinator.cli.connection.CallResult;
-import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.tls.ClientTls;
 import dev.coordinator.client.token.ClientToken;
+import dev.coordinator.command.CommandContext;
+import dev.coordinator.command.connection.CallResult;
+import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.v1.PushRevisionRequest;
 import dev.coordinator.v1.PushRevisionResponse;
 import dev.coordinator.v1.SetupServiceGrpc;

@@ -1,15 +1,15 @@
 package dev.coordinator.cli.setup;
 
 import com.google.protobuf.ByteString;
-import dev.coordinator.cli.command.CommandContext;
-import dev.coordinator.cli.connection.CallResult;
-import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.FailedAttempt;
 import dev.coordinator.cli.setup.Inventory.InventoryNode;
 import dev.coordinator.cli.setup.NodeResult.PushVerdict;
 import dev.coordinator.cli.setup.NodeResult.PushedNode;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.internal.ErrorDetails;
+import dev.coordinator.command.CommandContext;
+import dev.coordinator.command.connection.CallResult;
+import dev.coordinator.command.connection.ClusterClient;
+import dev.coordinator.command.connection.FailedAttempt;
 import dev.coordinator.v1.PushRevisionRequest;
 import dev.coordinator.v1.PushRevisionResponse;
 import dev.coordinator.v1.PushTarget;

@@ -1,9 +1,9 @@
 package dev.coordinator.cli.setup;
 
 import com.google.protobuf.util.Values;
-import dev.coordinator.cli.command.CommandContext;
-import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.JsonObjectBuilder;
+import dev.coordinator.command.CommandContext;
+import dev.coordinator.command.text.Formats;
+import dev.coordinator.command.text.JsonObjectBuilder;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;

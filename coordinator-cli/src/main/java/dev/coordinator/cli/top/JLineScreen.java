@@ -1,9 +1,9 @@
 package dev.coordinator.cli.top;
 
-import dev.coordinator.cli.command.UsageException;
 import dev.coordinator.cli.top.KeyReader.KeyPress;
 import dev.coordinator.cli.top.ScreenRenderer.ScreenSize;
 import dev.coordinator.cli.top.TopLoop.TerminalScreen;
+import dev.coordinator.command.UsageException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOError;

@@ -1,13 +1,13 @@
 package dev.coordinator.cli.top;
 
 import dev.coordinator.cli.pool.PoolText;
-import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.Table;
-import dev.coordinator.cli.text.Table.Cell;
-import dev.coordinator.cli.text.Table.Columns;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolListing;
 import dev.coordinator.cli.top.ScreenRenderer.ScreenSize;
+import dev.coordinator.command.text.Formats;
+import dev.coordinator.command.text.Style;
+import dev.coordinator.command.text.Table;
+import dev.coordinator.command.text.Table.Cell;
+import dev.coordinator.command.text.Table.Columns;
 import dev.coordinator.v1.Pool;
 import java.util.ArrayList;
 import java.util.Comparator;

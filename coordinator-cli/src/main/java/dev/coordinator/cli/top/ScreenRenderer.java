@@ -1,12 +1,12 @@
 package dev.coordinator.cli.top;
 
-import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.TextLayout;
-import dev.coordinator.cli.text.TextWidth;
 import dev.coordinator.cli.top.ClusterSnapshot.DataSource;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolDetails;
 import dev.coordinator.cli.top.ClusterSnapshot.TimePoint;
+import dev.coordinator.command.text.SanitizedText;
+import dev.coordinator.command.text.Style;
+import dev.coordinator.command.text.TextLayout;
+import dev.coordinator.command.text.TextWidth;
 import dev.coordinator.v1.Pool;
 import java.time.ZoneId;
 import java.util.ArrayList;

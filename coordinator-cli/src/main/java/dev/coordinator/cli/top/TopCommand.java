@@ -1,12 +1,12 @@
 package dev.coordinator.cli.top;
 
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.CommonOptions;
-import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.top.ClusterSnapshot.TimePoint;
 import dev.coordinator.cli.top.TopLoop.TerminalScreen;
 import dev.coordinator.cli.top.ViewState.SortOrder;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.CommonOptions;
+import dev.coordinator.command.UsageException;
+import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.time.Time;
 import java.time.Duration;
 import java.util.Arrays;

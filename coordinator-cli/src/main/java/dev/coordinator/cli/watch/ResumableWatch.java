@@ -1,11 +1,11 @@
 package dev.coordinator.cli.watch;
 
-import dev.coordinator.cli.command.CancellationSignal;
-import dev.coordinator.cli.connection.ClusterClient;
-import dev.coordinator.cli.connection.ClusterClient.ClusterUnavailableException;
-import dev.coordinator.cli.connection.FailedAttempt;
 import dev.coordinator.client.Endpoint;
 import dev.coordinator.client.internal.ErrorDetails;
+import dev.coordinator.command.CancellationSignal;
+import dev.coordinator.command.connection.ClusterClient;
+import dev.coordinator.command.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.command.connection.FailedAttempt;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.WatchRequest;
 import dev.coordinator.v1.WatchResponse;

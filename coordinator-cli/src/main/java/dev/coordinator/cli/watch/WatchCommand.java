@@ -1,15 +1,15 @@
 package dev.coordinator.cli.watch;
 
-import dev.coordinator.cli.command.CancellationSignal;
-import dev.coordinator.cli.command.CliCommand;
-import dev.coordinator.cli.command.UsageException;
-import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.pool.PoolText;
-import dev.coordinator.cli.text.Formats;
-import dev.coordinator.cli.text.SanitizedText;
-import dev.coordinator.cli.text.Style;
-import dev.coordinator.cli.text.TextLayout;
-import dev.coordinator.cli.text.TextWidth;
+import dev.coordinator.command.CancellationSignal;
+import dev.coordinator.command.CliCommand;
+import dev.coordinator.command.UsageException;
+import dev.coordinator.command.connection.ClusterClient;
+import dev.coordinator.command.text.Formats;
+import dev.coordinator.command.text.SanitizedText;
+import dev.coordinator.command.text.Style;
+import dev.coordinator.command.text.TextLayout;
+import dev.coordinator.command.text.TextWidth;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.WatchRequest;
 import dev.coordinator.v1.WatchResponse;

@@ -7,7 +7,7 @@ import com.google.protobuf.Timestamp;
 import dev.coordinator.cli.RandomDamage;
 import dev.coordinator.cli.backup.VerifiedBackup.InvalidBackupException;
 import dev.coordinator.cli.backup.VerifiedBackup.RecordFraming;
-import dev.coordinator.cli.text.TextLayout;
+import dev.coordinator.command.text.TextLayout;
 import dev.coordinator.testing.SearchDepth;
 import dev.coordinator.v1.BackupEnd;
 import dev.coordinator.v1.BackupHeader;

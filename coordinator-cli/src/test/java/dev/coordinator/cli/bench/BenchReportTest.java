@@ -6,7 +6,7 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import dev.coordinator.cli.GoldenFiles;
 import dev.coordinator.cli.bench.BenchReport.NodeUsage;
-import dev.coordinator.cli.text.TextLayout;
+import dev.coordinator.command.text.TextLayout;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;

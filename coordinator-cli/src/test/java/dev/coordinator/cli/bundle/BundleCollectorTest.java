@@ -3,11 +3,11 @@ package dev.coordinator.cli.bundle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.rpc.Code;
-import dev.coordinator.cli.FakeNode;
 import dev.coordinator.cli.Samples;
-import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.doctor.ClusterInspector;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.command.FakeNode;
+import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.ExplainResponse;

@@ -3,7 +3,7 @@ package dev.coordinator.cli.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.cli.GoldenFiles;
-import dev.coordinator.cli.text.TextLayout;
+import dev.coordinator.command.text.TextLayout;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

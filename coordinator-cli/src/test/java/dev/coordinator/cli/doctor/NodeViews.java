@@ -1,7 +1,7 @@
 package dev.coordinator.cli.doctor;
 
 import dev.coordinator.cli.cluster.NodeView;
-import dev.coordinator.cli.connection.FailureReason;
+import dev.coordinator.command.connection.FailureReason;
 import dev.coordinator.v1.AccessRules;
 import dev.coordinator.v1.Node;
 import dev.coordinator.v1.NodeRole;

@@ -2,6 +2,7 @@ package dev.coordinator.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.common.work.GroupLabels;
 import dev.coordinator.job.internal.JobLabels;
 import dev.coordinator.v1.AccessRules;
 import dev.coordinator.v1.HostProblem;
@@ -16,7 +17,6 @@ import dev.coordinator.v1.Pool;
 import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.StatusResponse;
 import dev.coordinator.v1.Suspension;
-import dev.coordinator.v1.internal.GroupLabels;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -2,9 +2,9 @@ package dev.coordinator.cli.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.coordinator.cli.command.ExitStatus;
 import dev.coordinator.cli.setup.NodeResult.PushVerdict;
 import dev.coordinator.cli.setup.NodeResult.PushedNode;
+import dev.coordinator.command.ExitStatus;
 import dev.coordinator.v1.PushRevisionResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;

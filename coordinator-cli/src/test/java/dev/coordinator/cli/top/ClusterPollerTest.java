@@ -3,13 +3,13 @@ package dev.coordinator.cli.top;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.rpc.Code;
-import dev.coordinator.cli.FakeNode;
 import dev.coordinator.cli.cluster.NodeView;
-import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.cli.top.ClusterSnapshot.DataSource;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolDetails;
 import dev.coordinator.cli.top.ClusterSnapshot.PoolListing;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.command.FakeNode;
+import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.testing.ManualTime;
 import dev.coordinator.v1.ClusterServiceGrpc;
 import dev.coordinator.v1.Consistency;

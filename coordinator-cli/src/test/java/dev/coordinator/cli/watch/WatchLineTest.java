@@ -3,8 +3,8 @@ package dev.coordinator.cli.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Timestamp;
-import dev.coordinator.cli.text.TextLayout;
 import dev.coordinator.cli.watch.WatchCommand.WatchLine;
+import dev.coordinator.command.text.TextLayout;
 import dev.coordinator.v1.Change;
 import dev.coordinator.v1.ChangeKind;
 import dev.coordinator.v1.Severity;

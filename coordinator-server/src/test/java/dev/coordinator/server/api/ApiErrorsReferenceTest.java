@@ -26,7 +26,7 @@ final class ApiErrorsReferenceTest {
     private static final List<Path> SOURCES = List.of(
             Path.of("src/main/java/dev/coordinator/server/api"),
             Path.of("../coordinator-gateway/src/main/java"),
-            Path.of("../coordinator-cli/src/main/java/dev/coordinator/cli/daemon/agent"));
+            Path.of("../coordinator-host/src/main/java/dev/coordinator/host/agent"));
     private static final Pattern REASON = Pattern.compile("\"([A-Z]+(?:_[A-Z]+)+|BROKEN)\"");
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([A-Z_]+)` \\| (.+) \\|$");
 

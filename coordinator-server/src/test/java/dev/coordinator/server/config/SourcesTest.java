@@ -106,7 +106,7 @@ final class SourcesTest {
                 Path.of("../clients/python/coordinator/_member.py"),
                 Path.of("../clients/python/coordinator/_site.py"),
                 Path.of("../clients/examples/systemd/coordinator-check-in"),
-                Path.of("../coordinator-cli/src/main/java/dev/coordinator/cli/daemon/guard/ProcessSpec.java"))) {
+                Path.of("../coordinator-host/src/main/java/dev/coordinator/host/guard/ProcessSpec.java"))) {
             Pattern.compile("COORDINATOR_[A-Z_]+")
                     .matcher(Files.readString(file))
                     .results()

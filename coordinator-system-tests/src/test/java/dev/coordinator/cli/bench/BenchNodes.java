@@ -4,8 +4,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.coordinator.cli.bench.LoadOptions.NodeSelection;
 import dev.coordinator.cli.cluster.ClusterStatus;
-import dev.coordinator.cli.connection.ClusterClient;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.command.connection.ClusterClient;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.system.harness.NodeCluster;
 import dev.coordinator.time.Time;

@@ -1,11 +1,11 @@
 package dev.coordinator.cli.setup;
 
 import dev.coordinator.cli.PauseSkippingTime;
-import dev.coordinator.cli.command.CommandContext;
-import dev.coordinator.cli.command.Environment;
-import dev.coordinator.cli.command.GlobalOptions;
 import dev.coordinator.cli.setup.Inventory.InventoryNode;
-import dev.coordinator.cli.text.TextLayout;
+import dev.coordinator.command.CommandContext;
+import dev.coordinator.command.Environment;
+import dev.coordinator.command.GlobalOptions;
+import dev.coordinator.command.text.TextLayout;
 import dev.coordinator.common.text.NodeFile;
 import dev.coordinator.testing.ManualTime;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.coordinator.cli.setup;
 
-import dev.coordinator.cli.connection.CallResult;
-import dev.coordinator.cli.connection.FailedAttempt;
 import dev.coordinator.client.Endpoint;
+import dev.coordinator.command.connection.CallResult;
+import dev.coordinator.command.connection.FailedAttempt;
 import dev.coordinator.common.text.NodeFile;
 import dev.coordinator.server.api.call.ApiErrors;
 import dev.coordinator.server.auth.Authentication.AuthenticationFailure;

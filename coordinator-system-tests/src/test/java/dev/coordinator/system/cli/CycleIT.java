@@ -1,12 +1,12 @@
 package dev.coordinator.system.cli;
 
-import static dev.coordinator.cli.daemon.cycle.CycleHttp.errorOf;
+import static dev.coordinator.host.cycle.CycleHttp.errorOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.hash.Hashing;
 import com.google.gson.JsonObject;
-import dev.coordinator.cli.daemon.cycle.CycleHttp;
+import dev.coordinator.host.cycle.CycleHttp;
 import dev.coordinator.system.harness.ClusterFixture;
 import dev.coordinator.system.harness.ClusterSpec;
 import dev.coordinator.testing.InstalledTools;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonObject;
-import dev.coordinator.cli.daemon.run.SkewedRun;
+import dev.coordinator.host.run.SkewedRun;
 import dev.coordinator.system.harness.ClusterCli;
 import dev.coordinator.system.harness.ClusterFixture;
 import dev.coordinator.testing.JobLedger;

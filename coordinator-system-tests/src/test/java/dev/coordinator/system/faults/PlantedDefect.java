@@ -54,8 +54,8 @@ enum PlantedDefect {
     /** The agent takes a closed connection for the exit of its process. */
     TRUSTED_CLOSE(
             Property.LIVING_PROCESS_KEEPS_LEASE,
-            "coordinator-cli",
-            "cli/daemon/agent/ProcessWatches",
+            "coordinator-host",
+            "host/agent/ProcessWatches",
             "PeerProcess.set(connection, monitor.peerOf(connection));",
             """
             int pid = monitor.peerOf(connection);
@@ -85,7 +85,7 @@ enum PlantedDefect {
     }
 
     boolean isInAgent() {
-        return module.equals("coordinator-cli");
+        return module.equals("coordinator-host");
     }
 
     /** Installs the server and coordctl with these defects into a folder, which then is a release. */

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.coordinator.cli.CliRunner;
-import dev.coordinator.cli.text.TextWidth;
+import dev.coordinator.command.text.TextWidth;
 import dev.coordinator.testing.InstalledTools;
 import dev.coordinator.time.Time;
 import java.io.IOException;

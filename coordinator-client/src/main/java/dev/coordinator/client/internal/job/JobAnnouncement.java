@@ -1,8 +1,10 @@
 package dev.coordinator.client.internal.job;
 
 import dev.coordinator.client.Member;
+import dev.coordinator.job.internal.JobDefinition;
 import dev.coordinator.job.internal.JobLabels;
 import dev.coordinator.job.internal.JobLabels.AnnouncedSchedule;
+import dev.coordinator.job.internal.JobSchedule;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Collection;

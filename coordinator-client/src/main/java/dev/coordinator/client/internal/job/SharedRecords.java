@@ -3,6 +3,7 @@ package dev.coordinator.client.internal.job;
 import dev.coordinator.client.Checkpoints;
 import dev.coordinator.client.Epoch;
 import dev.coordinator.client.Membership;
+import dev.coordinator.job.internal.JobDefinition;
 import dev.coordinator.job.internal.JobRecord;
 import dev.coordinator.job.internal.JobRecord.RunResult;
 import java.lang.reflect.Proxy;

@@ -1,9 +1,7 @@
 /**
- * Scheduled jobs whose runs are recorded in a checkpoint; see {@code docs/guide/jobs.md}. The Spring starter and {@code
- * coordctl run} share this package. It is not part of the API, and may change in any release.
- *
- * <p>{@link dev.coordinator.client.internal.job.JobPlanner} decides, without clock or I/O, and {@link
- * dev.coordinator.client.internal.job.JobRunner} commits its decisions. Times are seconds since 1970, by the wall clock.
+ * Runs of scheduled jobs in a membership. {@link dev.coordinator.client.internal.job.JobRunner} commits the decisions of
+ * {@link dev.coordinator.job.internal.JobPlanner} to a checkpoint. The Spring starter and {@code coordctl run} share this
+ * package. It is not part of the API, and may change in any release.
  */
 @NullMarked
 package dev.coordinator.client.internal.job;

@@ -3,6 +3,8 @@ package dev.coordinator.client.internal.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.coordinator.client.Member;
+import dev.coordinator.job.internal.JobDefinition;
+import dev.coordinator.job.internal.JobSchedule;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;

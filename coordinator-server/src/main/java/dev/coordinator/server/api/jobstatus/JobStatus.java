@@ -2,6 +2,7 @@ package dev.coordinator.server.api.jobstatus;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.Timestamp;
+import dev.coordinator.common.move.JobTiming;
 import dev.coordinator.common.text.WallTimeText;
 import dev.coordinator.job.internal.JobNames;
 import dev.coordinator.job.internal.JobRecord;
@@ -20,7 +21,6 @@ import dev.coordinator.v1.Job;
 import dev.coordinator.v1.JobResult;
 import dev.coordinator.v1.JobRun;
 import dev.coordinator.v1.Suspension;
-import dev.coordinator.v1.internal.JobTiming;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,5 +1,6 @@
 package dev.coordinator.server.api.query;
 
+import dev.coordinator.common.move.DrainPlan;
 import dev.coordinator.common.text.DurationText;
 import dev.coordinator.common.text.SiteName;
 import dev.coordinator.lease.LeaseStateMachine;
@@ -17,7 +18,6 @@ import dev.coordinator.server.config.RequiredPools;
 import dev.coordinator.time.Time;
 import dev.coordinator.v1.PreviewDrainRequest;
 import dev.coordinator.v1.PreviewDrainResponse;
-import dev.coordinator.v1.internal.DrainPlan;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;

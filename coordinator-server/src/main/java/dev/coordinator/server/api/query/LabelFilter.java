@@ -1,7 +1,7 @@
 package dev.coordinator.server.api.query;
 
+import dev.coordinator.common.move.DrainPlan;
 import dev.coordinator.lease.PoolView.InstanceView;
-import dev.coordinator.v1.internal.DrainPlan;
 import java.util.Optional;
 
 /**

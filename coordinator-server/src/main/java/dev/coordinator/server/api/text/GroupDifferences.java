@@ -1,8 +1,8 @@
 package dev.coordinator.server.api.text;
 
 import com.google.common.base.Splitter;
+import dev.coordinator.common.work.GroupLabels;
 import dev.coordinator.lease.PoolJobs.LabelledInstance;
-import dev.coordinator.v1.internal.GroupLabels;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package dev.coordinator.server.api.text;
 
+import dev.coordinator.common.work.GroupLabels;
+import dev.coordinator.common.work.ReportedWork;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.ReportedJobs;
 import dev.coordinator.lease.ReportedJobs.ProblemKind;
 import dev.coordinator.lease.ReportedJobs.ReportedProblem;
 import dev.coordinator.v1.Severity;
-import dev.coordinator.v1.internal.GroupLabels;
-import dev.coordinator.v1.internal.ReportedWork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,7 @@
 package dev.coordinator.server.api.text;
 
 import dev.coordinator.common.text.DurationText;
+import dev.coordinator.common.work.ReportedWork;
 import dev.coordinator.lease.Change;
 import dev.coordinator.lease.Change.ChangeCause;
 import dev.coordinator.lease.Change.ChangeKind;
@@ -13,7 +14,6 @@ import dev.coordinator.lease.PoolView;
 import dev.coordinator.lease.PoolView.PrimaryView;
 import dev.coordinator.server.api.jobstatus.JobMessages;
 import dev.coordinator.v1.Instance;
-import dev.coordinator.v1.internal.ReportedWork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package dev.coordinator.server.api.text;
 
+import dev.coordinator.common.work.GroupLabels;
 import dev.coordinator.lease.InstanceId;
 import dev.coordinator.lease.PoolView;
-import dev.coordinator.v1.internal.GroupLabels;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;

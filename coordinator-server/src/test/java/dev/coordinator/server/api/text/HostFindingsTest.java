@@ -8,6 +8,7 @@ import static dev.coordinator.v1.HostProblemKind.HOST_PROBLEM_KIND_START_DOUBTED
 import static dev.coordinator.v1.HostProblemKind.HOST_PROBLEM_KIND_START_FAILED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.common.work.GroupLabels;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.ReportedJobs.ProblemKind;
 import dev.coordinator.lease.ReportedJobs.ReportedProblem;
@@ -26,7 +27,6 @@ import dev.coordinator.v1.LeaveRequest;
 import dev.coordinator.v1.ListInstancesRequest;
 import dev.coordinator.v1.PoolServiceGrpc;
 import dev.coordinator.v1.Severity;
-import dev.coordinator.v1.internal.GroupLabels;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

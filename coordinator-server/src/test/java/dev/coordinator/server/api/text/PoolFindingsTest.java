@@ -3,6 +3,7 @@ package dev.coordinator.server.api.text;
 import static dev.coordinator.server.api.TestNode.checkIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.coordinator.common.work.GroupLabels;
 import dev.coordinator.lease.PoolName;
 import dev.coordinator.lease.PoolView;
 import dev.coordinator.server.api.TestNode;
@@ -20,7 +21,6 @@ import dev.coordinator.v1.PoolSettings;
 import dev.coordinator.v1.Severity;
 import dev.coordinator.v1.SwitchOverRequest;
 import dev.coordinator.v1.UpdatePoolSettingsRequest;
-import dev.coordinator.v1.internal.GroupLabels;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package dev.coordinator.server.node.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.coordinator.common.backup.RestoreChecks;
 import dev.coordinator.lease.ClusterTime;
 import dev.coordinator.lease.Command;
 import dev.coordinator.lease.IncarnationId;
@@ -24,7 +25,6 @@ import dev.coordinator.server.api.backup.BackupFile.LoadedBackup;
 import dev.coordinator.server.cluster.NodeId;
 import dev.coordinator.server.node.command.CommandException;
 import dev.coordinator.server.node.setup.Restore.RestoreOptions;
-import dev.coordinator.v1.internal.RestoreChecks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,8 +1,0 @@
-package dev.coordinator.cli.daemon.group;
-
-/**
- * Part of a group for which its host gives way.
- *
- * @param reason in our own words, because all readers of the pool see it
- */
-record FailingMember(String name, String reason) {}

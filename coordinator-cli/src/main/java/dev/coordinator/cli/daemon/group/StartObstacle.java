@@ -1,8 +1,0 @@
-package dev.coordinator.cli.daemon.group;
-
-/**
- * What an inspection has found against the next start.
- *
- * @param isCertain whether the start would be refused for it
- */
-record StartObstacle(String text, boolean isCertain) {}

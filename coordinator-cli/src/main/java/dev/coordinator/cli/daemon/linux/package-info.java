@@ -1,7 +1,0 @@
-/**
- * What the daemons need of Linux: processes, signals, tools, and the system calls that Java lacks.
- */
-@NullMarked
-package dev.coordinator.cli.daemon.linux;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Checks of whether a running program or service still works, and the health command of an instance.
- */
-@NullMarked
-package dev.coordinator.cli.daemon.liveness;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Notifications of systemd: those that {@code coordctl run} sends as the main process of a unit, and those of its program.
- */
-@NullMarked
-package dev.coordinator.cli.daemon.notify;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * The state directory. Its locks and records prove that an earlier incarnation is dead, with all processes that it started.
- */
-@NullMarked
-package dev.coordinator.cli.daemon.state;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,151 @@
+package dev.coordinator.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.coordinator.command.connection.ClusterClient.ClusterUnavailableException;
+import dev.coordinator.common.work.GroupLabels;
+import dev.coordinator.common.work.GroupSighting;
+import dev.coordinator.common.work.GroupSighting.SightedState;
+import dev.coordinator.common.work.ReportedWork;
+import dev.coordinator.testing.ManualTime;
+import dev.coordinator.v1.HostProblemKind;
+import dev.coordinator.v1.Instance;
+import dev.coordinator.v1.Pool;
+import dev.coordinator.v1.Primary;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The verdict on h2, which was granted epoch 7. */
+final class ServiceStartWaitTest {
+
+    private static final Pool POOL =
+            Pool.newBuilder().setPrimary(Primary.newBuilder().setEpoch(7)).build();
+
+    private final ManualTime time = new ManualTime().skippingSleeps();
+
+    @Test
+    void aLabelNamesThePartThatIsDownIfTheNodesReportNoProblems() {
+        Instance instance = Instance.newBuilder()
+                .putLabels(GroupLabels.STARTED_EPOCH, "0")
+                .putLabels(GroupLabels.PART_DOWN, "web is unhealthy")
+                .build();
+
+        assertThat(new ReportedWork(instance).sightingIn(POOL, 7))
+                .isEqualTo(new GroupSighting(SightedState.PART_DOWN, "web is unhealthy"));
+    }
+
+    @Test
+    void wordsAloneAreNoSlowStart() {
+        assertThat(reported("3", "db is still starting after 2m").state()).isEqualTo(SightedState.PART_DOWN);
+    }
+
+    @Test
+    void aSlowStartIsAwaitedAsLongAsItsHostAllowsWhateverItsWords() {
+        GroupSighting slow = allowing("3660");
+
+        assertThat(verdict(second -> second < 3600 ? slow : reported("7")).isSuccess())
+                .isTrue();
+        assertThat(verdict(second -> slow).text()).endsWith("it is still starting after 61m");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"60", "-1"})
+    void aHostThatAllowsLessDoesNotShortenTheWait(String seconds) {
+        assertThat(verdict(second -> allowing(seconds)).text()).endsWith("it is still starting after 11m");
+    }
+
+    @Test
+    void aProgramRunsWhenItHasPassedItsLivenessCheckInThisEpoch() {
+        assertThat(Stream.of("", "6", "7")
+                        .map(epoch -> Instance.newBuilder()
+                                .putLabels("coordinator/passed-epoch", epoch)
+                                .build())
+                        .map(instance -> new ReportedWork(instance)
+                                .sightingOfProgramIn(POOL, 7)
+                                .state()))
+                .containsExactly(SightedState.NOT_REPORTED, SightedState.STARTING, SightedState.RUNNING);
+    }
+
+    @Test
+    void aStartWithoutAnEndIsUnknown() {
+        StartVerdict verdict = verdict(second -> reported("3"));
+
+        assertThat(verdict.status()).isEqualTo(ExitStatus.FAILED);
+        assertThat(verdict.text()).contains("unknown");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "7"})
+    void aPartThatStaysDownIsNamed(String startedEpoch) {
+        StartVerdict verdict = verdict(second -> reported(startedEpoch, "web crashes"));
+
+        assertThat(verdict.status()).isEqualTo(ExitStatus.FAILED);
+        assertThat(verdict.text()).endsWith("web crashes");
+    }
+
+    @Test
+    void aPartMayRecover() {
+        assertThat(verdict(second -> second < 30 ? reported("0", "web crashes") : reported("7"))
+                        .isSuccess())
+                .isTrue();
+    }
+
+    @Test
+    void aFailedLookIsRepeated() {
+        assertThat(verdict(second -> second < 60 ? unreachable() : reported("7"))
+                        .text())
+                .isEqualTo("The service runs on h2");
+    }
+
+    @Test
+    void withoutAResponseTheResultIsUnknown() {
+        StartVerdict verdict = verdict(second -> unreachable());
+
+        assertThat(verdict.status()).isEqualTo(ExitStatus.UNAVAILABLE);
+        assertThat(verdict.text()).contains("unknown");
+    }
+
+    @Test
+    void aHostThatReportsNothingIsNoFailure() {
+        StartVerdict verdict = verdict(second -> reported(""));
+
+        assertThat(verdict.isSuccess()).isTrue();
+        assertThat(verdict.text()).contains("unknown");
+    }
+
+    private StartVerdict verdict(LongFunction<GroupSighting> bySecond) {
+        long start = time.nanoTime();
+        return new ServiceStartWait("h2", time, () -> false, notice -> {}).await(() -> {
+            time.advance(Duration.ofSeconds(5));
+            return bySecond.apply(time.since(start).toSeconds());
+        });
+    }
+
+    private static GroupSighting allowing(String seconds) {
+        Instance instance = Instance.newBuilder()
+                .putLabels(GroupLabels.STARTED_EPOCH, "3")
+                .putLabels(GroupLabels.PART_DOWN, "db takes its time")
+                .putLabels("coordinator/still-starting", seconds)
+                .build();
+        return new ReportedWork(instance).sightingIn(POOL, 7);
+    }
+
+    private static GroupSighting unreachable() {
+        throw new ClusterUnavailableException(List.of());
+    }
+
+    private static GroupSighting reported(String startedEpoch, String... partsDown) {
+        Instance.Builder instance = Instance.newBuilder().putLabels(GroupLabels.STARTED_EPOCH, startedEpoch);
+        for (String part : partsDown) {
+            instance.addProblemsBuilder()
+                    .setKind(HostProblemKind.HOST_PROBLEM_KIND_PART_DOWN)
+                    .setText(part);
+        }
+        return new ReportedWork(instance.build()).sightingIn(POOL, 7);
+    }
+}

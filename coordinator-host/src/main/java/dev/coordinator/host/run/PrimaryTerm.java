@@ -1,0 +1,533 @@
+package dev.coordinator.host.run;
+
+import dev.coordinator.client.Epoch;
+import dev.coordinator.client.KnownPrimary;
+import dev.coordinator.client.MemberRole;
+import dev.coordinator.client.Membership;
+import dev.coordinator.client.Registration;
+import dev.coordinator.client.internal.WorkReporter;
+import dev.coordinator.client.internal.job.JobChannel;
+import dev.coordinator.common.work.GroupLabels;
+import dev.coordinator.host.guard.DaemonReport;
+import dev.coordinator.host.guard.Daemons;
+import dev.coordinator.host.guard.DisguisedWork;
+import dev.coordinator.host.guard.GuardedProcess;
+import dev.coordinator.host.guard.OwnLabels;
+import dev.coordinator.host.guard.ProcessSpec;
+import dev.coordinator.host.guard.SignalScope;
+import dev.coordinator.host.guard.StopTimeBudget.StopDeadlines;
+import dev.coordinator.host.guard.SurvivorReport;
+import dev.coordinator.host.guard.UptimeClock;
+import dev.coordinator.host.linux.Signals;
+import dev.coordinator.host.liveness.ProgramFailure;
+import dev.coordinator.host.run.RunExecution.RunConfig;
+import dev.coordinator.time.Time;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** One epoch as primary. All methods run on the supervising thread, which holds the monitor of the {@link Supervisor}. */
+final class PrimaryTerm implements ScheduledProgram.Supervision, TermProcesses.LeaseTerm {
+
+    private static final Duration POLL_INTERVAL = TermProcesses.POLL_INTERVAL;
+
+    private static final Duration NO_TIMEOUT = Duration.ofDays(36_500);
+
+    /** Delay before another attempt to start what the host could not start. */
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    /** After a signal to exit, how long coordctl still waits for the cluster to confirm the record of its job. */
+    private static final Duration LAST_WRITE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** How long a run is tried whose process the host can't start. Meanwhile it is shown as running. */
+    private static final Duration RUN_START_TIMEOUT = Duration.ofSeconds(15);
+
+    /** Longest wait for the cluster to receive a failed start. */
+    private static final Duration START_REPORT_TIMEOUT = Duration.ofSeconds(5);
+
+    /** What all terms of an incarnation share. */
+    record TermContext(
+            RunConfig config,
+            ReceivedSignals signals,
+            DisguisedWork disguisedWork,
+            UptimeClock uptimeClock,
+            Consumer<String> reporter,
+            Consumer<String> alerts,
+            Time time) {}
+
+    private final Supervisor supervisor;
+    private final RunConfig runConfig;
+    private final ReceivedSignals signals;
+    private final DisguisedWork disguisedWork;
+    private final UptimeClock uptimeClock;
+    private final Consumer<String> reporter;
+    private final Consumer<String> alerts;
+    private final Time time;
+    private final TermStopTimes stopTimes;
+    private final TermNotices notices;
+    private final RunningJobWait jobWait;
+    private final Membership membership;
+    private final Epoch epoch;
+    private final TermProcesses processes;
+    private final ProgramFiles files;
+    private boolean hasBegun;
+    private boolean hasReleased;
+    private boolean mustReportFailure;
+
+    /** Present while the program runs. */
+    private Optional<FailureWatch> failureWatch = Optional.empty();
+
+    /** Present if the lease is to be released because the program has failed. */
+    private Optional<ProgramFailure> failure = Optional.empty();
+
+    /** Reason for the end of the program; empty while it may run. */
+    private Optional<StopReason> stopReason = Optional.empty();
+
+    PrimaryTerm(
+            Supervisor supervisor,
+            TermContext context,
+            Membership membership,
+            Epoch epoch,
+            TermStopTimes stopTimes,
+            ProgramFiles files,
+            DaemonReport daemons) {
+        this.supervisor = supervisor;
+        this.runConfig = context.config();
+        this.signals = context.signals();
+        this.disguisedWork = context.disguisedWork();
+        this.uptimeClock = context.uptimeClock();
+        this.reporter = context.reporter();
+        this.alerts = context.alerts();
+        this.time = context.time();
+        this.stopTimes = stopTimes;
+        this.notices = new TermNotices(membership, epoch, alerts);
+        this.jobWait = new RunningJobWait(membership, epoch, runConfig::runningJob, reporter);
+        this.processes = new TermProcesses(
+                this,
+                runConfig.guard().get(),
+                runConfig.programLock(),
+                files,
+                new SurvivorReport(membership, alerts),
+                daemons,
+                uptimeClock,
+                time);
+        this.membership = membership;
+        this.epoch = epoch;
+        this.files = files;
+    }
+
+    /**
+     * Runs the program until the term ends, or until its job {@linkplain #isResting rests}.
+     *
+     * @return the exit status if the incarnation is to end
+     */
+    OptionalInt serve() {
+        beginOnce();
+        OptionalInt status =
+                runConfig.job().map(job -> job.serve(membership, epoch, this)).orElseGet(this::run);
+        if (!isResting()) {
+            end(status.isPresent());
+        }
+        return status;
+    }
+
+    /** Whether the term continues, but has nothing to do until the next run of its job. */
+    boolean isResting() {
+        return runConfig.job().filter(ScheduledProgram::isResting).isPresent();
+    }
+
+    /** Whether it has given up its lease, which must not be used again. */
+    boolean hasReleased() {
+        return hasReleased;
+    }
+
+    boolean isInPlannedStop() {
+        return stopReason.filter(StopReason::isPlanned).isPresent();
+    }
+
+    void killBackground() {
+        processes.killBackground();
+    }
+
+    private void beginOnce() {
+        if (hasBegun) {
+            return;
+        }
+        hasBegun = true;
+        while (!runConfig.work().beginTerm()) {
+            pause(POLL_INTERVAL);
+        }
+        reporter.accept("Primary, epoch " + epoch + ".");
+        notices.forgetEarlierTerms();
+        runConfig.readiness().beginTerm();
+        runConfig.onPrimary().ifPresent(hook -> runOnPrimaryHook(hook.forLease(epoch.toString(), "GRANTED")));
+    }
+
+    /** @param isLast whether the incarnation ends with it */
+    private void end(boolean isLast) {
+        String reason = stopReason.map(StopReason::name).orElse("");
+        String subject = runConfig.program().service().isPresent() ? "The service" : "The program";
+        String ended = runConfig.job().isPresent() ? "The schedule has stopped" : subject + " has ended";
+        jobWait.end();
+        reporter.accept(ended + ", epoch " + epoch + ": " + (failure.isPresent() ? "it has failed" : reason) + ".");
+        runConfig.onStandby().ifPresent(hook -> runOnStandbyHook(hook.forLease(epoch.toString(), reason)));
+        if (runConfig.job().isEmpty()) {
+            runConfig
+                    .work()
+                    .endTerm(failure.map(ProgramFailure::toString).or(runConfig.readiness()::unexplainedFailure));
+        }
+        failure.ifPresent(cause -> {
+            hasReleased = true;
+            membership.releaseAfterFailure(epoch, cause);
+        });
+        if (stopReason.equals(Optional.of(StopReason.RUN_FAILED))) {
+            hasReleased = true;
+            membership.release();
+        }
+        if (runConfig.readiness().endTerm() || isUnguarded()) {
+            reporter.accept("This host could not start the program, or its guard was killed; handing the lease over.");
+            hasReleased = true;
+            WorkReporter.of(membership).failedIn(epoch, "the program could not be started, or its guard was killed");
+            membership.release();
+            mustReportFailure = isLast;
+        }
+    }
+
+    /** Runs the on-primary hook. The program is started whatever its result. */
+    private void runOnPrimaryHook(ProcessSpec hook) {
+        Optional<GuardedProcess> ended =
+                keepTrying(() -> processes.runToEnd(hook, runConfig.hookTimeout()), NO_TIMEOUT);
+        ended.filter(process -> process.exitStatus() != 0)
+                .ifPresent(process -> notices.hookFailed("on-primary hook exited with " + process.exitStatus()));
+        ended.filter(process -> !process.wasCutOff())
+                .ifPresent(process -> reportLeftovers("on-primary hook", hook, process));
+    }
+
+    private void reportLeftovers(String subject, ProcessSpec spec, GuardedProcess ended) {
+        if (spec.daemons() == Daemons.STOP && ended.exitStatus() == 0 && ended.wasBackgroundCutOff()) {
+            alerts.accept("The " + subject + " has left processes behind, which were stopped. A server must stay in"
+                    + " the foreground. If they should run outside the lease, declare --daemons=keep.");
+        }
+    }
+
+    /** Runs the program, and restarts it if configured. Returns the exit status if the incarnation is to end. */
+    private OptionalInt run() {
+        String cause = "GRANTED";
+        while (true) {
+            long started = uptimeClock.hundredths();
+            ProcessSpec program = runConfig.program().forLease(epoch.toString(), cause);
+            Optional<GuardedProcess> ended = keepTrying(() -> runWatched(disguisedWork.inspect(program)), NO_TIMEOUT);
+            ended.ifPresent(this::noteStart);
+            // If this process was frozen, it notices the end of the lease and an earlier exit at the same time.
+            boolean hasExitedByItself =
+                    ended.filter(process -> !process.wasCutOff()).isPresent()
+                            && !supervisor.isSuperseded()
+                            && !isLast();
+            if (stopReason.isPresent() && !hasExitedByItself) {
+                boolean last = signals.isEnding() && ended.isPresent();
+                return last ? OptionalInt.of(ended.get().exitStatus()) : OptionalInt.empty();
+            }
+            int status = ended.orElseThrow().exitStatus();
+            reportLeftovers("program", program, ended.get());
+            Duration ranFor = Duration.ofMillis((uptimeClock.hundredths() - started) * 10);
+            Optional<Duration> delay = runConfig.restartPolicy().nextDelay(status, ranFor);
+            reporter.accept("The program exited with " + status
+                    + delay.map(wait -> "; restarting it in " + wait.toMillis() + "ms.")
+                            .orElse("."));
+            if (delay.isEmpty()) {
+                if (isFailure(status) && stopReason.isEmpty() && startFailure().isEmpty()) {
+                    reportCrash("the program has exited with " + status);
+                }
+                stopReason = Optional.of(StopReason.PROGRAM_ENDED);
+                return OptionalInt.of(runConfig
+                        .surroundings()
+                        .unit()
+                        .map(unit -> unit.noteExit(status, ranFor))
+                        .orElse(status));
+            }
+            if (mustStopWithin(delay.get())) {
+                return OptionalInt.empty();
+            }
+            cause = "RESTARTED";
+        }
+    }
+
+    private void reportCrash(String reason) {
+        WorkReporter.of(membership).failedIn(epoch, reason);
+        new OwnLabels(membership, alerts).set(GroupLabels.FAILURE, reason);
+    }
+
+    /** TERM and INT are requests to stop. systemd may send them to all processes, and the program may end first. */
+    private static boolean isFailure(int status) {
+        return status != 0 && status != Signals.status("TERM") && status != Signals.status("INT");
+    }
+
+    @Override
+    public void handOverIfInDoubt() {
+        Optional<String> doubt = runConfig.readiness().doubt();
+        if (doubt.isPresent()
+                && stopReason.isEmpty()
+                && !membership.status().nextInLine().isEmpty()
+                && !JobChannel.of(membership).requests().requests().getNoStandbyWithoutDoubt()) {
+            alerts.accept("Handing the job over, because its run has failed, and " + doubt.get() + ".");
+            stopFor(StopReason.RUN_FAILED);
+        }
+    }
+
+    private GuardedProcess runWatched(ProcessSpec program) throws IOException {
+        try (FailureWatch watch = new FailureWatch(runConfig.work(), epoch, this::wake)) {
+            failureWatch = Optional.of(watch);
+            return processes.runToEnd(program, NO_TIMEOUT);
+        } finally {
+            failureWatch = Optional.empty();
+        }
+    }
+
+    @Override
+    public boolean continues() {
+        signals.dropThoseForProgram();
+        return !mustStop(currentDeadlines());
+    }
+
+    @Override
+    public boolean awaitsEndOfRuns() {
+        return jobWait.isWaiting();
+    }
+
+    @Override
+    public boolean isLast() {
+        return signals.isEnding();
+    }
+
+    @Override
+    public void rest(Duration longest) {
+        processes.pause(longest);
+    }
+
+    @Override
+    public Optional<ScheduledProgram.Exit> runCommand(
+            ProcessSpec program, ActiveRun run, Consumer<Boolean> onBackgroundEnd) {
+        Optional<GuardedProcess> process = keepTrying(
+                () -> processes.runCommand(disguisedWork.inspect(program), run, onBackgroundEnd), RUN_START_TIMEOUT);
+        process.ifPresent(this::noteStart);
+        startFailure().ifPresent(reason -> stopFor(StopReason.UNGUARDED));
+        return process.map(
+                ended -> new ScheduledProgram.Exit(ended.exitStatus(), ended.wasCutOff(), backgroundOf(ended)));
+    }
+
+    @Override
+    public Optional<String> startFailure() {
+        return runConfig.readiness().failure();
+    }
+
+    /** Only the guard knows that a start has failed. Any program may exit with 126 or 127. */
+    private void noteStart(GuardedProcess ended) {
+        ended.startFailure().ifPresentOrElse(runConfig.readiness()::failed, runConfig.readiness()::succeeded);
+    }
+
+    /**
+     * Waits until the cluster knows the cause of a failed start, if coordctl is about to exit: only a check-in carries that. Call it when
+     * the term has ended, because the release waits for that.
+     */
+    void awaitLastReport() {
+        long start = time.nanoTime();
+        await(() -> !awaitsReportOfStart() || time.since(start).compareTo(START_REPORT_TIMEOUT) >= 0);
+    }
+
+    private boolean awaitsReportOfStart() {
+        return mustReportFailure
+                && !(runConfig.readiness().isDelivered()
+                        && asKnownToCluster().isEmpty()
+                        && membership.status().role() == MemberRole.UNELECTABLE);
+    }
+
+    /** Empty if the last response shows that this term has ended. */
+    private Optional<KnownPrimary> asKnownToCluster() {
+        return membership.primary().filter(known -> known.epoch().equals(epoch));
+    }
+
+    private ScheduledProgram.Leftovers backgroundOf(GuardedProcess ended) {
+        if (processes.isInBackground(ended)) {
+            return ScheduledProgram.Leftovers.CONTINUE;
+        }
+        return ended.wasBackgroundCutOff() ? ScheduledProgram.Leftovers.CUT_OFF : ScheduledProgram.Leftovers.NONE;
+    }
+
+    @Override
+    public void awaitEndOfBackground() {
+        processes.awaitEndOfBackground();
+    }
+
+    @Override
+    public boolean await(BooleanSupplier isDone) {
+        long end = time.nanoTime() + LAST_WRITE_TIMEOUT.toNanos();
+        while (!isDone.getAsBoolean()) {
+            if (signals.isEnding() && (signals.killsNow() || time.nanoTime() - end >= 0)) {
+                return false;
+            }
+            processes.pause(POLL_INTERVAL);
+        }
+        return true;
+    }
+
+    /**
+     * Runs one process. If this host can't start it, tries again for this time, or until the current lease
+     * ends: a failure to start is not an exit of the program.
+     *
+     * @return empty if it had to stop before it was started, or could not be started
+     */
+    private Optional<GuardedProcess> keepTrying(ProcessStart start, Duration longest) {
+        long lastTry = Math.min(currentDeadlines().stopAt(), uptimeClock.hundredths() + longest.toMillis() / 10);
+        while (!mustStop(currentDeadlines())) {
+            try {
+                GuardedProcess ended = start.run();
+                if (ended.hasStarted()) {
+                    return Optional.of(ended);
+                }
+            } catch (IOException e) {
+                reporter.accept("This host can't start the program or hook now, trying again: " + e.getMessage());
+                runConfig.readiness().failed(String.valueOf(e.getMessage()));
+            }
+            if (uptimeClock.hundredths() >= lastTry) {
+                stopFor(StopReason.UNGUARDED);
+            }
+            if (isUnguarded() && startFailure().isEmpty()) {
+                runConfig.readiness().failed("its guard did not start in time");
+            }
+            if (mustStopWithin(RETRY_DELAY)) {
+                break;
+            }
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public void stopFor(StopReason reason) {
+        stopReason = stopReason.or(() -> Optional.of(reason));
+    }
+
+    private boolean isUnguarded() {
+        return stopReason.equals(Optional.of(StopReason.UNGUARDED));
+    }
+
+    @Override
+    public Duration stopTime() {
+        return stopTimes.afterFailure();
+    }
+
+    @Override
+    public long wantedKill(long now) {
+        return stopTimes.wantedKill(now, isInPlannedStop());
+    }
+
+    @Override
+    public void noteKill(String text) {
+        notices.killed(text, stopReason.isPresent());
+    }
+
+    @Override
+    public boolean killsNow() {
+        return signals.killsNow();
+    }
+
+    @Override
+    public Optional<String> endingSignal() {
+        return signals.usualEnding();
+    }
+
+    @Override
+    public Optional<String> nextSignal() {
+        return signals.nextForProgram();
+    }
+
+    @Override
+    public SignalScope signalScope() {
+        return runConfig.surroundings().signalScope();
+    }
+
+    @Override
+    public void pause(Duration longest) {
+        supervisor.pause(longest);
+    }
+
+    @Override
+    public Optional<Duration> idleTime() {
+        return supervisor.idleTime();
+    }
+
+    @Override
+    public void wake() {
+        runConfig.work().wake();
+        supervisor.wake();
+    }
+
+    private boolean mustStopWithin(Duration timeout) {
+        long end = time.nanoTime() + timeout.toNanos();
+        while (!mustStop(currentDeadlines()) && time.nanoTime() - end < 0) {
+            processes.pause(POLL_INTERVAL);
+        }
+        return stopReason.isPresent();
+    }
+
+    @Override
+    public StopDeadlines currentDeadlines() {
+        return stopTimes.ofLease(uptimeClock.hundredths());
+    }
+
+    @Override
+    public boolean mustStop(StopDeadlines deadlines) {
+        stopReason = stopReason.or(() -> supervisor.reasonToStop(membership, epoch, jobWait));
+        if (stopReason.isEmpty() && deadlines.isTimeToStop(uptimeClock.hundredths())) {
+            stopFor(StopReason.LEASE_ENDING);
+        }
+        failureWatch.ifPresent(this::stopIfFailed);
+        return stopReason.isPresent();
+    }
+
+    /** A program that is being stopped needn't respond, so any reason to stop ends the watch. */
+    private void stopIfFailed(FailureWatch watch) {
+        if (stopReason.isEmpty() && watch.failure().isPresent()) {
+            failure = watch.failure();
+            stopFor(StopReason.LIVENESS_FAILED);
+            String subject = runConfig.program().service().isPresent() ? "service" : "program";
+            alerts.accept("Stopping the " + subject + ", because " + failure.orElseThrow() + ".");
+        }
+        if (stopReason.isPresent()) {
+            watch.close();
+        }
+    }
+
+    private void runOnStandbyHook(ProcessSpec hook) {
+        try {
+            Registration provided = files.provide();
+            try (provided) {
+                awaitOnStandbyHook(GuardedProcess.startOutsideLease(
+                        runConfig.guard().get(), hook, runConfig.hookTimeout(), this::wake, time));
+            }
+        } catch (IOException e) {
+            notices.hookFailed("on-standby hook can't be run: " + e.getMessage());
+        }
+    }
+
+    private void awaitOnStandbyHook(GuardedProcess process) throws IOException {
+        long end = time.nanoTime() + runConfig.hookTimeout().toNanos();
+        while (process.isAlive() && time.nanoTime() - end < 0) {
+            pause(POLL_INTERVAL);
+        }
+        process.requireWorkingGuard();
+        if (process.isAlive()) {
+            process.killWithOrphans();
+            notices.hookFailed("on-standby hook exceeded its time limit and was killed");
+        } else if (process.exitStatus() != 0) {
+            notices.hookFailed("on-standby hook exited with " + process.exitStatus());
+        }
+    }
+
+    @FunctionalInterface
+    private interface ProcessStart {
+        GuardedProcess run() throws IOException;
+    }
+}

@@ -1,0 +1,409 @@
+package dev.coordinator.host.run;
+
+import dev.coordinator.client.Coordinator;
+import dev.coordinator.client.Incarnation;
+import dev.coordinator.client.KnownPrimary;
+import dev.coordinator.client.Member;
+import dev.coordinator.client.MemberRole;
+import dev.coordinator.client.MemberStatus;
+import dev.coordinator.client.Membership;
+import dev.coordinator.client.Registration;
+import dev.coordinator.client.internal.MembershipChanges;
+import dev.coordinator.command.CommandContext;
+import dev.coordinator.command.ExitStatus;
+import dev.coordinator.command.UsageException;
+import dev.coordinator.command.text.SanitizedText;
+import dev.coordinator.host.guard.ProcessSpec;
+import dev.coordinator.host.guard.ProgramGuard;
+import dev.coordinator.host.guard.StopBudgets;
+import dev.coordinator.host.guard.SupervisedWork;
+import dev.coordinator.host.linux.RunRejectedException;
+import dev.coordinator.host.linux.Signals;
+import dev.coordinator.host.liveness.HealthChecker;
+import dev.coordinator.host.notify.UnitNotifier;
+import dev.coordinator.host.notify.UnitStatusText;
+import dev.coordinator.host.startcheck.StartReadiness;
+import dev.coordinator.host.state.StateDirectory;
+import dev.coordinator.time.Time;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Execution of one incarnation: waits for earlier programs, joins the pool, supervises the program and leaves the pool.
+ */
+final class RunExecution {
+
+    static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
+
+    /**
+     * Time that the guard of an earlier incarnation may need, in addition to the stop time, to notice that it has to
+     * act.
+     */
+    private static final Duration GUARD_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Longer than a change of the leader. */
+    private static final Duration MIN_FAILURE_DURATION = Duration.ofSeconds(2);
+
+    private final CommandContext context;
+    private final Time time;
+    private final StateDirectory directory;
+    private final Optional<HealthChecker> healthChecker;
+    private final Optional<TokenFileConfig> token;
+    private final Consumer<String> reporter;
+    private volatile Member member;
+    private Optional<Membership> joined = Optional.empty();
+
+    /** @param token resource and file of the signed fencing tokens; empty if none were requested */
+    RunExecution(
+            CommandContext context,
+            Member member,
+            StateDirectory directory,
+            Optional<HealthChecker> healthChecker,
+            Optional<TokenFileConfig> token,
+            Consumer<String> reporter) {
+        this.context = context;
+        this.time = context.time();
+        this.member = member;
+        this.directory = directory;
+        this.healthChecker = healthChecker;
+        this.token = token;
+        this.reporter = reporter;
+    }
+
+    /**
+     * Executes the command and returns the exit status.
+     *
+     * @param unit present if systemd expects notifications
+     */
+    int execute(RunConfig runConfig, Optional<UnitNotifier> unit, Consumer<String> alerts) throws InterruptedException {
+        Supervisor supervisor = new Supervisor(runConfig, reporter, alerts, time);
+        Signals.handle(
+                runConfig.program().stopSignal(),
+                signal -> {
+                    supervisor.onSignal(signal);
+                    unit.ifPresent(supervisor.isEnding() ? UnitNotifier::stopping : UnitNotifier::reloaded);
+                    unit.ifPresent(UnitNotifier::refresh);
+                },
+                time);
+        ProgramGuard guard = runConfig.guard().get();
+        unit.ifPresent(
+                notifier -> notifier.start(() -> supervisor.isEnding() ? "Stopping" : role() + forcedWork(runConfig)));
+        if (!mayBegin(supervisor, runConfig)) {
+            return supervisor.signalExitStatus();
+        }
+        Incarnation incarnation = directory.recordNewIncarnation();
+        try (Coordinator coordinator =
+                context.membershipClientBuilder().closeTimeout(LEAVE_TIMEOUT).connect()) {
+            Membership membership = join(coordinator, incarnation, supervisor);
+            guard.reportStandIn(membership, alerts);
+            StandbyMonitor standby = new StandbyMonitor(membership, incarnation, true);
+            Runnable showRole = () -> unit.ifPresent(UnitNotifier::refresh);
+            showRole.run();
+            Registration roles = MembershipChanges.of(membership).onNews(showRole);
+            try (roles) {
+                int status = supervise(supervisor, membership, standby);
+                unit.ifPresent(UnitNotifier::stopping);
+                return status;
+            }
+        }
+    }
+
+    /**
+     * Begins one of several incarnations of this process. The caller owns the connection and the signals.
+     *
+     * @return empty if a signal has ended it first
+     */
+    Optional<SteppedIncarnation> joinBesideOthers(Supervisor supervisor, RunConfig runConfig, Coordinator coordinator)
+            throws InterruptedException {
+        if (!mayBegin(supervisor, runConfig)) {
+            return Optional.empty();
+        }
+        Incarnation incarnation = directory.recordNewIncarnation();
+        return Optional.of(new SteppedIncarnation(supervisor, join(coordinator, incarnation, supervisor), incarnation));
+    }
+
+    /** Incarnation that has a thread only while it {@linkplain #advance advances}. */
+    final class SteppedIncarnation implements AutoCloseable {
+
+        private final Supervisor supervisor;
+        private final Membership membership;
+        private final StandbyMonitor monitor;
+        private final Registration changes;
+        private final Registration reports;
+
+        private SteppedIncarnation(Supervisor supervisor, Membership membership, Incarnation incarnation) {
+            this.supervisor = supervisor;
+            this.membership = membership;
+            this.monitor = new StandbyMonitor(membership, incarnation, false);
+            this.changes = membership.onPrimaryChange(primary -> supervisor.wake());
+            this.reports = supervisor.reportTo(membership);
+        }
+
+        Membership membership() {
+            return membership;
+        }
+
+        /** Whether the cluster has registered it since the latest step. */
+        boolean isNewlyRegistered() {
+            return !monitor.registered && membership.isRegistered();
+        }
+
+        /** Returns the exit status if it has ended. */
+        OptionalInt advance() {
+            return supervisor.advance(membership, monitor, programFiles(membership));
+        }
+
+        /** Leaves the pool. */
+        @Override
+        public void close() {
+            try (membership;
+                    changes;
+                    reports) {
+                forgetMembership();
+            }
+        }
+    }
+
+    /** Changes what the instance reports about itself. */
+    synchronized void update(Member changed) {
+        member = changed;
+        joined.ifPresent(membership -> membership.update(changed));
+    }
+
+    private static String forcedWork(RunConfig runConfig) {
+        return runConfig
+                .program()
+                .service()
+                .filter(service -> service.plan().gate().isForced())
+                .map(service -> "; the service runs here without a lease, by force-start")
+                .orElse("");
+    }
+
+    private synchronized String role() {
+        return joined.map(UnitStatusText::of).orElse(UnitStatusText.BEFORE_JOIN);
+    }
+
+    synchronized boolean hasJoined() {
+        return joined.isPresent();
+    }
+
+    synchronized boolean isPrimaryWithoutStandby() {
+        return joined.filter(membership -> membership.isPrimary()
+                        && membership.status().nextInLine().isEmpty())
+                .isPresent();
+    }
+
+    private synchronized Membership join(Coordinator coordinator, Incarnation incarnation, Supervisor supervisor) {
+        joined = Optional.of(coordinator.join(member, incarnation, supervisor));
+        return joined.get();
+    }
+
+    private synchronized void forgetMembership() {
+        joined = Optional.empty();
+    }
+
+    private boolean mayBegin(Supervisor supervisor, RunConfig runConfig) throws InterruptedException {
+        return directory.awaitEndOfEarlierPrograms(
+                        runConfig.budgets().known().stop().plus(GUARD_TIMEOUT), supervisor::awaitEndingSignal, time)
+                && runConfig
+                        .program()
+                        .service()
+                        .map(service -> service.stopBeforeJoining(
+                                runConfig.guard().get(),
+                                runConfig.budgets().known().stop(),
+                                supervisor::awaitEndingSignal,
+                                reporter))
+                        .orElse(true)
+                && (healthChecker.isEmpty() || healthChecker.get().awaitFirstSuccess(supervisor::awaitEndingSignal));
+    }
+
+    private int supervise(Supervisor supervisor, Membership membership, StandbyMonitor monitor) {
+        healthChecker
+                .filter(HealthChecker::isRequired)
+                .ifPresent(each -> each.startReporting(membership, supervisor::isInPlannedStop));
+        Optional<TokenFileWriter> file = token.map(config -> startTokenFile(config, membership));
+        Registration changes = supervisor.restBetweenEvents(membership, monitor::isCalm);
+        try (changes) {
+            return supervisor.supervise(membership, monitor, programFiles(membership));
+        } finally {
+            file.ifPresent(TokenFileWriter::close);
+        }
+    }
+
+    private ProgramFiles programFiles(Membership membership) {
+        return () -> {
+            directory.restoreFiles();
+            return CheckpointExchange.open(directory, membership, reporter, time);
+        };
+    }
+
+    private TokenFileWriter startTokenFile(TokenFileConfig config, Membership membership) {
+        try {
+            membership.requestSignedTokens(config.resource());
+        } catch (IllegalArgumentException e) {
+            throw new UsageException("--sign-for: " + e.getMessage() + ".");
+        }
+        return TokenFileWriter.start(
+                config.file(),
+                membership::signedFencingToken,
+                MembershipChanges.of(membership)::onAnyChange,
+                reporter,
+                time);
+    }
+
+    /** Periodic check while this instance is a standby. */
+    private final class StandbyMonitor implements Runnable {
+
+        private final Membership membership;
+        private final Incarnation incarnation;
+        private final CheckInFailureReporter failures =
+                new CheckInFailureReporter(MIN_FAILURE_DURATION, reporter, time);
+        private final long noteAt = time.nanoTime() + context.timeout().toNanos();
+        private final Set<String> leaseNotices = new HashSet<>();
+        private boolean registered;
+        private boolean noticePrinted;
+        private Optional<KnownPrimary> reportedPrimary = Optional.empty();
+
+        StandbyMonitor(Membership membership, Incarnation incarnation, boolean printsHint) {
+            this.noticePrinted = !printsHint;
+            this.membership = membership;
+            this.incarnation = incarnation;
+        }
+
+        @Override
+        public void run() {
+            MemberStatus status = membership.status();
+            MemberRole role = status.role();
+            if (role == MemberRole.CLOSED) {
+                throw new RunRejectedException(ExitStatus.FAILED, "The client library has closed the membership.");
+            }
+            if (!registered && membership.isRegistered()) {
+                registered = true;
+                directory.recordRegistration(incarnation);
+            }
+            reportOtherPrimary();
+            membership
+                    .leaseTtlNotice()
+                    .filter(leaseNotices::add)
+                    .ifPresent(notice -> reporter.accept("--lease-ttl is not used: " + SanitizedText.of(notice) + "."));
+            failures.observe(status.failure());
+            if (!noticePrinted && role == MemberRole.UNKNOWN && time.nanoTime() - noteAt >= 0) {
+                noticePrinted = true;
+                RunLog.printNoResponseHint(context);
+            }
+        }
+
+        /** Whether check-ins succeed. Otherwise a message may become due with time alone. */
+        boolean isCalm() {
+            MemberStatus status = membership.status();
+            return status.role() != MemberRole.UNKNOWN && status.failure().isEmpty();
+        }
+
+        private void reportOtherPrimary() {
+            Optional<KnownPrimary> primary =
+                    membership.primary().filter(known -> !known.instanceId().equals(member.instanceId()));
+            if (primary.isPresent()
+                    && !primary.map(KnownPrimary::epoch).equals(reportedPrimary.map(KnownPrimary::epoch))) {
+                reportedPrimary = primary;
+                reporter.accept("Standby; " + primary.get().instanceId() + " is primary, epoch "
+                        + primary.get().epoch() + ".");
+            }
+        }
+    }
+
+    /**
+     * Reports why check-ins fail: each kind of reason once, until a check-in succeeds. A failure that ends sooner than
+     * the given duration is not reported.
+     */
+    static final class CheckInFailureReporter {
+
+        private final Time time;
+        private final Duration minDuration;
+        private final Consumer<String> reporter;
+        private final Set<String> reported = new HashSet<>();
+        private OptionalLong failingSince = OptionalLong.empty();
+
+        CheckInFailureReporter(Duration minDuration, Consumer<String> reporter, Time time) {
+            this.time = time;
+            this.minDuration = minDuration;
+            this.reporter = reporter;
+        }
+
+        /** To be called periodically with the reason why the latest check-in has failed; empty if it succeeded. */
+        void observe(Optional<String> failure) {
+            if (failure.isEmpty()) {
+                failingSince = OptionalLong.empty();
+                if (!reported.isEmpty()) {
+                    reported.clear();
+                    reporter.accept("Check-ins succeed again.");
+                }
+                return;
+            }
+            long now = time.nanoTime();
+            failingSince = OptionalLong.of(failingSince.orElse(now));
+            if (now - failingSince.getAsLong() >= minDuration.toNanos() && reported.add(kind(failure.get()))) {
+                reporter.accept("Check-ins fail: " + SanitizedText.of(failure.get()) + "; retrying.");
+            }
+        }
+
+        /**
+         * The reason without numbers, such as ports and times, and without the error codes before it: a stream and a
+         * single call report the same reason with different codes.
+         */
+        private static String kind(String reason) {
+            return reason.replaceFirst("^([A-Z_]+:? )+", "").replaceAll("[0-9]+", "0");
+        }
+    }
+
+    /**
+     * Configuration of an execution.
+     *
+     * @param onPrimary hook to run before the program is started, once per epoch
+     * @param onStandby hook to run after the program has ended
+     * @param hookTimeout for each of the two
+     * @param job starts the program at its due times; empty: the program runs all the time
+     * @param guard chosen at its first use, because wrong options must be rejected before any file is created
+     */
+    record RunConfig(
+            ProcessSpec program,
+            Optional<ProcessSpec> onPrimary,
+            Optional<ProcessSpec> onStandby,
+            Duration hookTimeout,
+            RestartPolicy restartPolicy,
+            SupervisedWork work,
+            Optional<ScheduledProgram> job,
+            StartReadiness readiness,
+            StopBudgets budgets,
+            Supplier<ProgramGuard> guard,
+            Path programLock,
+            RunSurroundings surroundings) {
+
+        /** Names the job that is running now, of the schedule or of the work. */
+        Optional<String> runningJob() {
+            return job.flatMap(ScheduledProgram::runningJob).or(work::runningJob);
+        }
+
+        RunConfig withProgramLock(Path lock) {
+            return new RunConfig(
+                    program,
+                    onPrimary,
+                    onStandby,
+                    hookTimeout,
+                    restartPolicy,
+                    work,
+                    job,
+                    readiness,
+                    budgets,
+                    guard,
+                    lock,
+                    surroundings);
+        }
+    }
+}

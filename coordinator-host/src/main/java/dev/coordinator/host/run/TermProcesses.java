@@ -1,0 +1,361 @@
+package dev.coordinator.host.run;
+
+import static com.google.common.collect.Comparators.max;
+import static com.google.common.collect.Comparators.min;
+
+import dev.coordinator.client.Registration;
+import dev.coordinator.host.guard.DaemonReport;
+import dev.coordinator.host.guard.GuardRequest;
+import dev.coordinator.host.guard.GuardedProcess;
+import dev.coordinator.host.guard.ProcessSpec;
+import dev.coordinator.host.guard.ProgramGuard;
+import dev.coordinator.host.guard.ProgramRecords;
+import dev.coordinator.host.guard.SignalScope;
+import dev.coordinator.host.guard.StopTimeBudget.StopDeadlines;
+import dev.coordinator.host.guard.SurvivorReport;
+import dev.coordinator.host.guard.UptimeClock;
+import dev.coordinator.time.Time;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The processes of one epoch as primary: the program or hook in the foreground, and earlier runs of a job that still work in
+ * the background. Each has its own guard. All methods run under the monitor of the {@link Supervisor}.
+ *
+ * <p>No method returns a process as ended while its work lives, however long that takes. So the lease is
+ * never released before the work has ended.
+ */
+final class TermProcesses {
+
+    /** Pause while something is about to happen: a start, a stop or a deadline. */
+    static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    /** Longest pause at other times, unless the term is idle. Whatever needs a quick reaction wakes the supervisor. */
+    static final Duration REST_INTERVAL = Duration.ofSeconds(1);
+
+    /** How late the guard may kill a program before the supervisor checks that guard, in hundredths of a second. */
+    private static final int GUARD_GRACE = 10;
+
+    /** How long after KILL a process counts as one that can't be stopped, in hundredths of a second. */
+    private static final int SURVIVOR_DELAY = 200;
+
+    /** The lease, as the processes see it. */
+    interface LeaseTerm {
+
+        /** Deadlines by the current lease; without a lease, now. */
+        StopDeadlines currentDeadlines();
+
+        /** Whether all processes must stop. It stays true. */
+        boolean mustStop(StopDeadlines deadlines);
+
+        /** Lets all processes stop, for this reason unless there is one already. */
+        void stopFor(StopReason reason);
+
+        /** Time from TERM to KILL if coordctl dies. */
+        Duration stopTime();
+
+        /** When a stop that begins now ends with KILL, if the lease lasts that long. */
+        long wantedKill(long now);
+
+        /** Reports what was killed, and why. */
+        void noteKill(String text);
+
+        /** Whether a second signal has asked to kill the processes at once. */
+        boolean killsNow();
+
+        /** The signal that is ending coordctl, if it is one that programs know. */
+        Optional<String> endingSignal();
+
+        /** Takes the next signal to pass on to the program. */
+        Optional<String> nextSignal();
+
+        SignalScope signalScope();
+
+        /** Waits, or less if there is an event. */
+        void pause(Duration longest);
+
+        /** The longest pause, if each renewal and each other change ends it. */
+        Optional<Duration> idleTime();
+
+        /** Ends the current pause. Any thread may call it. */
+        void wake();
+    }
+
+    /** @param onEnd receives whether the work was cut off */
+    private record BackgroundRun(GuardedProcess process, BooleanSupplier mustStop, Consumer<Boolean> onEnd) {}
+
+    private final LeaseTerm term;
+    private final ProgramGuard guard;
+    private final ProgramRecords records;
+    private final DaemonReport daemons;
+    private final ProgramFiles files;
+    private final SurvivorReport survivors;
+    private final UptimeClock uptimeClock;
+    private final Time time;
+    private final List<BackgroundRun> background = new ArrayList<>();
+
+    private Optional<GuardedProcess> foreground = Optional.empty();
+    private Optional<Registration> providedFiles = Optional.empty();
+
+    TermProcesses(
+            LeaseTerm term,
+            ProgramGuard guard,
+            Path lock,
+            ProgramFiles files,
+            SurvivorReport survivors,
+            DaemonReport daemons,
+            UptimeClock uptimeClock,
+            Time time) {
+        this.term = term;
+        this.guard = guard;
+        this.records = new ProgramRecords(lock);
+        this.daemons = daemons;
+        this.files = files;
+        this.survivors = survivors;
+        this.uptimeClock = uptimeClock;
+        this.time = time;
+    }
+
+    /**
+     * Runs a program or a hook until all its processes have ended. What it leaves behind is stopped.
+     *
+     * @throws IOException if this host can't start it now
+     */
+    GuardedProcess runToEnd(ProcessSpec spec, Duration longest) throws IOException {
+        long[] end = {time.nanoTime() + longest.toNanos()};
+        return run(spec, process -> {
+            follow(process, () -> {
+                if (!process.hasStarted()) {
+                    end[0] = time.nanoTime() + longest.toNanos();
+                }
+                return Duration.ofNanos(end[0] - time.nanoTime());
+            });
+            finish(process);
+        });
+    }
+
+    /**
+     * Runs the command of a job until it exits. What it leaves behind continues in the background, unless the command
+     * was cut off.
+     *
+     * @param onBackgroundEnd called later, if the process {@linkplain #isInBackground is in the background}
+     * @throws IOException if this host can't start it now
+     */
+    GuardedProcess runCommand(ProcessSpec spec, ActiveRun run, Consumer<Boolean> onBackgroundEnd) throws IOException {
+        return run(spec, process -> {
+            follow(
+                    process,
+                    () -> run.mustStop()
+                            ? Duration.ZERO
+                            : max(POLL_INTERVAL, run.remainingTime().orElse(Duration.ofDays(1))));
+            if (process.killDeadline().isEmpty() && !process.isPastDeadline() && process.hasLiveProcess()) {
+                background.add(new BackgroundRun(process, run::mustStop, onBackgroundEnd));
+            } else {
+                finish(process);
+            }
+        });
+    }
+
+    boolean isInBackground(GuardedProcess process) {
+        return background.stream().anyMatch(run -> run.process().equals(process));
+    }
+
+    private GuardedProcess run(ProcessSpec spec, Consumer<GuardedProcess> supervision) throws IOException {
+        try {
+            if (providedFiles.isEmpty()) {
+                providedFiles = Optional.of(files.provide());
+            }
+            GuardedProcess process = start(spec);
+            foreground = Optional.of(process);
+            try {
+                supervision.accept(process);
+            } catch (RuntimeException | Error unexpected) {
+                kill(process);
+                throw unexpected;
+            }
+            process.requireWorkingGuard();
+            return process;
+        } finally {
+            foreground = Optional.empty();
+            updateFiles();
+        }
+    }
+
+    private GuardedProcess start(ProcessSpec spec) throws IOException {
+        GuardRequest request = spec.service().isPresent()
+                ? spec.service().get().prepare(guard, spec.environment(), term.stopTime())
+                : new GuardRequest(spec, term.stopTime());
+        GuardedProcess.Listeners listeners = new GuardedProcess.Listeners(
+                term::wake, daemon -> daemons.add(daemon, spec.daemons()), daemons::addStopped);
+        GuardedProcess process = new GuardedProcess(guard, spec, term.currentDeadlines(), listeners, uptimeClock, time);
+        try {
+            records.add(process, request);
+        } catch (IOException e) {
+            process.abandon();
+            throw e;
+        }
+        process.begin(request);
+        return process;
+    }
+
+    /** @param remaining returns the time until the process must stop, apart from the lease */
+    private void follow(GuardedProcess process, Supplier<Duration> remaining) {
+        try (WallClockAlarm alarm = new WallClockAlarm(term::wake, time)) {
+            while (process.isAlive()) {
+                Duration left = remaining.get();
+                if (mayContinue(process, left.isZero() || left.isNegative())) {
+                    forwardSignals(process);
+                    Duration untilStop = process.guardedTime();
+                    alarm.ringIn(untilStop);
+                    // Until the program has started, it is the guard that acts.
+                    pause(process.hasStarted() ? pauseBefore(min(untilStop, left)) : POLL_INTERVAL.multipliedBy(4));
+                } else {
+                    continueStop(process);
+                    pauseWhileStopping();
+                }
+            }
+        }
+    }
+
+    /** Passes the current deadlines to the guard, and returns true, unless the process must stop. */
+    private boolean mayContinue(GuardedProcess process, boolean hasOwnReason) {
+        StopDeadlines deadlines = term.currentDeadlines();
+        if (process.killDeadline().isEmpty() && process.isUnguarded() && !term.mustStop(deadlines)) {
+            term.stopFor(StopReason.UNGUARDED);
+        }
+        if (term.mustStop(deadlines) || hasOwnReason || process.killDeadline().isPresent()) {
+            return false;
+        }
+        process.extendDeadlines(deadlines);
+        return true;
+    }
+
+    private void forwardSignals(GuardedProcess process) {
+        if (process.hasStarted()) {
+            for (Optional<String> signal = term.nextSignal(); signal.isPresent(); signal = term.nextSignal()) {
+                process.signal(signal.get(), term.signalScope());
+            }
+        }
+    }
+
+    /**
+     * Pauses get shorter as a deadline comes closer, so that a late renewal still reaches the guard in time. That also holds for an idle
+     * term, because the event of a renewal needs a thread, which the host may refuse.
+     */
+    private Duration pauseBefore(Duration untilDeadline) {
+        Duration pause = term.idleTime()
+                .map(longest -> min(longest, untilDeadline.dividedBy(2)))
+                .orElseGet(() -> min(REST_INTERVAL, untilDeadline.dividedBy(20)));
+        return max(POLL_INTERVAL, pause);
+    }
+
+    /** Begins to stop a process, or takes the next step. */
+    private void continueStop(GuardedProcess process) {
+        long now = uptimeClock.hundredths();
+        long wanted = term.killsNow() ? now : term.wantedKill(now);
+        long kill = process.stop(term.endingSignal(), now, wanted, term.currentDeadlines());
+        if (now > kill + GUARD_GRACE) {
+            process.enforceStop();
+        }
+        if (now > kill + SURVIVOR_DELAY) {
+            survivors.add(process);
+        }
+    }
+
+    private void pauseWhileStopping() {
+        pause(survivors.isEmpty() ? POLL_INTERVAL : REST_INTERVAL);
+    }
+
+    /** Stops what the first process has left behind, and waits until nothing of it lives. */
+    private void finish(GuardedProcess process) {
+        boolean wasAskedToStop = process.killDeadline().isPresent();
+        while (process.hasLiveProcess()) {
+            continueStop(process);
+            pauseWhileStopping();
+        }
+        if (process.isUnguarded()) {
+            term.stopFor(StopReason.UNGUARDED);
+        } else if (process.wasCutOff() && !wasAskedToStop) {
+            term.stopFor(StopReason.LEASE_ENDING);
+        }
+        forget(process);
+    }
+
+    private void forget(GuardedProcess ended) {
+        ended.awaitLastOutput();
+        survivors.remove(ended);
+        ended.describeKill().ifPresent(term::noteKill);
+    }
+
+    /** Pauses, and looks after the runs in the background before and afterwards. */
+    void pause(Duration longest) {
+        int runs = background.size();
+        Duration limit = tendBackground();
+        if (background.size() == runs) {
+            term.pause(min(longest, limit));
+            tendBackground();
+        }
+    }
+
+    /** Returns how long the runs can do without the next call. */
+    private Duration tendBackground() {
+        Duration limit = term.idleTime().orElse(REST_INTERVAL);
+        for (BackgroundRun run : List.copyOf(background)) {
+            GuardedProcess process = run.process();
+            if (!process.hasLiveProcess()) {
+                background.remove(run);
+                forget(process);
+                run.onEnd().accept(process.wasBackgroundCutOff());
+            } else if (mayContinue(process, run.mustStop().getAsBoolean())) {
+                limit = min(limit, pauseBefore(process.guardedTime()));
+            } else {
+                continueStop(process);
+                limit = min(limit, survivors.isEmpty() ? POLL_INTERVAL : REST_INTERVAL);
+            }
+        }
+        updateFiles();
+        return limit;
+    }
+
+    /** Waits until the runs in the background have ended. Call it when they must stop. */
+    void awaitEndOfBackground() {
+        while (!background.isEmpty()) {
+            pause(REST_INTERVAL);
+        }
+    }
+
+    /**
+     * Kills the runs in the background after an internal error, which releases the lease. No process may be alive then.
+     */
+    void killBackground() {
+        while (!background.isEmpty()) {
+            kill(background.remove(0).process());
+        }
+        updateFiles();
+    }
+
+    /** Kills the process and waits for its end, whatever the state of clock and lease. */
+    private void kill(GuardedProcess process) {
+        process.kill();
+        while (process.hasLiveProcess()) {
+            term.pause(POLL_INTERVAL);
+            process.enforceStop();
+        }
+    }
+
+    /** Records the processes for the next incarnation, and removes the program's files when no process needs them. */
+    private void updateFiles() {
+        records.update();
+        if (foreground.isEmpty() && background.isEmpty()) {
+            providedFiles.ifPresent(Registration::close);
+            providedFiles = Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package dev.coordinator.host.service;
+
+import com.google.common.collect.Comparators;
+import com.google.common.primitives.Ints;
+import dev.coordinator.host.service.PartRuns.EndedRun;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The runs of one container, from a series of looks. Between two crashes, its engine shows it as running. */
+public final class ContainerRuns {
+
+    /** More ends in one look change no verdict. */
+    private static final int MAX_ENDS = 10;
+
+    /**
+     * What the engine shows.
+     *
+     * @param restarts by its policy, since a command has started it
+     * @param finishedAt the end of the latest run that has ended
+     */
+    public record ContainerLook(
+            String id,
+            boolean isRunning,
+            int exitStatus,
+            int restarts,
+            String policy,
+            Instant startedAt,
+            Instant finishedAt) {
+
+        /** A clock that was set back must not make it young again. */
+        public Duration uptime(Instant now) {
+            return isRunning ? Duration.between(startedAt, now).abs() : Duration.ZERO;
+        }
+    }
+
+    private final ContainerEngine engine;
+    private final HostCommands commands;
+    private Optional<ContainerLook> last = Optional.empty();
+    private Duration lastUptime = Duration.ZERO;
+
+    public ContainerRuns(ContainerEngine engine, HostCommands commands) {
+        this.engine = engine;
+        this.commands = commands;
+    }
+
+    /** Reads a time of the engine. One that is missing lies long ago. */
+    public static Instant timeOf(String text) {
+        try {
+            return OffsetDateTime.parse(text.replace("\"", "")).toInstant();
+        } catch (DateTimeParseException missing) {
+            return Instant.EPOCH;
+        }
+    }
+
+    /** Returns the runs that have ended since the last look, and that a restart has followed or will follow. */
+    public synchronized List<EndedRun> observe(ContainerLook look) throws InterruptedIOException {
+        Optional<ContainerLook> earlier = last.filter(each -> each.id().equals(look.id()));
+        int added = Math.min(
+                MAX_ENDS, look.restarts() - earlier.map(ContainerLook::restarts).orElse(0));
+        List<EndedRun> ended = new ArrayList<>();
+        if (added > 0) {
+            List<Integer> statuses = added == 1 && !look.isRunning()
+                    ? List.of(look.exitStatus())
+                    : orNothing(() -> engine.lastExits(look.id(), added, commands));
+            // A run without a known status proves nothing, unless only a failure is followed by a restart.
+            Optional<String> unknown = Optional.of("an unknown status")
+                    .filter(text -> look.policy().equals("on-failure"));
+            for (int index = statuses.size() - added; index < statuses.size(); index++) {
+                ended.add(new EndedRun(
+                        ended.isEmpty() ? longestRun(earlier, look, added) : Duration.ZERO,
+                        index < 0 ? unknown : crashOf(statuses.get(index))));
+            }
+        } else if (earlier.isPresent()
+                && earlier.get().isRunning()
+                && !earlier.get().startedAt().equals(look.startedAt())) {
+            crashBeforeCommand(earlier.get())
+                    .ifPresent(crash -> ended.add(new EndedRun(lastUptime, Optional.of(crash))));
+        }
+        last = Optional.of(look);
+        lastUptime = look.uptime(commands.time().instant());
+        return ended;
+    }
+
+    private Duration longestRun(Optional<ContainerLook> earlier, ContainerLook look, int added) {
+        Optional<ContainerLook> beginning =
+                look.isRunning() ? earlier.filter(each -> added == 1 && each.isRunning()) : Optional.of(look);
+        return Comparators.max(
+                lastUptime,
+                beginning
+                        .map(each -> Duration.between(each.startedAt(), look.finishedAt()))
+                        .orElse(Duration.ZERO));
+    }
+
+    /** A command has started it again. That follows a crash if no signal has preceded the end. Podman records no such signal. */
+    private Optional<String> crashBeforeCommand(ContainerLook run) throws InterruptedIOException {
+        if (engine != ContainerEngine.DOCKER) {
+            return Optional.empty();
+        }
+        return orNothing(() -> ContainerEngine.endEventsOfDocker(run.id(), run.startedAt(), commands)).stream()
+                .findFirst()
+                .map(event -> Ints.tryParse(event.replaceFirst("^die ", "")))
+                .flatMap(ContainerRuns::crashOf);
+    }
+
+    private static Optional<String> crashOf(int status) {
+        return status == 0 ? Optional.empty() : Optional.of("status " + status);
+    }
+
+    @FunctionalInterface
+    private interface EventQuery<T> {
+        List<T> run() throws IOException;
+    }
+
+    private static <T> List<T> orNothing(EventQuery<T> query) throws InterruptedIOException {
+        try {
+            return query.run();
+        } catch (InterruptedIOException e) {
+            throw e;
+        } catch (IOException noEvents) {
+            return List.of();
+        }
+    }
+}
