@@ -153,7 +153,7 @@ public final class AgentCommand extends CliCommand {
     private ProcessMonitor processMonitor() {
         return sockets == null
                 ? new ProcessMonitor.Unavailable("the agent has no Unix domain socket: start it with --sockets")
-                : PidfdMonitor.start(sockets, this::report);
+                : PidfdMonitor.start(this::report);
     }
 
     /** The nodes of this site come first. The order is random otherwise, so that not all agents begin at one node. */

@@ -1,6 +1,7 @@
 package dev.coordinator.host.agent;
 
-import com.sun.jna.LastErrorException;
+import dev.coordinator.host.linux.ErrnoException;
+import dev.coordinator.host.linux.NativeLibc;
 import dev.coordinator.v1.ProcessIdentity;
 import io.netty.channel.Channel;
 import io.netty.channel.nio.AbstractNioChannel;
@@ -48,46 +49,29 @@ final class PidfdMonitor implements ProcessMonitor {
         linux.epollAdd(epoll, stopSignal, STOP_TOKEN);
     }
 
-    /**
-     * Starts a monitor. If this system can't support one, reports why, and returns one that explains it to each caller.
-     *
-     * @param sockets directory of the agent's sockets; it may have to hold a native library for a moment
-     */
-    static ProcessMonitor start(Path sockets, Consumer<String> reporter) {
-        String cause;
+    /** Starts a monitor. If this system can't support one, reports why, and returns one that explains it to each caller. */
+    static ProcessMonitor start(Consumer<String> reporter) {
         try {
-            requireSupportedSystem();
-            LinuxCalls linux = LinuxCalls.load(
-                    List.of(Path.of(System.getProperty("java.io.tmpdir")), sockets, Path.of("/dev/shm")));
+            LinuxCalls linux = new LinuxCalls(NativeLibc.load());
             requirePidfds(linux);
             PidfdMonitor monitor = new PidfdMonitor(linux, new ProcFiles(Path.of("/proc")), reporter);
             Thread thread = new Thread(monitor::deliverExits, "process-exits");
             thread.setDaemon(true);
             thread.start();
             return monitor;
-        } catch (IOException e) {
-            cause = e.getMessage();
-        } catch (LinkageError | RuntimeException e) {
-            cause = "its native library can't be used: " + e;
-        }
-        String problem = "the agent can't watch processes: " + cause;
-        reporter.accept(problem);
-        return new Unavailable(problem);
-    }
-
-    private static void requireSupportedSystem() throws IOException {
-        String system = System.getProperty("os.name") + " on " + System.getProperty("os.arch");
-        if (!List.of("Linux on amd64", "Linux on aarch64").contains(system)) {
-            throw new IOException("it needs Linux on amd64 or aarch64, not " + system);
+        } catch (IOException | ErrnoException e) {
+            String problem = "the agent can't watch processes: " + e.getMessage();
+            reporter.accept(problem);
+            return new Unavailable(problem);
         }
     }
 
     private static void requirePidfds(LinuxCalls linux) throws IOException {
         try {
             linux.close(linux.pidfdOpen((int) ProcessHandle.current().pid()));
-        } catch (LastErrorException e) {
+        } catch (ErrnoException e) {
             throw new IOException(
-                    "pidfd_open fails with errno " + e.getErrorCode()
+                    "pidfd_open fails with errno " + e.errno()
                             + ". It needs Linux 5.3 or later, and a seccomp profile that allows this call",
                     e);
         }
@@ -97,7 +81,7 @@ final class PidfdMonitor implements ProcessMonitor {
     public int peerOf(Channel connection) {
         try {
             return linux.peerPid(descriptorOf(connection));
-        } catch (ReflectiveOperationException | LastErrorException e) {
+        } catch (ReflectiveOperationException | ErrnoException e) {
             return UNKNOWN_PEER;
         }
     }
@@ -146,10 +130,10 @@ final class PidfdMonitor implements ProcessMonitor {
         }
         try {
             return linux.pidfdOpen(pid);
-        } catch (LastErrorException e) {
-            throw e.getErrorCode() == LinuxCalls.ESRCH
+        } catch (ErrnoException e) {
+            throw e.errno() == LinuxCalls.ESRCH
                     ? UnwatchableException.peerGone()
-                    : new UnwatchableException("pidfd_open fails in the agent with errno " + e.getErrorCode()
+                    : new UnwatchableException("pidfd_open fails in the agent with errno " + e.errno()
                             + ". Check its limit of open files");
         }
     }

@@ -1,6 +1,5 @@
 package dev.coordinator.host.linux;
 
-import com.sun.jna.LastErrorException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -24,7 +23,6 @@ public final class KernelWatch implements AutoCloseable {
     private static final int CLOEXEC = 0x80000;
     private static final int NONBLOCK = 0x800;
     private static final int ENOENT = 2;
-    private static final long SYS_PIDFD_OPEN = 434;
 
     private static final short AF_NETLINK = 16;
     private static final int SOCK_RAW = 3;
@@ -61,7 +59,7 @@ public final class KernelWatch implements AutoCloseable {
         try {
             epoll = keep(libc.call("epoll_create1", CLOEXEC));
             files = keep(libc.call("inotify_init1", CLOEXEC | NONBLOCK));
-            links = keep(libc.call("socket", (int) AF_NETLINK, SOCK_RAW | CLOEXEC | NONBLOCK, NETLINK_ROUTE));
+            links = keep(libc.call("socket", AF_NETLINK, SOCK_RAW | CLOEXEC | NONBLOCK, NETLINK_ROUTE));
             closing = keep(libc.call("eventfd", 0, CLOEXEC));
             byte[] address = ByteBuffer.allocate(12)
                     .order(ByteOrder.nativeOrder())
@@ -70,9 +68,9 @@ public final class KernelWatch implements AutoCloseable {
                     .array();
             libc.call("bind", links, address, address.length);
             List.of(files, links, closing).forEach(source -> awaitOnce(EPOLL_CTL_ADD, source));
-        } catch (LastErrorException e) {
+        } catch (ErrnoException e) {
             closeAll(lasting);
-            throw new IOException(libc.describe(e), e);
+            throw new IOException(e.getMessage(), e);
         }
     }
 
@@ -111,34 +109,34 @@ public final class KernelWatch implements AutoCloseable {
             }
             paths.forEach(this::watch);
             for (long id : processIds) {
-                int process = libc.call("syscall", SYS_PIDFD_OPEN, id, 0L);
+                int process = libc.pidfdOpen(id);
                 processes.add(process);
                 awaitOnce(EPOLL_CTL_ADD, process);
             }
             return true;
-        } catch (LastErrorException atLimitOrProcessHasEnded) {
+        } catch (ErrnoException atLimitOrProcessHasEnded) {
             return false;
         }
     }
 
     private void watch(Path path) {
         try {
-            watches.add(libc.call("inotify_add_watch", files, path.toString(), NEXT_CHANGE));
-        } catch (LastErrorException e) {
+            watches.add(libc.call("inotify_add_watch", files, path, NEXT_CHANGE));
+        } catch (ErrnoException e) {
             Path folder = path.getParent();
-            if (e.getErrorCode() != ENOENT || folder == null) {
+            if (e.errno() != ENOENT || folder == null) {
                 throw e;
             }
             watch(folder);
             // It may have appeared before its folder was watched.
-            watches.add(libc.callUnchecked("inotify_add_watch", files, path.toString(), NEXT_CHANGE));
+            watches.add(libc.callUnchecked("inotify_add_watch", files, path, NEXT_CHANGE));
         }
     }
 
     private void discardEvents(int source) {
         byte[] events = new byte[4096];
         for (int i = 0; i < MAX_READS; i++) {
-            if (libc.callUnchecked("read", source, events, (long) events.length) <= 0) {
+            if (libc.callUnchecked("read", source, events, events.length) <= 0) {
                 return;
             }
         }
@@ -153,7 +151,7 @@ public final class KernelWatch implements AutoCloseable {
         int[] event = new int[4];
         while (!isClosed) {
             if (libc.callUnchecked("epoll_wait", epoll, event, 1, -1) > 0 && !isClosed) {
-                libc.callUnchecked("poll", 0L, 0L, SETTLE_MILLIS);
+                libc.callUnchecked("poll", 0, 0, SETTLE_MILLIS);
                 onChange.run();
             }
         }
@@ -177,7 +175,7 @@ public final class KernelWatch implements AutoCloseable {
     public synchronized void close() {
         if (!isClosed) {
             isClosed = true;
-            libc.call("eventfd_write", closing, 1L);
+            libc.call("eventfd_write", closing, 1);
         }
     }
 }

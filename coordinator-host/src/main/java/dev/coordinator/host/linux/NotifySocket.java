@@ -1,8 +1,13 @@
 package dev.coordinator.host.linux;
 
-import com.sun.jna.LastErrorException;
-import com.sun.jna.Memory;
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +51,7 @@ public final class NotifySocket implements AutoCloseable {
 
     public NotifySocket(NativeLibc libc) throws IOException {
         this.libc = libc;
-        this.descriptor = call("socket", (int) AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+        this.descriptor = call("socket", AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     }
 
     /** Sends a message without waiting. It fails if the receiver's queue is full. */
@@ -56,7 +61,7 @@ public final class NotifySocket implements AutoCloseable {
         }
         byte[] bytes = message.getBytes(StandardCharsets.UTF_8);
         byte[] target = socketAddress(address);
-        call("sendto", descriptor, bytes, (long) bytes.length, MSG_DONTWAIT | MSG_NOSIGNAL, target, target.length);
+        call("sendto", descriptor, bytes, bytes.length, MSG_DONTWAIT | MSG_NOSIGNAL, target, target.length);
     }
 
     /** Binds the socket, and passes each message to the listener on a thread of its own. Call it at most once. */
@@ -71,25 +76,26 @@ public final class NotifySocket implements AutoCloseable {
     }
 
     private void receiveAll(Consumer<Notification> listener) {
-        try (Memory text = new Memory(MAX_MESSAGE_BYTES);
-                Memory control = new Memory(CONTROL_BYTES);
-                Memory vector = new Memory(16);
-                Memory header = new Memory(56)) {
-            vector.setPointer(0, text); // iov_base
-            vector.setLong(8, MAX_MESSAGE_BYTES); // iov_len
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment text = arena.allocate(MAX_MESSAGE_BYTES);
+            MemorySegment control = arena.allocate(CONTROL_BYTES, Long.BYTES);
+            MemorySegment vector = arena.allocate(16, Long.BYTES);
+            MemorySegment header = arena.allocate(56, Long.BYTES);
+            vector.set(ADDRESS, 0, text); // iov_base
+            vector.set(JAVA_LONG, 8, MAX_MESSAGE_BYTES); // iov_len
             int ownUser = libc.callUnchecked("getuid");
             while (!isClosed) {
-                header.clear();
-                header.setPointer(16, vector); // msg_iov
-                header.setLong(24, 1); // msg_iovlen
-                header.setPointer(32, control); // msg_control
-                header.setLong(40, CONTROL_BYTES); // msg_controllen
+                header.fill((byte) 0);
+                header.set(ADDRESS, 16, vector); // msg_iov
+                header.set(JAVA_LONG, 24, 1); // msg_iovlen
+                header.set(ADDRESS, 32, control); // msg_control
+                header.set(JAVA_LONG, 40, CONTROL_BYTES); // msg_controllen
                 int length = receive(header);
                 if (length > 0) {
                     listener.accept(new Notification(
-                            new String(text.getByteArray(0, length), StandardCharsets.UTF_8),
-                            control.getInt(16), // ucred.pid
-                            control.getInt(20) == ownUser)); // ucred.uid
+                            new String(text.asSlice(0, length).toArray(JAVA_BYTE), StandardCharsets.UTF_8),
+                            control.get(JAVA_INT, 16), // ucred.pid
+                            control.get(JAVA_INT, 20) == ownUser)); // ucred.uid
                 }
             }
         }
@@ -99,11 +105,11 @@ public final class NotifySocket implements AutoCloseable {
     }
 
     /** Returns the length of the message; 0 after a signal or a close. */
-    private int receive(Memory header) {
+    private int receive(MemorySegment header) {
         try {
             return libc.call("recvmsg", descriptor, header, 0);
-        } catch (LastErrorException e) {
-            if (e.getErrorCode() == EINTR) {
+        } catch (ErrnoException e) {
+            if (e.errno() == EINTR) {
                 return 0;
             }
             throw e;
@@ -143,8 +149,8 @@ public final class NotifySocket implements AutoCloseable {
     private int call(String name, Object... arguments) throws IOException {
         try {
             return libc.call(name, arguments);
-        } catch (LastErrorException e) {
-            throw new IOException(libc.describe(e), e);
+        } catch (ErrnoException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 }

@@ -8,10 +8,8 @@ import dev.coordinator.host.linux.NotifySocket.Notification;
 import dev.coordinator.host.liveness.HangDetector;
 import dev.coordinator.time.Time;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -73,21 +71,18 @@ public final class UnitNotifier implements AutoCloseable {
      * Returns a notifier if systemd expects messages. If this host can't send them, it warns and returns none.
      *
      * @param variables returns a variable of this process, or an empty text
-     * @param stateRoot may have to hold a native library for a moment
      */
-    public static Optional<UnitNotifier> open(
-            UnaryOperator<String> variables, Path stateRoot, Consumer<String> alerts, Time time) {
+    public static Optional<UnitNotifier> open(UnaryOperator<String> variables, Consumer<String> alerts, Time time) {
         String address = variables.apply("NOTIFY_SOCKET");
         if (address.isEmpty()) {
             return Optional.empty();
         }
         try {
-            NativeLibc libc = NativeLibc.load(
-                    List.of(Path.of(System.getProperty("java.io.tmpdir")), stateRoot, Path.of("/dev/shm")));
-            UnitNotifier notifier = new UnitNotifier(address, libc, watchdogLimit(variables), alerts, time);
+            UnitNotifier notifier =
+                    new UnitNotifier(address, NativeLibc.load(), watchdogLimit(variables), alerts, time);
             notifier.socket.listen(notifier.ownAddress, notifier::receive);
             return Optional.of(notifier);
-        } catch (IOException | LinkageError e) {
+        } catch (IOException e) {
             alerts.accept(warning(address, e));
             return Optional.empty();
         }
@@ -212,7 +207,7 @@ public final class UnitNotifier implements AutoCloseable {
         }
     }
 
-    private static String warning(String address, Throwable cause) {
+    private static String warning(String address, IOException cause) {
         return "Warning: systemd can't be notified at " + address + ": " + cause.getMessage()
                 + ". If this lasts, give the unit Type=exec and no WatchdogSec=.";
     }

@@ -294,7 +294,7 @@ public final class RunCommand extends CliCommand implements UnitCommand {
         restarts = FailedUnit.isShippedUnit(context) ? Optional.of(UnitRestarts.begin(wanted)) : Optional.empty();
         if (!SurroundingUnit.ofThisProcess(context::environmentVariable, commands)
                 .isNotifiedByAnotherProcess()) {
-            unit = UnitNotifier.open(context::environmentVariable, wanted, log.get()::alert, context.time());
+            unit = UnitNotifier.open(context::environmentVariable, log.get()::alert, context.time());
         }
         Setup setup = setup(wanted, job, budget); // It rejects wrong options before any file is created.
         DelegatedWork.warningFor(String.join(" ", command))

@@ -28,7 +28,7 @@ final class KernelWatchTest {
 
     @BeforeEach
     void open() throws IOException {
-        watch = KernelWatch.open(NativeLibc.load(List.of(folder, Path.of("target"))), changes::release);
+        watch = KernelWatch.open(NativeLibc.load(), changes::release);
     }
 
     @Test

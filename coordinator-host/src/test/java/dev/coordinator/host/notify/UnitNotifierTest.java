@@ -9,7 +9,6 @@ import dev.coordinator.host.linux.NativeLibc;
 import dev.coordinator.host.linux.NotifySocket;
 import dev.coordinator.testing.ManualTime;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,15 +20,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What a unit with {@code Type=notify} receives. The test has a socket of its own, and plays systemd and the program. */
 class UnitNotifierTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
-
-    @TempDir
-    private Path folder;
 
     private final String address = "@test-" + UUID.randomUUID();
     private final ManualTime time = new ManualTime();
@@ -42,7 +37,7 @@ class UnitNotifierTest {
 
     @BeforeEach
     void listen() throws IOException {
-        socket = new NotifySocket(NativeLibc.load(List.of(folder, Path.of("target"))));
+        socket = new NotifySocket(NativeLibc.load());
         socket.listen(address, message -> received.add(message.text()));
     }
 
@@ -160,7 +155,7 @@ class UnitNotifierTest {
     }
 
     private Optional<UnitNotifier> open(Map<String, String> variables) {
-        return UnitNotifier.open(name -> variables.getOrDefault(name, ""), folder, alerts::add, time);
+        return UnitNotifier.open(name -> variables.getOrDefault(name, ""), alerts::add, time);
     }
 
     private void awaitLastMessage(String text) {
