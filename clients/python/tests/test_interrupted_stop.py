@@ -26,10 +26,12 @@ class Signal:
     def arm(self) -> None:
         sys.setprofile(self._count)
 
-    def _count(self, frame: FrameType, event: str, _: object) -> None:
+    def _count(self, frame: FrameType, event: str, function: object) -> None:
         code = frame.f_code
         begins = event == "call" and not code.co_flags & inspect.CO_GENERATOR
-        if (begins or event == "c_return") and code.co_filename.startswith(PACKAGE):
+        # Python 3.15 reports the __enter__ of a lock, but runs no handler before the `with` block has begun.
+        returns = event == "c_return" and getattr(function, "__name__", "") != "__enter__"
+        if (begins or returns) and code.co_filename.startswith(PACKAGE):
             self.steps_left -= 1
             if self.steps_left < 0:
                 self.place = f"{event} {code.co_name}"
