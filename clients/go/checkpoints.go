@@ -165,7 +165,7 @@ func (q *checkpointQueue) answered(epoch uint64, outcome, message string, hasChe
 		q.endFirst(rejection(&CheckpointError{outcome, message}, mayBeApplied))
 	case "", "NOT_HOLDER":
 		if outcome == "" && epoch == first.Epoch {
-			ignored := &CheckpointError{"REJECTED", "the node has ignored the write. Upgrade it to release 1.6.0 first"}
+			ignored := &CheckpointError{"REJECTED", "the node has ignored the write. Upgrade it first"}
 			q.endFirst(rejection(ignored, first.attempts > 1))
 		} else {
 			q.endFirst(first.tooLate(first.attempts > 1))

@@ -711,7 +711,7 @@ func (m *stateMachine) applyPrimary(now time.Duration, r *request, a response) {
 		m.grant = &grant{epoch: a.epoch, end: end, begin: now, stalls: now + m.progressDeadline}
 		if a.checkpoints == nil {
 			m.grant.checkpoints.MayBeOld = true
-			warnf(m.logger, "%s: the agent or node at %s has delivered no checkpoints. Upgrade it to release 1.6.0 first", m.name, r.node)
+			warnf(m.logger, "%s: the agent or node at %s has delivered no checkpoints. Upgrade it first", m.name, r.node)
 		}
 		if jobs := strings.Join(m.skippedJobs.takeUnattended(a.valid), ", "); jobs != "" {
 			warnf(m.logger, "%s: runs may be lost: this instance has skipped these jobs while no primary may have worked: %s", m.name, jobs)

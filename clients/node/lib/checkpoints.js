@@ -157,7 +157,7 @@ class CheckpointQueue {
       const mayBeApplied = write.attempts > 1 && (hasCheckpoints || epoch !== write.epoch);
       write.end(rejection(new CheckpointError(outcome, message), mayBeApplied));
     } else if (!outcome && epoch === write.epoch) {
-      const ignored = new CheckpointError('REJECTED', 'the node has ignored the write. Upgrade it to release 1.6.0 first');
+      const ignored = new CheckpointError('REJECTED', 'the node has ignored the write. Upgrade it first');
       write.end(rejection(ignored, write.attempts > 1));
     } else if (!outcome || outcome === 'NOT_HOLDER') {
       write.end(tooLate(write, write.attempts > 1));

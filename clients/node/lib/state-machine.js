@@ -504,7 +504,7 @@ class MembershipStateMachine {
       this.grant = new Grant(epoch, now, end, this.#progressDeadline);
       if (!checkpoints) {
         this.grant.checkpoints = checkpointsOf({ mayBeOld: true });
-        this.#logger.warn(`${this.#name}: the agent or node at ${request.node} has delivered no checkpoints. Upgrade it to release 1.6.0 first`);
+        this.#logger.warn(`${this.#name}: the agent or node at ${request.node} has delivered no checkpoints. Upgrade it first`);
       }
       const jobs = this.skippedJobs.takeUnattended(valid).join(', ');
       if (jobs) {

@@ -117,7 +117,7 @@ class CheckpointQueue:
             may_be_applied = write.attempts > 1 and (has_checkpoints or epoch != write.epoch)
             write.end(_rejection(CheckpointError(outcome, message), may_be_applied))
         elif not outcome and epoch == write.epoch:
-            ignored = CheckpointError("REJECTED", "the node has ignored the write. Upgrade it to release 1.6.0 first")
+            ignored = CheckpointError("REJECTED", "the node has ignored the write. Upgrade it first")
             write.end(_rejection(ignored, write.attempts > 1))
         elif outcome in ("", "NOT_HOLDER"):
             write.end(_too_late(write, write.attempts > 1))

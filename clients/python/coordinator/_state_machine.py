@@ -548,7 +548,7 @@ class MembershipStateMachine:
             self.grant = Grant(response.epoch, now, end, self._progress_deadline)
             self.grant.checkpoints = response.checkpoints or Checkpoints(may_be_old=True)
             if response.checkpoints is None:
-                line = "%s: the agent or node at %s has delivered no checkpoints. Upgrade it to release 1.6.0 first"
+                line = "%s: the agent or node at %s has delivered no checkpoints. Upgrade it first"
                 self._log.warning(line, self._name, request.node)
             jobs = ", ".join(self.skipped_jobs.take_unattended(response.valid))
             if jobs:
