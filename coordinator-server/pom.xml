@@ -44,6 +44,13 @@
     <dependency>
       <groupId>com.alipay.sofa</groupId>
       <artifactId>jraft-core</artifactId>
+      <exclusions>
+        <!-- Only JRaft's log in segment files needs it. Nodes keep their log in RocksDB. -->
+        <exclusion>
+          <groupId>net.java.dev.jna</groupId>
+          <artifactId>jna</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.google.guava</groupId>
@@ -383,10 +390,9 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Otherwise the first node of a test sets them, to a folder that is gone for later tests. -->
+          <!-- Otherwise the first node of a test sets it, to a folder that is gone for later tests. -->
           <systemPropertyVariables>
             <io.netty.native.workdir>${project.build.directory}</io.netty.native.workdir>
-            <jna.tmpdir>${project.build.directory}</jna.tmpdir>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -62,7 +62,7 @@ final class NativeLibraries {
         List<String> reasons = new ArrayList<>();
         if (loadFrom(folder, reasons)) {
             loaded = true;
-            System.getProperties().putIfAbsent("jna.tmpdir", folder.toString());
+
             if (System.getProperties().putIfAbsent("io.netty.native.workdir", folder.toString()) == null) {
                 keepLibrariesOfNetty(folder);
             }
@@ -199,7 +199,7 @@ final class NativeLibraries {
     private static long checksum(InputStream content) throws IOException {
         CRC32 crc = new CRC32();
         try (CheckedInputStream in = new CheckedInputStream(new BufferedInputStream(content, 1 << 16), crc)) {
-            long unused = in.transferTo(OutputStream.nullOutputStream());
+            var _ = in.transferTo(OutputStream.nullOutputStream());
         }
         return crc.getValue();
     }
