@@ -23,12 +23,21 @@ final class RocksDbTuning {
     private static final long INFO_LOG_BYTES = MIB;
     private static final int INFO_LOGS = 5;
 
+    /**
+     * RocksDB's default rises with its releases, and after a rollback the previous release of the server must read the
+     * tables. Raise this only to a format that the RocksDB of that release knows.
+     */
+    private static final int TABLE_FORMAT = 6;
+
     private RocksDbTuning() {}
 
     /** The options exist as long as the process; each log copies them. */
     static void register() {
         StorageOptionsFactory.registerRocksDBOptions(RocksDBLogStorage.class, database());
         StorageOptionsFactory.registerRocksDBColumnFamilyOptions(RocksDBLogStorage.class, columns());
+        StorageOptionsFactory.registerRocksDBTableFormatConfig(
+                RocksDBLogStorage.class,
+                StorageOptionsFactory.getDefaultRocksDBTableConfig().setFormatVersion(TABLE_FORMAT));
     }
 
     private static DBOptions database() {
