@@ -498,10 +498,9 @@ start_agent_again() {
 client_jar=$tree/coordinator-cli/target/coordctl.jar
 
 compile_application() {
-  local javac said
-  javac=$(java_home_or_path javac)
-  [[ -n $javac ]] || fail "The demo needs a JDK, 17 or later." "Install one, or start only the nodes: --no-demo"
-  said=$("$javac" -J-XX:TieredStopAtLevel=1 -proc:none -cp "$client_jar" -d "$dir/classes" \
+  local said
+  find_jdk || fail "The demo needs JDK 25 or later." "$where_to_get_jdk" "Or start only the nodes: --no-demo"
+  said=$("$JAVA_HOME/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -cp "$client_jar" -d "$dir/classes" \
     "$tree/clients/examples/DemoInstance.java" 2>&1) || fail "Can't compile the application of the demo." "$said"
 }
 
@@ -512,7 +511,7 @@ start_instance() {
   for archive in "${client_jar%.jar}"-*.jsa; do
     if [[ -f $archive ]]; then options+=("-XX:SharedArchiveFile=$archive"); fi
   done
-  launch "$1" "$(java_home_or_path java)" "${options[@]}" -Dio.netty.transport.noNative=true \
+  launch "$1" "$JAVA_HOME/bin/java" "${options[@]}" -Dio.netty.transport.noNative=true \
     -cp "$client_jar:classes" DemoInstance demo "$1" "$instance_endpoints"
 }
 
@@ -666,21 +665,24 @@ why_build() {
   if [[ $newest != "$stamp" ]]; then printf '%s has changed' "${newest#"$tree"/}"; fi
 }
 
-java_home_or_path() {
-  if [[ -n ${JAVA_HOME:-} ]]; then
-    if [[ -x $JAVA_HOME/bin/$1 ]]; then printf '%s' "$JAVA_HOME/bin/$1"; fi
-  else
-    type -P "$1" || true
-  fi
+where_to_get_jdk="Install the package openjdk-25-jdk-headless, or get it from https://adoptium.net and set JAVA_HOME to it."
+
+# Sets JAVA_HOME to a JDK 25 or later, also for Maven, or fails.
+find_jdk() {
+  local javac said
+  for javac in ${JAVA_HOME:+"$JAVA_HOME/bin/javac"} javac /usr/lib/jvm/*/bin/javac; do
+    said=$("$javac" -J-XshowSettings:properties -version 2>&1) || continue
+    if [[ $said =~ javac\ ([0-9]+) ]] && ((BASH_REMATCH[1] >= 25)) && [[ $said =~ java\.home\ =\ ([^$'\n']+) ]]; then
+      export JAVA_HOME=${BASH_REMATCH[1]}
+      return
+    fi
+  done
+  return 1
 }
 
 need_build_tools() {
-  local javac said
-  javac=$(java_home_or_path javac)
-  said=$([[ -z $javac ]] || "$javac" -version 2>&1)
-  if [[ ! $said =~ javac\ ([0-9]+) ]] || ((BASH_REMATCH[1] < 25)); then
-    fail "The build needs JDK 25 or later." "Install it, or set JAVA_HOME to it, and run this again."
-  fi
+  local said
+  find_jdk || fail "The build needs JDK 25 or later." "$where_to_get_jdk"
   said=$(mvn -B --version 2>&1) || true
   if [[ ! $said =~ Maven\ ([0-9]+)\.([0-9]+) ]] || ((BASH_REMATCH[1] * 1000 + BASH_REMATCH[2] < 3010)); then
     fail "The build needs Maven 3.10 or later." "Put it into PATH, and run this again."

@@ -41,26 +41,118 @@ final class LaunchScriptsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"coordinator-server", "coordctl"})
-    void newerJavaIsFoundBesideAnOldDefault(String name) throws Exception {
+    void withoutJava25TheMessageSaysWhatWasFoundAndWhereToGetIt(String name) throws Exception {
+        String script = installWithOwnSystem(name);
+        Ended none = run(Map.of("JAVA_HOME", "", "PATH", "/nonexistent"), script);
+        Path first = fakeJava(folder.resolve("system/usr/lib/jvm/java-8"), "1.8.0_392");
+        Path second = fakeJava(folder.resolve("system/usr/lib/jvm/java-24"), "24.0.2");
+
+        Ended old = run(Map.of("JAVA_HOME", first.toString(), "PATH", first + "/bin"), script);
+
+        assertThat(List.of(none, old)).allSatisfy(ended -> {
+            assertThat(ended.status()).isEqualTo(ServerExitStatus.USAGE);
+            assertThat(ended.output())
+                    .startsWith(name + ": needs Java 25 or later")
+                    .contains("openjdk-25-jre-headless", "https://adoptium.net");
+        });
+        assertThat(none.output()).contains("has found none.");
+        assertThat(old.output())
+                .contains("only:\n  %s/bin/java: 1.8.0_392\n  %s/bin/java: 24.0.2\nInstall".formatted(first, second));
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            coordinator-server, usr/lib/jvm/java-25-openjdk-amd64, 25.0.1
+            coordctl,           usr/lib/jvm/temurin-25-jre-amd64,  25
+            coordctl,           usr/lib64/jvm/jre-26-openjdk,      26-ea
+            coordctl,           usr/java/jdk-25,                   25.0.1
+            coordctl,           opt/java/openjdk,                  25.0.1
+            coordinator-server, opt/jdk-25.0.1+8-jre,              25.0.1
+            coordctl,           usr/local/zulu25-jdk,              25.0.1
+            """)
+    void java25IsFoundBesideAnOldDefault(String name, String home, String version) throws Exception {
+        String script = installWithOwnSystem(name);
+        Path old = fakeJava(folder.resolve("system/usr/lib/jvm/java-17"), "17.0.1");
+        fakeJava(folder.resolve("system").resolve(home), version);
+
+        for (String javaHome : List.of("", old.toString(), "/removed")) {
+            assertThat(run(Map.of("JAVA_HOME", javaHome, "PATH", old + "/bin"), script))
+                    .isEqualTo(new Ended(0, "ran " + version + "\n"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"coordinator-server", "coordctl"})
+    void javaHomeComesFirstAndThenThePath(String name) throws Exception {
+        String script = installWithOwnSystem(name);
+        fakeJava(folder.resolve("system/usr/lib/jvm/java-25"), "25.0.1");
+        String path = fakeJava(folder.resolve("old"), "21.0.1") + "/bin:" + fakeJava(folder.resolve("new"), "25.0.2")
+                + "/bin";
+        String home = fakeJava(folder.resolve("own home"), "25.0.3").toString();
+
+        assertThat(run(Map.of("JAVA_HOME", home, "PATH", path), script).output())
+                .isEqualTo("ran 25.0.3\n");
+        assertThat(run(Map.of("JAVA_HOME", "", "PATH", path), script).output()).isEqualTo("ran 25.0.2\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"coordinator-server", "coordctl"})
+    void installReceivesAJavaHomeOnlyIfItsUnitsWouldFindNoJava(String name) throws Exception {
+        String script = installWithOwnSystem(name);
+        Path own = fakeJava(folder.resolve("own"), "25.0.1");
+        Path java = own.resolve("bin/java");
+        Files.writeString(java, Files.readString(java).replace("'ran 25.0.1'", "\"$JAVA_HOME\""));
+        Map<String, String> environment = Map.of("JAVA_HOME", "/old", "PATH", own + "/bin");
+
+        assertThat(run(environment, script, "install").output()).isEqualTo(own + "\n");
+        assertThat(run(environment, script, "check").output()).isEqualTo("/old\n");
+        Path ofSystem = fakeJava(folder.resolve("system/usr/lib/jvm/java-25"), "25.0.2");
+        Files.writeString(ofSystem.resolve("release"), "JAVA_VERSION=\"25.0.2\"\n");
+        assertThat(run(environment, script, "install").output()).isEqualTo("/old\n");
+    }
+
+    @Test
+    void aRealJava17IsRefusedAndPassedOver() throws Exception {
+        String old = System.getProperty("oldest.java", "");
+        InstalledTools.require(!old.isEmpty(), "a Java 17 (-Doldest.java=JAVA_HOME)");
+        String script = installWithOwnSystem("coordctl");
+        Map<String, String> environment =
+                Map.of("JAVA_HOME", old, "PATH", old + "/bin", "COORDCTL_JAVA_OPTS", "-version");
+
+        Ended alone = run(environment, script);
+        Files.createSymbolicLink(
+                Files.createDirectories(folder.resolve("system/usr/lib/jvm")).resolve("new"),
+                Path.of(System.getProperty("java.home")));
+        Ended beside = run(environment, script);
+
+        assertThat(alone.status()).isEqualTo(ServerExitStatus.USAGE);
+        assertThat(alone.output()).contains(old + "/bin/java: 17.");
+        assertThat(beside.status()).isZero();
+        assertThat(beside.output()).contains(System.getProperty("java.version"));
+    }
+
+    @Test
+    void bothScriptsHaveTheSameSearchForJava() throws Exception {
+        assertThat(searchForJava("coordinator-server")).isEqualTo(searchForJava("coordctl"));
+    }
+
+    private static String searchForJava(String name) throws Exception {
+        String text = Files.readString(Path.of("..", "deploy", "bin", name));
+        return text.substring(text.indexOf("# --- Search for Java"), text.indexOf("# --- End of the search"));
+    }
+
+    /** Returns a copy of a script that searches for Java below the folder "system", in place of this machine's folders. */
+    private String installWithOwnSystem(String name) throws Exception {
         Path bin = Files.createDirectories(folder.resolve("installed").resolve("bin"));
         Files.createFile(Files.createDirectories(bin.resolveSibling("lib").resolve("server"))
                 .resolve("coordinator-server-1.jar"));
         Files.createFile(bin.resolve("coordctl.jar"));
-        Path jvms = folder.resolve("jvm");
-        String text = Files.readString(Path.of("..", "deploy", "bin", name));
-        Path script = Files.writeString(bin.resolve(name), text.replace("/usr/lib/jvm", jvms.toString()));
-        Path old = fakeJava(jvms.resolve("java-11"), "11.0.2");
-        Map<String, String> environment = Map.of("JAVA_HOME", "", "PATH", old + "/bin:" + System.getenv("PATH"));
-
-        Ended alone = run(environment, "bash", script.toString());
-        fakeJava(jvms.resolve("java-17"), "17.0.1");
-        Ended beside = run(environment, "bash", script.toString());
-        Ended chosen = run(Map.of("JAVA_HOME", old.toString()), "bash", script.toString());
-
-        assertThat(alone.status()).isEqualTo(ServerExitStatus.USAGE);
-        assertThat(alone.output()).contains(old + "/bin/java is");
-        assertThat(beside).isEqualTo(new Ended(0, "ran 17.0.1\n"));
-        assertThat(chosen.status()).isEqualTo(ServerExitStatus.USAGE);
+        String text = Files.readString(Path.of("..", "deploy", "bin", name))
+                .replaceAll(" (/(usr|opt|Library)/\\S*\\*)", " " + folder + "/system$1")
+                .replace("PATH=/usr/local/bin:/usr/bin:/bin", "PATH=/nonexistent");
+        Path script = Files.writeString(bin.resolve(name), text);
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+        return script.toString();
     }
 
     @ParameterizedTest
@@ -90,8 +182,8 @@ final class LaunchScriptsTest {
 
     /** Runs a copy of a script in which a text is replaced. Its Java only prints the arguments. */
     private Ended runChanged(String script, String text, String replacement, String... arguments) throws Exception {
-        Path java = fakeJava(folder, "17.0.1").resolve("bin/java");
-        Files.writeString(java, Files.readString(java).replace("'ran 17.0.1'", "\"$@\""));
+        Path java = fakeJava(folder, "25.0.1").resolve("bin/java");
+        Files.writeString(java, Files.readString(java).replace("'ran 25.0.1'", "\"$@\""));
         Files.createFile(Files.createDirectories(folder.resolve("lib/server")).resolve("coordinator-server-1.jar"));
         Files.createFile(folder.resolve("lib/coordctl.jar"));
         Path copy = Files.writeString(
@@ -140,7 +232,7 @@ final class LaunchScriptsTest {
         Path jar = Files.createFile(folder.resolve("coordctl.jar"));
         Path java = folder.resolve("java");
         Path program = Files.createDirectories(java.resolve("bin")).resolve("java");
-        Files.writeString(java.resolve("release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(java.resolve("release"), "JAVA_VERSION=\"25.0.1\"\n");
         Files.writeString(program, "#!/bin/sh\necho \"$@\"\n");
         assertThat(program.toFile().setExecutable(true)).isTrue();
         Map<String, String> environment = Map.of("JAVA_HOME", java.toString(), "COORDCTL_JAR", jar.toString());
@@ -315,7 +407,7 @@ final class LaunchScriptsTest {
         assertThat(startOf("coordctl", Map.of(), "--endpoints", "n1:7400", command)
                         .get(0))
                 .containsPattern("-Xms[48]m")
-                .doesNotContain("TrimNativeHeapInterval"); // Java 17.0.1 would reject it.
+                .contains("-XX:TrimNativeHeapInterval=60000");
         assertThat(startOf("coordctl", Map.of("COORDCTL_JAVA_OPTS", "-Xmx6m"), command)
                         .get(0))
                 .doesNotContain("-Xms");
@@ -371,7 +463,7 @@ final class LaunchScriptsTest {
 
         assertThat(startOf("coordinator-server", Map.of("COORDINATOR_ARCHIVE", home.toString()))
                         .get(0))
-                .contains(missing + "/coordinator-server-1-17.0.1.jsa ")
+                .contains(missing + "/coordinator-server-1-25.0.1.jsa ")
                 .endsWith("dev.coordinator.server.node.Main");
         for (String script : List.of("coordinator-server", "coordctl")) {
             assertThat(startOf(script, Map.of("HOME", home.toString())).get(0))
@@ -408,7 +500,7 @@ final class LaunchScriptsTest {
         Files.writeString(bin.resolve("coordctl.jar"), "");
         Path java = Files.writeString(bin.resolve("java"), """
                 #!/bin/sh
-                if [ "$1" = -version ]; then echo 'openjdk version "17.0.1"'; exit; fi
+                if [ "$1" = -version ]; then echo 'openjdk version "25.0.1"'; exit; fi
                 { echo "$@"; env; } >"$0.start"
                 """);
         assertThat(java.toFile().setExecutable(true)).isTrue();
@@ -454,7 +546,7 @@ final class LaunchScriptsTest {
                 Files.createDirectories(folder.resolve("java").resolve("bin")).resolve("java");
         Files.writeString(java, """
             #!/bin/sh
-            if [ "$1" = -version ]; then echo 'openjdk version "17.0.1"'; exit; fi
+            if [ "$1" = -version ]; then echo 'openjdk version "25.0.1"'; exit; fi
             case "$*" in *PrintFlagsFinal*) exec "$REAL_JAVA" "$@"; esac
             if [ "$HANG_UP" ]; then kill -HUP $$; echo "hung up"; fi
             echo "$@"

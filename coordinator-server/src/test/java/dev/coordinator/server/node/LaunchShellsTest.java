@@ -51,7 +51,7 @@ final class LaunchShellsTest {
         Files.createFile(bin.resolve("coordctl.jar"));
         java = executable(bin.resolve("java"), """
                 #!/bin/bash -p
-                if [ "$1" = -version ]; then echo 'openjdk version "17.0.1"'; exit; fi
+                if [ "$1" = -version ]; then echo 'openjdk version "25.0.1"'; exit; fi
                 echo "$@"
                 /bin/cat /proc/$$/environ >|"${0%/*}/environment"
                 """);
@@ -141,7 +141,7 @@ final class LaunchShellsTest {
     void closedStandardStreamsAreNotFreeForTheFilesOfJava(String shell) throws Exception {
         executable(java, """
                 #!/bin/bash -p
-                if [ "$1" = -version ]; then echo 'openjdk version "17.0.1"'; exit; fi
+                if [ "$1" = -version ]; then echo 'openjdk version "25.0.1"'; exit; fi
                 for stream in 0 1 2; do [ /proc/$$/fd/$stream -ef /dev/null ] || exit 99; done
                 """);
         String script = install("coordctl", startedBy(shell));
