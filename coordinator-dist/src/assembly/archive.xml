@@ -48,7 +48,6 @@
         <exclude>gson-*.jar</exclude>
         <exclude>guava-*.jar</exclude>
         <exclude>j2objc-annotations-*.jar</exclude>
-        <exclude>jna-*.jar</exclude>
         <exclude>jspecify-*.jar</exclude>
         <exclude>jsr305-*.jar</exclude>
         <exclude>listenablefuture-*.jar</exclude>

@@ -26,10 +26,9 @@ final class LibrariesIT {
 
     private static final String NATIVE = ".*\\.(so|a|dll|jnilib|dylib)";
 
-    /** What the build leaves out on purpose: the protos of Google's products, and code for Windows. */
+    /** What the build leaves out on purpose: the protos of Google's products. */
     private static final String UNUSED =
-            "com/google/(?!api/(AnnotationsProto|[A-Za-z]*Http)|rpc/[^/]+$|protobuf/|common/|gson/|thirdparty/).*"
-                    + "|com/sun/jna/win32/.*";
+            "com/google/(?!api/(AnnotationsProto|[A-Za-z]*Http)|rpc/[^/]+$|protobuf/|common/|gson/|thirdparty/).*";
 
     @TempDir
     private static Path scratch;
@@ -62,9 +61,9 @@ final class LibrariesIT {
 
     @Test
     void nativeLibrariesAreForLinuxOnTwoArchitectures() throws Exception {
-        // RocksDB, BoringSSL, epoll and JNA.
+        // RocksDB, BoringSSL and epoll.
         assertThat(nativeLibrariesIn(product.file("lib")))
-                .hasSize(8)
+                .hasSize(6)
                 .allMatch(name -> name.matches(".*(linux|epoll).?(x86.|aarch_?)?64.*so"));
     }
 
