@@ -319,6 +319,32 @@
               </dataSet>
             </configuration>
           </execution>
+          <execution>
+            <!-- target/coordinator-unpacked-java_VERSION_all.deb -->
+            <id>deb-java</id>
+            <phase>package</phase>
+            <goals>
+              <goal>jdeb</goal>
+            </goals>
+            <configuration>
+              <skipPOMs>false</skipPOMs>
+              <attach>false</attach>
+              <verbose>false</verbose>
+              <deb>${project.build.directory}/coordinator-unpacked-java_[[version]]_all.deb</deb>
+              <controlDir>${project.build.directory}/package-scripts/deb-java</controlDir>
+              <dataSet>
+                <data>
+                  <type>directory</type>
+                  <src>${project.build.directory}/package-java</src>
+                  <mapper>
+                    <type>perm</type>
+                    <filemode>644</filemode>
+                    <dirmode>755</dirmode>
+                  </mapper>
+                </data>
+              </dataSet>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -391,15 +417,17 @@
                   <summary>Keeps one primary among the instances of an application</summary>
                   <description>Server, operator command coordctl, and manual.</description>
                   <requires>
-                    <!-- Only the default Java of a system provides java-headless. In Red Hat 8, that is too old. -->
-                    <require>
-                      <name>(java-headless >= 1:17 or java-17-headless or java-21-headless or java-25-headless)</name>
-                    </require>
                     <require>diffutils</require>
                     <require>iproute</require>
                     <require>shadow-utils</require>
                     <require>util-linux</require>
                   </requires>
+                  <!-- No requirement, because a Java that is no package counts too: see deploy/package/require-java. -->
+                  <recommends>
+                    <recommend>
+                      <name>(java-25-headless or java-headless >= 1:25)</name>
+                    </recommend>
+                  </recommends>
                   <provides>
                     <provide>
                       <name>coordctl</name>
@@ -485,14 +513,16 @@
                   <summary>Runs a service, container or crontab on one host at a time</summary>
                   <description>The command coordctl, its units and the manual, without a node.</description>
                   <requires>
-                    <!-- Only the default Java of a system provides java-headless. In Red Hat 8, that is too old. -->
-                    <require>
-                      <name>(java-headless >= 1:17 or java-17-headless or java-21-headless or java-25-headless)</name>
-                    </require>
                     <require>iproute</require>
                     <require>shadow-utils</require>
                     <require>util-linux</require>
                   </requires>
+                  <!-- No requirement, because a Java that is no package counts too: see deploy/package/require-java. -->
+                  <recommends>
+                    <recommend>
+                      <name>(java-25-headless or java-headless >= 1:25)</name>
+                    </recommend>
+                  </recommends>
                   <conflicts>
                     <conflict>
                       <name>coordinator</name>

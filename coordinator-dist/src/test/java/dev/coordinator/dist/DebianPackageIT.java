@@ -17,11 +17,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Contents of the two .deb files. {@code host-tests/run} installs them. */
+/** Contents of the .deb files. {@code host-tests/run} installs them. */
 final class DebianPackageIT {
 
     private static final String CONFIGURATION = "etc/coordinator/coordinator.yaml";
     private static final String NEEDRESTART = "etc/needrestart/conf.d/coordinator.conf";
+    private static final String FIRST_JAVA_FOLDER = " in /usr/lib/jvm/* ";
 
     @TempDir
     private Path scratch;
@@ -104,10 +105,10 @@ final class DebianPackageIT {
                 .isZero();
     }
 
-    @SuppressWarnings("try") // The streams only keep the jar open, as a running coordctl does.
+    /** The streams keep the jar open, as a running coordctl does. */
     @ParameterizedTest
     @ValueSource(strings = {"coordinator", "coordctl"})
-    void anUpgradeIsRefusedWhileAReleaseBefore160IsInstalledOrRuns(String name) throws Exception {
+    void anUpgradeIsRefusedWhileAReleaseBefore200IsInstalledOrRuns(String name) throws Exception {
         InstalledTools.require("dpkg-deb");
         Unpacked product = new Unpacked(scratch);
         Path root = scratch.toRealPath().resolve("root");
@@ -117,7 +118,11 @@ final class DebianPackageIT {
         Path present = Files.move(jar, scratch.resolve("present.jar"));
         Path old = Files.writeString(scratch.resolve("old.jar"), "dev/coordinator/cli/Main.class");
         Path script = root.resolve("DEBIAN/preinst");
-        Files.writeString(script, Files.readString(script).replace("jar=/usr/", "jar='" + root + "'/usr/"));
+        Files.writeString(
+                script,
+                Files.readString(script)
+                        .replace("jar=/usr/", "jar='" + root + "'/usr/")
+                        .replace(FIRST_JAVA_FOLDER, " in '" + System.getProperty("java.home") + "' "));
         String preinst = script.toString();
         Ended passed = new Ended(0, "");
 
@@ -128,22 +133,49 @@ final class DebianPackageIT {
         assertRefused(product.run(preinst, "install"), "This machine has"); // In place of the other package.
         assertThat(product.run(preinst, "abort-upgrade")).isEqualTo(passed);
 
-        try (InputStream unused = Files.newInputStream(jar)) {
+        try (InputStream _ = Files.newInputStream(jar)) {
             Files.copy(present, jar, StandardCopyOption.REPLACE_EXISTING);
             assertRefused(
                     product.run(preinst, "upgrade"),
                     "process " + ProcessHandle.current().pid());
         }
-        try (InputStream unused = Files.newInputStream(jar)) {
+        try (InputStream _ = Files.newInputStream(jar)) {
             assertThat(product.run(preinst, "upgrade")).as("after the restart").isEqualTo(passed);
             Files.copy(present, jar, StandardCopyOption.REPLACE_EXISTING);
             assertThat(product.run(preinst, "upgrade")).as("reinstallation").isEqualTo(passed);
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"coordinator", "coordctl", "coordinator-unpacked-java"})
+    void aPackageRefusesAMachineWhoseUnitsWouldFindNoJava25(String name) throws Exception {
+        InstalledTools.require("dpkg-deb");
+        Unpacked product = new Unpacked(scratch);
+        Path control = scratch.resolve("control");
+        assertThat(product.run("dpkg-deb", "--control", built(name).toString(), control.toString()))
+                .isEqualTo(new Ended(0, ""));
+        Path script = control.resolve("preinst");
+        Files.writeString(
+                script,
+                Files.readString(script)
+                        .replaceAll(" (/(usr|opt|Library)/\\S*\\*)", " " + scratch + "$1")
+                        .replace("rest=${PATH:-}:", "rest="));
+
+        Ended refused = product.run(script.toString(), "upgrade"); // The caller's JAVA_HOME has a Java 25.
+        Ended undone = product.run(script.toString(), "abort-upgrade");
+        Files.createSymbolicLink(
+                Files.createDirectory(scratch.resolve("opt")).resolve("jdk-25"),
+                Path.of(System.getProperty("java.home")));
+
+        assertThat(refused.status()).isOne();
+        assertThat(refused.output()).contains("needs Java 25", "https://adoptium.net");
+        assertThat(undone).isEqualTo(new Ended(0, ""));
+        assertThat(product.run(script.toString(), "upgrade")).isEqualTo(new Ended(0, ""));
+    }
+
     private static void assertRefused(Ended ended, String cause) {
         assertThat(ended.status()).isEqualTo(1);
-        assertThat(ended.output()).contains(cause, "install 1.6.0 first");
+        assertThat(ended.output()).contains(cause, "install 2.0.0 first");
     }
 
     private static Path built(String name) throws Exception {
