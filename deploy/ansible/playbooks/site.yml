@@ -48,6 +48,14 @@
       run_once: true
       register: _coordinator_plan
 
+# On all machines first, so that a machine without it stops the playbook before any node is upgraded.
+- name: Install Java 25
+  hosts: "{{ query('coordinator.cluster.hosts', 'java') }}"
+  <<: *all_at_once
+  tasks:
+    - name: Install Java, unless the machine has it
+      coordinator.cluster.install_java:
+
 - name: Upgrade one machine at a time
   hosts: "{{ query('coordinator.cluster.hosts', 'upgrade') }}"
   <<: &host_by_host

@@ -147,10 +147,12 @@ class PlanTest(unittest.TestCase):
             "the same": (has("2.0.0"), "none"),
             "another build": (has("2.0.0", content_id="b"), "upgrade"),
             "half installed": (has("2.0.0", is_complete=False), "upgrade"),
-            "the release before": (has("1.6.0"), "upgrade"),
-            "two releases before": (has("1.5.0"), SiteError("Install 1.6.0 first")),
-            "an old coordctl": (has("1.4.0", name="coordctl"), SiteError("Install 1.6.0 first")),
             "a later release": (has("2.10.0"), SiteError("doesn't roll back")),
+        })
+        self.check(lambda present: plan.package_step("h1", present, "coordinator", "3.0.0", "a"), {
+            "the release before": (has("2.0.0"), "upgrade"),
+            "two releases before": (has("1.6.0"), SiteError("Install 2.0.0 first")),
+            "an old coordctl": (has("1.4.0", name="coordctl"), SiteError("Install 2.0.0 first")),
         })
         self.check(lambda present: plan.package_step("h1", present, "coordinator", "2.2.0", "a"), {
             "a node skips a release": (has("2.0.0"), SiteError("upgrade to 2.1 first")),
@@ -164,9 +166,9 @@ class PlanTest(unittest.TestCase):
                 return packages.find(Path(folder))["coordctl"].version
 
         self.check(found, {
-            "too old": ("1.5.0", SiteError("needs 1.6.0 or later")),
-            "the oldest": ("1.6.0", "1.6.0"),
-            "a later one": ("1.10.0", "1.10.0"),
+            "too old": ("1.6.0", SiteError("needs 2.0.0 or later")),
+            "the oldest": ("2.0.0", "2.0.0"),
+            "a later one": ("2.10.0", "2.10.0"),
         })
 
     def test_the_timers_stay_where_they_are_while_a_node_is_left_out(self) -> None:

@@ -12,7 +12,4 @@ class ActionModule(SiteAction):
         package = self.registered("plan")["machines"][self.host]["package"]
         if self.is_check:
             return {"changed": True, "package": package}
-        folder = self._make_tmp_path()
-        copy = self._transfer_file(package, self._connection._shell.join_path(folder, "coordinator.deb"))
-        self._fixup_perms2((folder, copy))
-        return {"package": package, **self.call_module("run_apt", file=copy)}
+        return {"package": package, **self.install_package(package)}

@@ -51,6 +51,7 @@ class ActionModule(SiteAction):
             "machines": machines,
             "hosts": {
                 "machines": site.machines,
+                "java": [host for host, steps in machines.items() if steps["java"] and steps["package_step"] != "none"],
                 "upgrade": upgraded,
                 "readdress": installed if readdresses else [],
                 # The installed nodes come first, so that they can refuse an empty machine that has lost its data.
@@ -84,6 +85,7 @@ class ActionModule(SiteAction):
         node = self.site.nodes.get(host)
         return {
             "package": str(package.file),
+            "java": package.required_java(),
             "package_step": plan.package_step(host, survey["package"], name, package.version, package.content_id()),
             "may_join": node is not None and (node.id not in state.members or state.is_waiting(node)),
         }

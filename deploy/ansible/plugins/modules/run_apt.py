@@ -1,12 +1,17 @@
-"""Installs a package file. Ansible's module apt needs python3-apt, and skips another build of the installed version."""
+"""Installs a package file, or a dependency.
+
+Ansible's module apt needs python3-apt, and skips another build of the installed version.
+"""
 
 from __future__ import annotations
+
+from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
 DOCUMENTATION = """
 module: run_apt
-short_description: Install a package file with apt-get
+short_description: Install a package file or a dependency with apt-get
 description:
   - A part of the playbook coordinator.cluster.site. Its options may change with any release.
 author: Coordinator maintainers
@@ -14,22 +19,28 @@ options:
   file:
     description: The .deb file on the machine.
     type: path
-    required: true
+  satisfy:
+    description: In place of a file, a dependency in the syntax of apt.
+    type: str
 """
 
-INSTALL = [
-    "apt-get", "install", "--yes", "--reinstall", "--no-install-recommends",
+APT = [
+    "apt-get", "--yes", "--no-install-recommends",
     "-o", "DPkg::Lock::Timeout=300", "-o", "Dpkg::Options::=--force-confold",
 ]
+DATABASE = Path("/var/lib/dpkg/status")
 # needrestart would restart the application.
 ENVIRONMENT = {"DEBIAN_FRONTEND": "noninteractive", "NEEDRESTART_SUSPEND": "1"}
 SHOWN_LINES = 15
 
 
 def main() -> None:
-    module = AnsibleModule(argument_spec={"file": {"type": "path", "required": True}})
+    module = AnsibleModule(
+        argument_spec={"file": {"type": "path"}, "satisfy": {"type": "str"}}, required_one_of=[["file", "satisfy"]]
+    )
     module.run_command_environ_update = ENVIRONMENT
-    install = [*INSTALL, module.params["file"]]
+    file, before = module.params["file"], DATABASE.read_bytes()
+    install = [*APT, "install", "--reinstall", file] if file else [*APT, "satisfy", "--no-remove", module.params["satisfy"]]
     status, output, errors = module.run_command(install)
     if status != 0:
         # An interrupted dpkg must finish first, and the lists of a new machine may be too old for Java.
@@ -39,7 +50,7 @@ def main() -> None:
     if status != 0:
         lines = [*output.splitlines()[-SHOWN_LINES:], *errors.splitlines()[-SHOWN_LINES:]]
         module.fail_json(msg="apt-get install has failed: " + " ".join(" ".join(lines).split()), rc=status)
-    module.exit_json(changed=True)
+    module.exit_json(changed=bool(file) or DATABASE.read_bytes() != before)
 
 
 if __name__ == "__main__":

@@ -54,6 +54,13 @@ class SiteAction(ActionBase):  # type: ignore[misc]
         result: dict[str, Any] = self._execute_module(f"coordinator.cluster.{name}", arguments, task_vars=self.variables)
         return result
 
+    def install_package(self, file: str) -> dict[str, Any]:
+        """Copies a package of the control machine to this one, and installs it."""
+        folder = self._connection._shell.tmpdir or self._make_tmp_path()
+        copy = self._transfer_file(file, self._connection._shell.join_path(folder, "coordinator.deb"))
+        self._fixup_perms2((folder, copy))
+        return self.call_module("run_apt", file=copy)
+
     def install_work(self, work: Work, **arguments: Any) -> dict[str, Any]:
         """Runs `coordctl install` for a group or crontab. The arguments are those of the module run_install."""
         connection = self.site.connection_file(work.application)

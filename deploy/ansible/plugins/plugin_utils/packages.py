@@ -12,7 +12,8 @@ from pathlib import Path
 from .errors import SiteError
 
 NODE_PACKAGE, HOST_PACKAGE = "coordinator", "coordctl"
-OLDEST_RELEASE = "1.6.0"
+JAVA_PACKAGE = "coordinator-unpacked-java"
+OLDEST_RELEASE = "2.0.0"
 PLACES = (".", "coordinator-dist/target", "target/release")
 AR_MAGIC, AR_HEADER_BYTES = b"!<arch>\n", 60
 
@@ -28,6 +29,11 @@ class Package:
     def content_id(self) -> str:
         """Tells two builds of one version apart. dpkg keeps the same list of checksums for an installed package."""
         return hashlib.sha256(b" ".join(sorted(self.read("control", "./md5sums").split()))).hexdigest()
+
+    def required_java(self) -> str:
+        """The packages of Java that satisfy it, in the syntax of apt. Empty for release 2.0.0, which has no Pre-Depends."""
+        found = re.search(r"(?m)^Pre-Depends: (.+)$", self.read("control", "./control").decode())
+        return found[1] if found else ""
 
     def read(self, part: str, name: str) -> bytes:
         """Returns a file from the part "control" or "data"."""
@@ -71,7 +77,7 @@ def is_too_old(version: str) -> bool:
 
 
 def find(folder: Path) -> dict[str, Package]:
-    """Returns the packages by their names. Only a machine without a node needs the package coordctl."""
+    """Returns the packages by their names. Only that of a node must exist, because only some machines need the others."""
     for place in PLACES:
         found = sorted((folder / place).glob(f"{NODE_PACKAGE}_*_all.deb"))
         if len(found) > 1:
@@ -83,7 +89,8 @@ def find(folder: Path) -> dict[str, Package]:
                     f"coordinator_packages has release {node.version}, but this collection needs {OLDEST_RELEASE} or later."
                     " Use the collection of that release, or newer packages."
                 )
-            return {NODE_PACKAGE: node, HOST_PACKAGE: Package(node.file.with_name(f"{HOST_PACKAGE}_{node.version}_all.deb"))}
+            names = (NODE_PACKAGE, HOST_PACKAGE, JAVA_PACKAGE)
+            return {name: Package(node.file.with_name(f"{name}_{node.version}_all.deb")) for name in names}
     raise SiteError(
         f"coordinator_packages: {folder} has no file {NODE_PACKAGE}_VERSION_all.deb. Name the folder with the files of a"
         " release, or a checkout after `mvn package -DskipTests`."
