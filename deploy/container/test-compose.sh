@@ -14,8 +14,8 @@
 set -euo pipefail
 engine=${ENGINE:-podman}
 case $engine in
-  podman) release=bookworm programs=aardvark-dns,crun,netavark,podman,podman-compose compose=(podman-compose) ;;
-  docker) release=trixie programs=docker-cli,docker-compose,docker.io compose=(docker compose) ;;
+  podman) programs=aardvark-dns,crun,netavark,nftables,podman,podman-compose compose=(podman-compose) ;;
+  docker) programs=docker-cli,docker-compose,docker.io compose=(docker compose) ;;
   *) echo "ENGINE must be podman or docker, not $engine." >&2 && exit 2 ;;
 esac
 file=deploy/container/compose.yaml
@@ -39,9 +39,9 @@ if [[ ${1:-} != --inside ]]; then
 
   debian=${2:-$work/debian}
   if [[ ! -d $debian ]]; then
-    printf '== Create a Debian %s in %s\n' "$release" "$debian"
-    debootstrap --variant=minbase --include="curl,default-jre-headless,iptables,$programs" \
-      "$release" "$debian" >"$work/log" 2>&1 || { tail -n 30 "$work/log" && exit 1; }
+    printf '== Create a Debian 13 in %s\n' "$debian"
+    debootstrap --variant=minbase --include="curl,openjdk-25-jre-headless,iptables,$programs" \
+      trixie "$debian" >"$work/log" 2>&1 || { tail -n 30 "$work/log" && exit 1; }
   fi
   mkdir -p "$work"/{changes,work,root,containers,product}
   tar -xzf "$archive" -C "$work/product" --strip-components 1
